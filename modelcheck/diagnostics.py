@@ -141,6 +141,19 @@ def did_you_mean(name: str, candidates: Iterable[str]) -> str:
     return f"did you mean {listing(close, 'or')}?" if close else ""
 
 
+TEMPORAL_FORMS = (
+    "each line of a liveness property has one of these forms, optionally after "
+    "`forall x in S:`; `p` and `q` contain no temporal operators:\n\n"
+    "  p ~> q\n"
+    "  eventually q\n"
+    "  always eventually q\n"
+    "  eventually always q"
+)
+"""A note that lists the supported temporal formulas."""
+
+TEMPORAL_WORDS = frozenset(["always", "eventually"])
+"""The temporal keywords. They are not reserved, so in an expression they are parsed as names."""
+
 _PATTERNS = {
     "timeout timer": "model a timeout as a separate action: see `modelcheck explain timeout`",
     "now sleep clock": "there is no built-in time: see `modelcheck explain clock`",

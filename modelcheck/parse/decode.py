@@ -22,10 +22,10 @@ def decode(path: str, data: bytes) -> Source:
             [
                 Diagnostic(
                     "not-utf8",
-                    "the file is not UTF-8 text",
-                    Label(Span(source, at, at + 1), f"byte {data[error.start]:#04x}"),
-                    notes=(f"it looks like {guess}",) if guess else (),
-                    help=("save it as UTF-8",),
+                    "the file is not valid UTF-8",
+                    Label(Span(source, at, at + 1), f"invalid byte {data[error.start]:#04x}"),
+                    notes=(f"the file looks like {guess}",) if guess else (),
+                    help=("save the file as UTF-8",),
                 )
             ]
         ) from None

@@ -72,4 +72,6 @@ def _moved(whole: Any, own: Source, by: int) -> Any:
 def _option_error(text: str, option: str, what: str, help_: str) -> SpecError:
     source = Source(option, text)
     label = Label(Span(source, 0, len(text)))
-    return SpecError([Diagnostic("bad-option", f"no {what} in `{text}`", label, help=(help_,))])
+    return SpecError(
+        [Diagnostic("bad-option", f"expected a {what}, found `{text}`", label, help=(help_,))]
+    )

@@ -30,11 +30,11 @@ _OPERATORS: Final = {
     "~": "write `not`",
     "/\\": "write `and`",
     "\\/": "write `or`",
-    "->": "write `implies` between terms, and `to` in a type such as `map K to V`",
+    "->": "write `implies` between conditions, and `to` in a type such as `map K to V`",
     "=>": "write `implies`, or `>=` for a comparison",
     "==>": "write `implies`",
-    "<=>": "write `==`, which also compares truth values",
-    "<->": "write `==`, which also compares truth values",
+    "<=>": "write `==`, which also compares Booleans",
+    "<->": "write `==`, which also compares Booleans",
     "=<": "write `<=`",
     "/=": "write `!=`",
     "===": "write `==`",
@@ -42,13 +42,13 @@ _OPERATORS: Final = {
     "<>": "write `!=` for a comparison, and `eventually` in a liveness property",
     "%": "write `mod`",
     "/": "write `div`, which rounds down to a whole number",
-    "**": "multiply as often as needed",
-    "^": "multiply as often as needed",
+    "**": "there is no power operator; write a product such as `x * x`",
+    "^": "there is no power operator; write a product such as `x * x`",
     "...": "write `..` between the ends of a range",
-    "..=": "write `..` between the ends of a range; both ends belong to it",
+    "..=": "write `..` for a range; it includes both ends",
     "::": "write `:` before a type, and `.` before a field",
-    "*=": "write the whole product: `x := x * 2`",
-    "|->": "write `each k in K: t` for a map",
+    "*=": "write the assignment in full: `x := x * 2`",
+    "|->": "to build a map, write `each k in K: value`",
     "|=>": "write `implies`, with `x'` for the value after the step",
     "<<": "write `[` and `]` around a sequence",
     "\\": "write `forall` and `exists` for quantifiers, `union` and `in` for sets, "
@@ -99,10 +99,10 @@ def _character_errors(source: Source) -> Iterator[Diagnostic]:
             lines.add(span.line)
             yield Diagnostic(
                 "control-character",
-                f"a control character, U+{ord(match[0]):04X}",
+                f"control character U+{ord(match[0]):04X} is not allowed",
                 Label(span),
-                notes=("an editor may show nothing for it, or end the line there",),
-                help=("delete it",),
+                notes=("editors may hide this character or show it as a line break",),
+                help=("delete the character",),
             )
     lines.clear()
     for match in _BIDIRECTIONAL.finditer(source.text):
@@ -111,10 +111,13 @@ def _character_errors(source: Source) -> Iterator[Diagnostic]:
             lines.add(span.line)
             yield Diagnostic(
                 "bidirectional-character",
-                f"a character that changes the direction of writing, U+{ord(match[0]):04X}",
+                f"bidirectional text control U+{ord(match[0]):04X} is not allowed",
                 Label(span),
-                notes=("with it, a file can read differently than it is",),
-                help=("remove it, also from comments",),
+                notes=(
+                    "this character can make the displayed code differ from the code that is "
+                    "checked",
+                ),
+                help=("remove the character, even if it is in a comment",),
             )
 
 
@@ -125,18 +128,21 @@ def _token_error(token: RawToken, source: Source, imports: bool) -> Diagnostic |
             return _foreign_symbol(token, at)
         case "string" if not imports:
             return Diagnostic(
-                "text-literal",
-                "a text in quotes",
+                "string-literal",
+                "string literals are not supported",
                 at,
-                notes=("only the path of an `import` is quoted; there are no texts in a model",),
-                help=("name the values in a type, such as `type Colour = Red | Green`",),
+                notes=(
+                    "the language has no string type; quotes are only used for the path of an "
+                    "`import`",
+                ),
+                help=("declare the values as an enum, such as `type Colour = Red | Green`",),
             )
         case "number" if not token.text.isdigit():
             return Diagnostic(
                 "malformed-number",
-                f"`{_shortened(token.text)}` is neither a number nor a name",
+                f"invalid number `{_shortened(token.text)}`",
                 at,
-                notes=("numbers are decimal digits; a name begins with a letter",),
+                notes=("a number has only decimal digits, and a name cannot start with a digit",),
             )
         case "other":
             return _odd_character(token, at)
@@ -146,50 +152,53 @@ def _token_error(token: RawToken, source: Source, imports: bool) -> Diagnostic |
 def _foreign_symbol(token: RawToken, at: Label) -> Diagnostic:
     if token.text in ("//", "/*", "*/"):
         return Diagnostic(
-            "comment-sign",
-            f"`{token.text}` does not begin or end a comment",
+            "comment-syntax",
+            f"`{token.text}` is not comment syntax",
             at,
-            help=("begin each line of a comment with `#`",),
+            help=("start each line of a comment with `#`",),
         )
     if token.text == ";":
         return Diagnostic(
             "semicolon",
-            "a semicolon",
+            "unexpected semicolon",
             at,
-            notes=("a statement ends with its line",),
-            help=("remove it, and put each statement on its own line",),
+            notes=("a statement ends at the end of its line",),
+            help=("remove the semicolon, and put each statement on its own line",),
         )
     if token.text in _OPERATORS:
         return Diagnostic(
             "symbol-of-other-language",
-            f"`{token.text}` is not a symbol of the language",
+            f"unknown operator `{token.text}`",
             at,
             help=(_OPERATORS[token.text],),
         )
-    return Diagnostic("unknown-character", f"`{token.text}` means nothing", at)
+    return Diagnostic("unknown-character", f"unexpected character `{token.text}`", at)
 
 
 def _odd_character(token: RawToken, at: Label) -> Diagnostic | None:
     character = token.text
     if character == '"':
-        return Diagnostic("unclosed-string", "a quotation mark without its partner on the line", at)
+        return Diagnostic("unclosed-string", "missing closing quote", at)
     if _CONTROLS.match(character) or _BIDIRECTIONAL.match(character):
         return None  # reported already
     name = unicodedata.name(character, "").lower()
     code = f"U+{ord(character):04X}"
-    shown = f"`{character}`" if character.isprintable() and not character.isspace() else "a blank"
-    headline = f"{shown} outside a comment ({name or 'unnamed'}, {code})"
+    shown = f"`{character}` " if character.isprintable() and not character.isspace() else ""
+    headline = f"non-ASCII character {shown}({name or 'unnamed'}, {code})"
     if character in _LOOK_ALIKES:
         return Diagnostic("look-alike", headline, at, help=(f"write `{_LOOK_ALIKES[character]}`",))
     if unicodedata.category(character) in ("Zs", "Cf"):
         return Diagnostic(
-            "invisible-character", headline, at, help=("put an ordinary blank, or nothing",)
+            "invisible-character",
+            headline,
+            at,
+            help=("delete the character, or replace it with an ordinary space",),
         )
     return Diagnostic(
         "non-ascii",
         headline,
         at,
-        notes=("names are written in the letters a-z and A-Z, digits and `_`",),
+        notes=("names may contain only the letters a-z and A-Z, digits and `_`",),
     )
 
 
@@ -206,7 +215,7 @@ def _bracket_errors(line: Line, source: Source) -> Iterator[Diagnostic]:
             if not stack:
                 yield Diagnostic(
                     "unmatched-bracket",
-                    f"`{token.text}` closes nothing",
+                    f"unmatched closing bracket `{token.text}`",
                     Label(token.span(source)),
                 )
                 return
@@ -214,7 +223,7 @@ def _bracket_errors(line: Line, source: Source) -> Iterator[Diagnostic]:
             if OPENERS[opener.text] != token.text:
                 yield Diagnostic(
                     "mismatched-bracket",
-                    f"`{token.text}` where `{OPENERS[opener.text]}` has to come first",
+                    f"expected `{OPENERS[opener.text]}`, found `{token.text}`",
                     Label(token.span(source)),
                     (Label(opener.span(source), "opened here"),),
                 )
@@ -225,7 +234,10 @@ def _bracket_errors(line: Line, source: Source) -> Iterator[Diagnostic]:
             "unclosed-bracket",
             f"`{opener.text}` is never closed",
             Label(opener.span(source)),
-            notes=("inside brackets line ends do not count, so what follows was read on",),
+            notes=(
+                "line breaks are ignored inside brackets, so the next lines were read as part "
+                "of this one",
+            ),
             help=(f"add the missing `{OPENERS[opener.text]}`",),
         )
 
@@ -239,7 +251,7 @@ def _indentation_errors(piece: Piece, source: Source) -> Iterator[Diagnostic]:
                 "indented-declaration",
                 f"the first line of the file, `{line.first.text} ...`, is indented",
                 Label(at),
-                help=("begin declarations in the first column",),
+                help=("remove the indentation: declarations start in the first column",),
             )
             return
         if line.indent > columns[-1]:
@@ -252,13 +264,13 @@ def _indentation_errors(piece: Piece, source: Source) -> Iterator[Diagnostic]:
             if line.indent > columns[-1]:
                 yield Diagnostic(
                     "uneven-dedent",
-                    "this line is less indented than the one above, but no block began here",
+                    "indentation does not match any enclosing block",
                     Label(at),
                     notes=(
-                        "blocks are open at column "
+                        "the enclosing blocks start at column "
                         + " and ".join(str(column + 1) for column in columns),
                     ),
-                    help=("align it with the first line of the block that it belongs to",),
+                    help=("align the line with the first line of its block",),
                 )
                 return
 
@@ -267,15 +279,15 @@ def _tab_indent(tabs: list[Span]) -> Diagnostic:
     more = len(tabs) - 1
     return Diagnostic(
         "tab-indent",
-        "a line indented with a tab",
+        "tab used for indentation",
         Label(tabs[0]),
-        notes=(f"there are {more} more of them",) if more > 1 else (),
-        help=("indent with blanks, two for each level",),
+        notes=(f"other lines indented with a tab: {more}",) if more > 1 else (),
+        help=("indent with two spaces per level",),
     )
 
 
 def _too_deep(at: Span, limit: int) -> Diagnostic:
-    return Diagnostic("too-deep", f"nested more than {limit} levels", Label(at))
+    return Diagnostic("too-deep", f"nested more than {limit} levels deep", Label(at))
 
 
 def _shortened(text: str) -> str:

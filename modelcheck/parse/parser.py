@@ -74,8 +74,8 @@ def parse_partly(source: Source, collector: Collector) -> t.File:
         headless = any(d.id == "missing-body" for d in collector.found[reported:])
         unknown_before = not known or headless
     if not layout.pieces and not collector.found:
-        help = ["begin with `protocol Name`, or let `modelcheck new` write a first file"]
-        collector.error("empty-file", "the file declares nothing", Span(source, 0, 0), help=help)
+        help = ["start with `protocol Name`, or create a model with `modelcheck new`"]
+        collector.error("empty-file", "the file has no declarations", Span(source, 0, 0), help=help)
     _protocol_lines(items, collector)
     wrong = [d.primary.span.start for d in collector.errors if d.primary]
     sound = [e for e in items if not any(e.span.start <= at <= e.span.end for at in wrong)]
@@ -134,10 +134,10 @@ def _too_deep(item: t.Node) -> Diagnostic | None:
         if depth > DEEPEST_TERM:
             return Diagnostic(
                 "too-deep",
-                f"nested more than {DEEPEST_TERM} levels",
+                f"expression nested more than {DEEPEST_TERM} levels deep",
                 Label(node.span),
-                notes=("each operator of a long chain is a level",),
-                help=("name parts of it with `let`",),
+                notes=("each operator in a chain counts as one level",),
+                help=("split the expression up with `let`",),
             )
         stack.extend((child, depth + 1) for child in t.children(node))
     return None
@@ -148,9 +148,9 @@ def _protocol_lines(items: Iterable[Item], collector: Collector) -> None:
         if isinstance(item, Protocol) and number > 0:
             collector.error(
                 "protocol-not-first",
-                f"the line `protocol {item.name.name}` after other declarations",
+                f"`protocol {item.name.name}` must be the first declaration",
                 item.span,
-                help=["move it to the top; a file has one such line, or none if it is a library"],
+                help=["move this line to the top; a file has at most one `protocol` line"],
             )
 
 

@@ -31,14 +31,13 @@ class Structure:
                 case t.When() if first is not None:
                     self.collector.error(
                         "guard-after-update",
-                        "a guard after an update",
+                        "guard after an update",
                         _word(statement),
                         labels=[Label(first.span, "first update")],
                         notes=[
-                            "an action is its `when` lines, then its updates:\n\n"
-                            "  action release(c in Client)\n"
-                            "    when server.holder == c\n"
-                            "    server.holder := none"
+                            "all `when` lines of an action come before its updates:\n\n  action "
+                            "release(c in Client)\n    when server.holder == c\n    "
+                            "server.holder := none"
                         ],
                         help=["move the guard above the first update"],
                     )
@@ -47,10 +46,13 @@ class Structure:
                 case t.When() if limit is not None:
                     self.collector.error(
                         "guard-after-limit",
-                        "a `when` after a `limit`",
+                        "`when` after `limit`",
                         _word(statement),
                         labels=[Label(limit.span, "the limit")],
-                        notes=["a limit holds back a step that all `when` lines allow"],
+                        notes=[
+                            "a `limit` applies to steps that all `when` lines allow, so it "
+                            "comes after them"
+                        ],
                         help=["move the limit below the last `when`"],
                     )
                 case t.When() | t.LocalLet():
@@ -64,10 +66,13 @@ class Structure:
             if isinstance(statement, t.When):
                 self.collector.error(
                     "guard-in-block",
-                    f"a guard inside {where}",
+                    f"`when` is not allowed inside {where}",
                     _word(statement),
-                    notes=["a guard decides whether the whole action may happen"],
-                    help=["use `if` for updates that happen only sometimes"],
+                    notes=["a guard decides whether the whole action is enabled"],
+                    help=[
+                        "use `if` for a conditional update, or move the guard to the top of the "
+                        "action"
+                    ],
                 )
 
     def place_name(self, name: t.Identifier, kind: Literal["group", "effect"]) -> None:
@@ -75,10 +80,12 @@ class Structure:
         if name.name in STATEMENTS or (kind == "group" and name.name == "channel"):
             article = "a group" if kind == "group" else "an effect"
             self.collector.error(
-                "statement-word",
-                f"{article} named `{name.name}`",
+                "keyword-as-name",
+                f"{article} cannot be named `{name.name}`",
                 name.span,
-                notes=[f"a line that begins with `{name.name}` is read as that statement"],
+                notes=[
+                    f"a line that starts with `{name.name}` is parsed as a `{name.name}` statement"
+                ],
                 help=[f"choose another name, such as `{name.name}s` or `the_{name.name}`"],
             )
 
@@ -86,29 +93,29 @@ class Structure:
         """Report `at most` on an action: only a fault can have a budget."""
         self.collector.error(
             "bound-on-action",
-            f"the action `{name.name}` has a bound",
+            f"`at most` is not allowed on the action `{name.name}`",
             bound.span,
-            notes=["`at most` limits what the environment does, and an action is the protocol's"],
-            help=["make it a `fault`, or count in a variable and guard the action with it"],
+            notes=["`at most` limits how often a fault happens; it does not apply to actions"],
+            help=["declare a `fault` instead, or add a counter variable and test it in a guard"],
         )
 
     def fair_fault(self, name: t.Identifier, fairness: t.Fairness) -> None:
         """Report a fault that is declared fair: a fault never has to happen."""
         self.collector.error(
             "fair-fault",
-            f"the fault `{name.name}` is declared fair",
+            f"the fault `{name.name}` cannot be fair",
             fairness.span,
-            notes=["a fault may happen, and never has to"],
-            help=["drop `fair`, or make it an `action` if the protocol relies on it"],
+            notes=["a fault may happen, but is never guaranteed to"],
+            help=["remove `fair`, or declare an `action` if the protocol relies on this step"],
         )
 
     def second_faults(self, first: Span, second: Span) -> None:
         """Report a second `faults` line in a check."""
         self.collector.error(
-            "second-faults-line",
-            "two `faults` lines in one check",
+            "duplicate-faults-line",
+            "a check can have only one `faults` line",
             second,
-            labels=[Label(first, "first one")],
+            labels=[Label(first, "first `faults` line")],
             help=["put all budgets on one line, separated by commas"],
         )
 
@@ -116,10 +123,10 @@ class Structure:
         """Report a check that has no `expect` line."""
         self.collector.error(
             "missing-expect",
-            f"the check `{name.name}` expects nothing",
+            f"the check `{name.name}` has no `expect` line",
             name.span,
-            notes=["a check passes when everything came out as its `expect` line says"],
-            help=["end it with `expect holds`, or with a list such as `expect P fails`"],
+            notes=["a check passes if its results match its `expect` line"],
+            help=["end the check with `expect holds`, or with a list such as `expect P fails`"],
         )
 
     def number(self, digits: str, span: Span) -> int:
@@ -130,7 +137,7 @@ class Structure:
             return int(digits)
         self.collector.error(
             "int-too-large",
-            "a number outside 64 bits",
+            "integer literal does not fit in 64 bits",
             span,
             notes=[f"the largest number is {LARGEST_LITERAL - 1}"],
         )

@@ -32,12 +32,13 @@ def axes(file: ResolvedFile) -> tuple[Axis, ...]:
         if not _is_listable(type_):
             collector.error(
                 "axis-values",
-                f"the values of the axis `{each.name}` cannot be listed",
+                f"cannot enumerate the values of the axis `{each.name}`",
                 each.span,
                 notes=(
-                    f"a matrix tries every value of an axis, and at most {_MOST_VALUES} of them",
+                    "`modelcheck matrix` tries every value of an axis, and allows at most "
+                    f"{_MOST_VALUES} values",
                 ),
-                help=("give it the type `bool`, a type with names for values, or a range",),
+                help=("give the axis the type `bool`, an enum or a range with constant bounds",),
             )
             continue
         found.append(Axis(each.name, tuple(show(type_, value) for value in values_of(type_))))

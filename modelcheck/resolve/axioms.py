@@ -50,8 +50,8 @@ def _validate_line(axiom: Axiom, part: Term, collector: Collector) -> None:
     if value is not None and not value:
         collector.error(
             "axiom-false",
-            f"the axiom `{axiom.name}` is false for what is set",
+            f"the axiom `{axiom.name}` is false for these settings",
             part.span,
-            labels=(Label(axiom.span, "assumed by every proof of the file"),),
-            help=("set values for which it is true, or weaken the axiom",),
+            labels=(Label(axiom.span, "every proof in the file assumes this"),),
+            help=("choose settings that satisfy the axiom, or weaken the axiom",),
         )

@@ -40,22 +40,23 @@ class CheckTable:
                 if first is not each:
                     self.collector.error(
                         "duplicate-check",
-                        f"two checks are called `{each.name.name}`",
+                        f"duplicate check `{each.name.name}`",
                         each.name.span,
-                        labels=(Label(first.name.span, "the first"),),
-                        help=("name each check after what it shows",),
+                        labels=(Label(first.name.span, "first declared here"),),
+                        help=("rename one of the checks",),
                     )
             for name, kind, span in self._properties_of(each):
                 if name in self.properties:
                     self.collector.error(
                         "duplicate-property",
-                        f"two properties are called `{name}`",
+                        f"duplicate property `{name}`",
                         span,
-                        labels=(Label(self.properties[name][1], "the first"),),
+                        labels=(Label(self.properties[name][1], "first declared here"),),
                         help=(
-                            "give the second instance a name of its own: `use T(...) as Name`"
+                            "give the second instance its own name: `use T(...) as Name`"
                             if isinstance(each, tree.Use)
-                            else "rename one, or make them one: lines of a body are a conjunction",
+                            else "rename one, or merge them: the lines of a property are joined "
+                            "by `and`",
                         ),
                     )
                     continue
@@ -108,11 +109,13 @@ class CheckTable:
                 others = [each for each in self.checks if each != check.name.name]
                 self.collector.error(
                     "unknown-like",
-                    f"no check `{name}` to be like",
+                    f"unknown check `{name}`",
                     check.like.span,
                     help=(
                         hint(
-                            name, others, "there is no other check; let this one set its own values"
+                            name,
+                            others,
+                            "the file has no other check; remove `like` and set the values here",
                         ),
                     ),
                 )
@@ -123,10 +126,10 @@ class CheckTable:
                 circles.update(seen)
                 self.collector.error(
                     "like-cycle",
-                    f"the check `{name}` is like itself",
+                    f"the check `{name}` inherits from itself through `like`",
                     check.like.span,
-                    notes=(f"the way round: {' -> '.join([*seen[seen.index(name) :], name])}",),
-                    help=("let one of them set its own values",),
+                    notes=(f"the cycle is {' -> '.join([*seen[seen.index(name) :], name])}",),
+                    help=("remove `like` from one of these checks",),
                 )
                 return
             seen.append(name)
@@ -158,8 +161,8 @@ class CheckTable:
                 "set-twice",
                 f"`{name.name}` is set twice",
                 name.span,
-                labels=(Label(seen[name.name], "first here"),),
-                help=("keep the value that is meant",),
+                labels=(Label(seen[name.name], "first set here"),),
+                help=("remove one of the two settings",),
             )
         seen[name.name] = name.span
 
@@ -173,9 +176,9 @@ class CheckTable:
         names = self.settable()
         collector.error(
             "unknown-setting",
-            f"no parameter or sort `{name.name}` to set",
+            f"unknown parameter or sort `{name.name}`",
             name.span,
-            help=(hint(name.name, names, "the file declares neither parameters nor sorts"),),
+            help=(hint(name.name, names, "the file declares no parameters or sorts"),),
         )
         return False
 
@@ -191,15 +194,15 @@ class CheckTable:
                 f"`{name.name}` is an action, not a fault",
                 name.span,
                 labels=(Label(action.name.span, "declared here"),),
-                notes=("budgets bound what the environment may do",),
-                help=("declare it as a `fault`, or guard it by a parameter",),
+                notes=("only faults have budgets",),
+                help=("declare it as a `fault`, or limit it with a guard and a parameter",),
             )
             return False
         collector.error(
             "unknown-fault",
-            f"no fault `{name.name}`",
+            f"unknown fault `{name.name}`",
             name.span,
-            help=(hint(name.name, faults, "the file declares no fault"),),
+            help=(hint(name.name, faults, "the file declares no faults"),),
         )
         return False
 
@@ -219,9 +222,9 @@ class CheckTable:
         if found is None:
             self.collector.error(
                 "unknown-property",
-                f"no property `{expected.name}`",
+                f"unknown property `{expected.name}`",
                 expected.path[0].span.to(expected.path[-1].span),
-                help=(hint(expected.name, self.properties, "the file declares none"),),
+                help=(hint(expected.name, self.properties, "the file declares no properties"),),
             )
             return
         kind, span = found
@@ -229,22 +232,22 @@ class CheckTable:
         if kind in ("safety", "reachable") and verdict in ("blocks", "livelocks"):
             self.collector.error(
                 "safety-blocks",
-                f"`{expected.name}` is no liveness property: it holds or fails",
+                f"`{expected.name}` is not a liveness property, so it cannot block or livelock",
                 _verdict(expected),
                 labels=(Label(span, "declared here"),),
-                help=("expect `fails`",),
+                help=("write `fails` instead",),
             )
         if kind == "reachable" and verdict == "fails" and expected.steps is not None:
             self.collector.error(
                 "unreachable-steps",
-                f"`{expected.name}` fails in no number of steps",
+                f"a step count cannot be expected for `{expected.name}`",
                 _verdict(expected),
                 labels=(Label(span, "declared here"),),
                 notes=(
-                    "a `reachable` property fails if no state satisfies it, "
-                    "and then there is no trace",
+                    "a `reachable` property fails if no state satisfies it, so the failure has "
+                    "no trace",
                 ),
-                help=("expect `fails` alone",),
+                help=("write `fails` without a number of steps",),
             )
 
     # --- values ---------------------------------------------------------------------

@@ -252,11 +252,11 @@ def _validate_shape(file: tree.File, collector: Collector) -> None:
                     tree.Constraint: "constraint",
                 }[type(each)]
                 collector.error(
-                    "second-block",
-                    f"a second {what}",
+                    "duplicate-block",
+                    f"duplicate {what}",
                     _first_line(each.span),
-                    labels=(Label(_first_line(first.span), "the first"),),
-                    help=("join the two into one",),
+                    labels=(Label(_first_line(first.span), "first declared here"),),
+                    help=("merge the two into one",),
                 )
     if file.protocol is not None and not any(
         isinstance(d, tree.State) or _names_part(d) for d in file.declarations
@@ -265,7 +265,7 @@ def _validate_shape(file: tree.File, collector: Collector) -> None:
             "no-state",
             f"the protocol `{file.protocol.name}` has no state",
             file.protocol.span,
-            help=("declare its variables in a `state` block, under the groups that hold them",),
+            help=("add a `state` block that declares groups and their variables",),
         )
 
 
@@ -283,13 +283,13 @@ def _validate_library(file: tree.File, collector: Collector) -> None:
             if isinstance(each, kind):
                 collector.error(
                     "not-in-library",
-                    f"{words} in a library",
+                    f"{words} is not allowed in a library",
                     _first_line(each.span),
                     notes=(
                         "a file without a `protocol` line is a library of types, `let`s, "
                         "effects, templates and objects",
                     ),
-                    help=("begin the file with `protocol Name`",),
+                    help=("start the file with `protocol Name`",),
                 )
                 return
 
@@ -338,9 +338,12 @@ class _Loader:
         except NotAModelFile:
             self.collector.error(
                 "not-a-model-file",
-                f"`{declared.path}` does not lead to a `.model` file",
+                f"`{declared.path}` is not a `.model` file",
                 declared.path_span,
-                notes=("only a `.model` file is read; for a link, the name of its target counts",),
+                notes=(
+                    "only `.model` files can be imported; for a symbolic link, the name of its "
+                    "target counts",
+                ),
                 help=("give the imported file a name that ends in `.model`",),
             )
             self.broken.add(module.source.path)
@@ -351,13 +354,16 @@ class _Loader:
             close = near(_stem(declared.path), stems)
             self.collector.error(
                 "no-such-import",
-                f"no file `{declared.path}`",
+                f"cannot find the imported file `{declared.path}`",
                 declared.path_span,
-                notes=("the path is relative to the importing file, then to the shipped `specs/`",),
+                notes=(
+                    "the path is looked up relative to the importing file, and then in the "
+                    "bundled `specs/`",
+                ),
                 help=(
                     f"did you mean {listing([stems[each] for each in close], 'or')}?"
                     if close
-                    else "check the path; it ends in `.model`",
+                    else "check the path; it must end in `.model`",
                 ),
             )
             self.broken.add(module.source.path)
@@ -366,10 +372,10 @@ class _Loader:
         if source.path in self.open:
             self.collector.error(
                 "import-cycle",
-                f"`{declared.path}` imports this file in turn",
+                f"circular import of `{declared.path}`",
                 declared.path_span,
-                notes=(f"the way round: {' -> '.join([*self.open, source.path])}",),
-                help=("move what both need into a third file",),
+                notes=(f"the cycle is {' -> '.join([*self.open, source.path])}",),
+                help=("move the shared declarations into a third file",),
             )
             self.broken.add(module.source.path)
             return
@@ -409,13 +415,13 @@ class _Loader:
             names.append(imported.protocol)
         self.collector.error(
             "unknown-import",
-            f"`{declared.path}` has no `{name.name}` to import",
+            f"`{declared.path}` does not declare `{name.name}`",
             name.span,
             notes=("types, `let`s, effects, templates, objects and protocols can be imported",),
             subject=name.name,
             help=(
                 did_you_mean(name.name, names)
-                or (f"it has {listing(names[:8])}" if names else "it declares none of these"),
+                or (f"it declares {listing(names[:8])}" if names else "it declares none of these"),
             ),
         )
 
@@ -436,8 +442,8 @@ class _Loader:
     def _clash(self, what: str, old: Span, name: tree.Identifier) -> None:
         self.collector.error(
             "import-clash",
-            f"`{what}` is imported and declared here as well",
+            f"`{what}` is both imported and declared in this file",
             name.span,
-            labels=(Label(old, "the other"),),
-            help=("rename the one in this file",),
+            labels=(Label(old, "the other declaration"),),
+            help=("rename the declaration in this file",),
         )

@@ -178,7 +178,7 @@ class _Instance:
             for number in range(sort.size or 0)
             if (name := show(sort, number)) in used
         }
-        scope = Scope(self.module, Site("a term that is shown", ghosts=True))
+        scope = Scope(self.module, Site("a displayed expression", ghosts=True))
         for name, member in members.items():
             scope = scope.bind(name, Bound(member.type, term.span))
         made = self.terms.term(term, scope)
@@ -223,9 +223,9 @@ class _Instance:
         if bound < 0:
             self.collector.error(
                 "negative-budget",
-                f"a budget of {bound}",
+                f"a fault budget must not be negative, but is {bound}",
                 budget.bound.span,
-                help=("give a number from 0 up, or `any`",),
+                help=("write a number that is 0 or more, or `any`",),
             )
             return
         budgets[budget.fault.name] = bound

@@ -133,10 +133,13 @@ class Closing:
             count = None if isinstance(written, tree.Comprehension) else len(written.items)
             self.collector.error(
                 "sort-size",
-                f"the sort `{entity.name}` is set to a collection",
+                f"the sort `{entity.name}` must be set to a number, not a collection",
                 setting.value.span,
                 labels=(Label(entity.span, "declared here"),),
-                notes=("members of a sort are interchangeable, and the tool names them",),
+                notes=(
+                    "the members of a sort are interchangeable, and modelcheck names them "
+                    "automatically",
+                ),
                 help=(f"set it to its number of members: `{entity.name} = {count or 2}`",),
             )
             return NOTHING
@@ -152,10 +155,10 @@ class Closing:
             return Sort(entity.name, size, self.stems.get(entity.name, entity.name.lower()))
         self.collector.error(
             "sort-size",
-            f"a sort of {size} members",
+            f"invalid sort size {size}",
             span,
             labels=(Label(entity.span, "declared here"),),
-            help=("give it at least one member and at most 64",),
+            help=("use a size from 1 to 64",),
         )
         return NOTHING
 
@@ -165,10 +168,10 @@ class Closing:
             return
         self.collector.error(
             "unset-sort",
-            f"the check `{self.declared.name.name}` gives the sort `{entity.name}` no size",
+            f"the check `{self.declared.name.name}` does not set the size of `{entity.name}`",
             self.declared.name.span,
             labels=(Label(entity.span, "declared here"),),
-            help=(f"add `{entity.name} = 2` to its settings",),
+            help=(f"add `{entity.name} = 2` to the check",),
         )
 
     def _reject_unset_in_proof(
@@ -177,20 +180,23 @@ class Closing:
         name = entity.name
         self.collector.error(
             "unset-in-proof",
-            f"{self._block} neither sets `{name}` nor leaves it open",
+            f"{self._block} does not set `{name}` or list it after `for any`",
             self.declared.name.span,
             labels=(Label(entity.span, label),),
-            help=(f"prove it `for any {name}`, or for one value: `with {setting}`",),
+            help=(
+                f"write `for any {name}` to cover every value, or `with {setting}` for one value",
+            ),
         )
 
     def _reject_open(self, name: str, part: core.Term | Type, declared: Span, span: Span) -> None:
         on = dependence(part)
         self.collector.error(
-            "open-setting",
-            f"whether `{name}` may be set to this depends on `{on}`, which the proof leaves open",
+            "for-any-setting",
+            f"cannot check the range of `{name}`: it depends on `{on}`, which has no fixed value "
+            "in this proof",
             span,
             labels=(Label(declared, "declared here"),),
-            help=(f"name `{name}` after `for any` too, or set `{on}`",),
+            help=(f"list `{name}` after `for any` too, or set `{on}`",),
         )
 
     # --- parameters -----------------------------------------------------------------
@@ -260,19 +266,21 @@ class Closing:
                 f"`{entity.name}` is set to {shown_misfit(*outside)}",
                 span,
                 labels=(Label(entity.span, "declared here"),),
-                help=("set a value of the parameter's type, or widen the type",),
+                help=("choose a value within the parameter's type, or widen the type",),
                 subject=outside[1],
             )
 
     def _reject_unset_parameter(self, entity: ParameterEntity, own: bool) -> None:
         if isinstance(self.declared, tree.Proof) and own:
-            self._reject_unset_in_proof(entity, "it has no default", f"{entity.name} = ...")
+            self._reject_unset_in_proof(
+                entity, "declared without a default", f"{entity.name} = ..."
+            )
             return
         self.collector.error(
             "unset-parameter",
             f"{self._block} does not set `{entity.name}`",
             self.declared.name.span,
-            labels=(Label(entity.span, "it has no default"),),
+            labels=(Label(entity.span, "declared without a default"),),
             help=(
                 f"add `{entity.name} = ...` to its settings"
                 if own

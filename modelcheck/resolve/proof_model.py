@@ -199,9 +199,12 @@ class _Proving:
                 assert goal.span is not None
                 self.collector.error(
                     "lemma-is-goal",
-                    f"the lemma `{lemma.name}` says what `{goal.name}` says",
+                    f"the lemma `{lemma.name}` is the same as the goal `{goal.name}`",
                     used.span,
-                    labels=(Label(goal.span, "to be proved with it"),),
-                    notes=("goals are assumed before a step as lemmas are",),
-                    help=("leave it out after `using`, or state what else must be known",),
+                    labels=(Label(goal.span, "the goal"),),
+                    notes=(
+                        "an induction already assumes its goals before each step, so the lemma "
+                        "adds nothing",
+                    ),
+                    help=("remove it from `using`, or change it to state an additional fact",),
                 )

@@ -22,8 +22,8 @@ _KINDS: dict[type, str] = {
     tree.AlwaysPossible: "an `always possible` property",
     tree.Liveness: "a liveness property",
     tree.Refines: "a refinement",
-    tree.Linearizable: "a claim about operations",
-    tree.SequentiallyConsistent: "a claim about operations",
+    tree.Linearizable: "a consistency property",
+    tree.SequentiallyConsistent: "a consistency property",
     tree.Step: "a `step` property",
 }
 
@@ -58,10 +58,10 @@ class ProofTable:
         if first is not proof:
             self.collector.error(
                 "duplicate-proof",
-                f"two proofs are called `{proof.name.name}`",
+                f"duplicate proof `{proof.name.name}`",
                 proof.name.span,
-                labels=(Label(first.name.span, "the first"),),
-                help=("name each proof after what it claims",),
+                labels=(Label(first.name.span, "first declared here"),),
+                help=("rename one of the proofs",),
             )
 
     def _named_by(self, each: tree.AnyDeclaration) -> Iterator[tuple[str, Named]]:
@@ -101,21 +101,24 @@ class ProofTable:
         seen: dict[str, Span] = {}
         for each in proof.generalised:
             if each.name in seen:
-                self._open_and_more(each, seen[each.name], "is left open twice")
+                self._open_and_more(each, seen[each.name], "is listed twice after `for any`")
             elif self.checks.validate_setting_name(each, self.collector):
                 seen[each.name] = each.span
         for setting in proof.settings:
             if setting.name.name in seen:
                 first = seen[setting.name.name]
-                self._open_and_more(setting.name, first, "is left open and set")
+                self._open_and_more(setting.name, first, "is both listed after `for any` and set")
 
     def _open_and_more(self, name: tree.Identifier, first: Span, what: str) -> None:
         self.collector.error(
-            "open-and-set",
+            "for-any-conflict",
             f"`{name.name}` {what}",
             name.span,
-            labels=(Label(first, "left open here"),),
-            help=("a proof is for any value of a parameter, or for one: keep one of the two",),
+            labels=(Label(first, "listed here"),),
+            help=(
+                "a proof covers either any value of a parameter or one value; remove one of the "
+                "two",
+            ),
         )
 
     def _goal(self, goal: tree.Goal) -> None:
@@ -130,28 +133,31 @@ class ProofTable:
                 self._reject_goal(name, declared, span, ranked=goal.rank is not None)
         if goal.k is not None and goal.k < 1:
             self.collector.error(
-                "no-induction",
-                "an induction over no step",
+                "zero-step-induction",
+                "`k-induction` needs at least one step",
                 goal.span,
-                help=("give the number of steps in a row that are assumed good, from 1 up",),
+                help=("give the number of consecutive steps to assume: 1 or more",),
             )
         for each in goal.using:
             self._used(each, goals)
 
     def _reject_goal(self, name: str, declared: Named, span: Span, *, ranked: bool) -> None:
         method = "rank" if ranked else "induction"
-        note = "an induction goes over steps: invariants and `step` properties"
-        advice = "judge it in a check, which searches a finite instance"
+        note = "induction proves only invariants and `step` properties"
+        advice = "verify it with a `check`, which searches a finite instance"
         if isinstance(declared, tree.Liveness):
-            advice = f"say what falls until the goal is reached: `{name} by rank ...`"
+            advice = (
+                f"give a ranking function that decreases until the goal is reached: `{name} by "
+                "rank ...`"
+            )
         elif isinstance(declared, tree.Invariant | tree.Step):
             advice = f"write `{name} by induction`"
         self.collector.error(
             "not-provable",
-            f"`{name}` is {_KINDS[type(declared)]}, which no {method} proves",
+            f"`{name}` is {_KINDS[type(declared)]} and cannot be proved by {method}",
             span,
             labels=(Label(_declared_at(declared), "declared here"),),
-            notes=("a rank proves liveness properties" if ranked else note,),
+            notes=("a ranking function proves only liveness properties" if ranked else note,),
             help=(advice,),
         )
 
@@ -159,11 +165,14 @@ class ProofTable:
         if used.name in goals:
             self.collector.error(
                 "lemma-is-goal",
-                f"`{used.name}` is to be proved, and used for it",
+                f"`{used.name}` is both a goal and a lemma of this proof",
                 used.span,
-                labels=(Label(goals[used.name], "to be proved"),),
-                notes=("goals are assumed before a step as lemmas are",),
-                help=("leave it out after `using`",),
+                labels=(Label(goals[used.name], "the goal"),),
+                notes=(
+                    "an induction already assumes its goals before each step, so the lemma adds "
+                    "nothing",
+                ),
+                help=("remove it from `using`",),
             )
             return
         declared = self._find(used.name, used.span, {**self.named, **self.axioms})
@@ -171,10 +180,13 @@ class ProofTable:
             return
         self.collector.error(
             "not-a-lemma",
-            f"`{used.name}` is {_KINDS[type(declared)]}, and says nothing of one state",
+            f"`{used.name}` is {_KINDS[type(declared)]} and cannot be used as a lemma",
             used.span,
             labels=(Label(_declared_at(declared), "declared here"),),
-            notes=("a lemma strengthens what is known of the state before a step",),
+            notes=(
+                "a lemma is a condition on a single state, which the proof assumes before each "
+                "step",
+            ),
             help=("use a `lemma` or an `invariant`",),
         )
 
@@ -183,11 +195,12 @@ class ProofTable:
             return among[name]
         self.collector.error(
             "unknown-goal",
-            f"no property or lemma `{name}` to prove or use",
+            f"unknown property or lemma `{name}`",
             span,
             help=(
                 did_you_mean(name, [*self.named, *self.axioms])
-                or "goals are invariants, `step` and liveness properties; `using` names lemmas",
+                or "a goal is an invariant, a `step` property or a liveness property; `using` "
+                "lists lemmas",
             ),
         )
         return None
@@ -198,11 +211,13 @@ class ProofTable:
         if constraints:
             collector.error(
                 "proof-under-constraint",
-                f"the proof `{proof.name.name}` stands in a file with a constraint",
+                f"the proof `{proof.name.name}` cannot be combined with a `constraint`",
                 proof.name.span,
                 labels=(Label(constraints[0].span, "the constraint"),),
-                notes=("a proof speaks of every state, and a constraint leaves states out",),
-                help=("bound what may happen by a `limit` instead, or drop the proof",),
+                notes=(
+                    "a proof covers every reachable state, but a constraint excludes some of them",
+                ),
+                help=("bound the model with a `limit` instead, or remove the proof",),
             )
 
     # --- values ---------------------------------------------------------------------

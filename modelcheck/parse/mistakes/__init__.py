@@ -10,12 +10,13 @@ from __future__ import annotations
 from typing import Final
 
 from modelcheck.diagnostics import Diagnostic
-from modelcheck.parse.mistakes import blocks, foreign, signs, starts, terms
-from modelcheck.parse.mistakes.situation import DEDENT, LINE_END, Rule, Situation, examples
+from modelcheck.parse.mistakes import blocks, foreign, signs, starts, temporal, terms
+from modelcheck.parse.mistakes.situation import DEDENT, Rule, Situation, examples
 
 RULES: Final[tuple[Rule, ...]] = (
     blocks.unexpected_indent,
     blocks.missing_body,
+    temporal.unsupported_form,
     foreign.foreign,
     blocks.lone_else,
     blocks.indented_declaration,
@@ -28,7 +29,7 @@ RULES: Final[tuple[Rule, ...]] = (
     signs.equals,
     signs.colons,
     signs.element_types,
-    terms.range_as_term,
+    terms.range_as_value,
     terms.relations,
     terms.prefixes,
     terms.operators,
@@ -50,12 +51,12 @@ def diagnose(situation: Situation) -> Diagnostic:
 
 
 def _not_understood(s: Situation) -> Diagnostic:
-    place = f"`{s.found}`" if s.found else LINE_END
+    place = f"`{s.found}`" if s.found else "end of line"
     wanted = sorted(s.accepted - {DEDENT})
     statement = s.head if s.in_body and s.head not in ("operation", "state") else ""
     note = examples(s.declaration, statement)
     if 0 < len(wanted) <= 4:
         shown = [w if " " in w else f"`{w}`" for w in wanted]
-        note = f"what can stand here is {' or '.join(shown)}\n\n{note}"
+        note = f"expected {' or '.join(shown)}\n\n{note}"
     after = f" after `{s.before}`" if s.before else ""
-    return s.report("syntax", f"{place} does not fit{after}", note=note)
+    return s.report("syntax", f"unexpected {place}{after}", note=note)

@@ -25,11 +25,11 @@ def missing_body(s: Situation) -> Diagnostic | None:
     acts = s.declaration in ("action", "fault", "fair", "strongly")
     return s.report(
         "missing-body",
-        f"nothing belongs to `{f'{header.first.text} {name}'.strip()}`",
+        f"`{f'{header.first.text} {name}'.strip()}` has no body",
         at=header.first,
         note=examples(s.declaration, header.first.text if header.indent else ""),
-        help="indent the lines that belong to it"
-        + ("; an action that changes nothing says `when true`" if acts else ""),
+        help="add the body on indented lines below"
+        + ("; for an action that changes nothing, write `when true`" if acts else ""),
     )
 
 
@@ -39,11 +39,11 @@ def unexpected_indent(s: Situation) -> Diagnostic | None:
         return None
     return s.report(
         "unexpected-indent",
-        f"the line `{s.head} ...` is indented for no reason",
+        f"unexpected indentation before `{s.head}`",
         at=s.line.first,
-        note="a line goes on in the next one if it ends in an operator, `,`, `:` or `=`, "
-        "or inside brackets",
-        help="align it with the line above, or end that line in an operator",
+        note="a line continues on the next one only inside brackets, or if it ends in an "
+        "operator, `,`, `:` or `=`",
+        help="align this line with the one above, or end that line with an operator",
     )
 
 
@@ -52,23 +52,23 @@ def lone_else(s: Situation) -> Diagnostic | None:
     if s.where == "line end" and "else" in s.accepted:
         return s.report(
             "if-without-else",
-            "a term `if ... then ...` without `else`",
+            "`if` expression without `else`",
             label="`else` is missing here",
-            help="say what the value is otherwise; for an update that happens only sometimes, "
-            "begin a line with `if`",
+            help="add `else` and a value; for a conditional update, use an `if` statement on "
+            "its own line",
         )
     if s.where == "line end" and s.before == "else":
         return s.report(
             "line-ends-in-else",
-            "a line that ends in `else`",
+            "expected an expression after `else`",
             at=s.token,
-            note="the next line is not read as its continuation",
-            help="put the term after `else` on the same line",
+            note="a line that ends in `else` does not continue on the next line",
+            help="put the expression on the same line as `else`",
         )
     if s.index == 0 and s.found in ("else", "elif"):
         return s.report(
             "else-without-if",
-            f"`{s.found}` without an `if` above it",
+            f"`{s.found}` without a matching `if`",
             help=f"align `{s.found}` with its `if`",
         )
     return None
@@ -85,7 +85,7 @@ def indented_declaration(s: Situation) -> Diagnostic | None:
         "indented-declaration",
         f"the declaration `{s.head} ...` is indented",
         at=s.line.first,
-        help=f"begin `{s.head}` in the first column",
+        help=f"remove the indentation before `{s.head}`",
     )
 
 
@@ -98,22 +98,23 @@ def body_on_header_line(s: Situation) -> Diagnostic | None:
     ):
         return s.report(
             "brace-block",
-            "a block in braces",
-            note="braces are for sets; lines that belong together are indented alike",
-            help="remove the braces, and indent the block by two",
+            "blocks use indentation, not braces",
+            note="braces are only used for sets",
+            help="remove the braces, and indent the block by two spaces",
         )
     if s.found == ":" and LINE_END in s.accepted and _ends_physical_line(s):
         return s.report(
             "colon-before-block",
-            "a colon before an indented block",
+            "unexpected colon before an indented block",
             help="remove the colon",
         )
     if s.found == "then" and s.head in ("if", "elif") and LINE_END in s.accepted:
         return s.report(
             "then-in-statement",
-            "`then` in an `if` statement",
-            note="`if ... then ... else` is a term; the statement is followed by indented lines",
-            help="put the update on the next line, indented",
+            "an `if` statement does not take `then`",
+            note="`if ... then ... else` is an expression; an `if` statement is followed by an "
+            "indented block",
+            help="remove `then`, and put the update on the next line, indented",
         )
     headed = s.declaration in EXAMPLES and "\n" in EXAMPLES[s.declaration]
     starts = s.found in STATEMENTS or s.found == ":" or (s.word() and s.after in UPDATES | {"."})
@@ -131,8 +132,8 @@ def body_on_header_line(s: Situation) -> Diagnostic | None:
     ):
         return s.report(
             "same-line-body",
-            f"the body of `{s.declaration}` begins on its first line",
-            label="its own line, indented",
+            f"the body of `{s.declaration}` must start on a new line",
+            label="move this to its own line, indented",
             note=examples(s.declaration),
         )
     return None
@@ -144,15 +145,15 @@ def trailing(s: Situation) -> Diagnostic | None:
     if s.before == "," and (closes or s.where == "line end" or s.where == "dedent"):
         return s.report(
             "trailing-comma",
-            "a comma with nothing after it",
+            "trailing comma",
             at=s.line.tokens[s.index - 1],
             help="remove the comma",
         )
     if s.before == "(" and s.found == ")":
         return s.report(
             "empty-parentheses",
-            "nothing between parentheses",
-            help="leave the parentheses out, or fill them",
+            "empty parentheses",
+            help="remove the parentheses, or add the missing contents",
         )
     return None
 

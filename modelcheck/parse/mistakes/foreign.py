@@ -5,12 +5,15 @@ from __future__ import annotations
 from modelcheck.diagnostics import Diagnostic, near, pattern_for
 from modelcheck.parse.mistakes.situation import UPDATES, UPPER, Situation
 
-_CHOOSE = "choose in the head, `action a(x in S)`; `the x in S: P` is the only one with P"
+_CHOOSE = (
+    "for any value, add a parameter: `action a(x in S)`; for the only value that satisfies P, "
+    "write `the x in S: P`"
+)
 _WITH_BINDINGS = ("type", "use", "template", "object", "linearizable", "sequentially")
 _BINDERS = {
     "choose": _CHOOSE,
     "pick": _CHOOSE,
-    "any": "write `exists x in S: P`; to take any one, choose it in the head: `action a(x in S)`",
+    "any": "write `exists x in S: P`; to pick any value, add a parameter: `action a(x in S)`",
     "all": "write `forall x in S: P`",
 }
 
@@ -30,7 +33,9 @@ def foreign(s: Situation) -> Diagnostic | None:
         and not s.word(UPPER)
         and not near(s.found, ["possible", "eventually"])
     ):
-        return _answer(s, 0, "`always P`", "write `invariant Name`, and P alone on the line below")
+        return _answer(
+            s, 0, "`always P`", "write `invariant Name`, with the condition P on the next line"
+        )
     is_field = words[s.index - 2 : s.index - 1] in (["("], [","]) and s.before[:1].islower()
     if (
         called[:1].isupper()
@@ -39,7 +44,8 @@ def foreign(s: Situation) -> Diagnostic | None:
         and s.declaration not in _WITH_BINDINGS
     ):
         advice = (
-            f"give the fields of `{called}` in their order; `r with ({s.before} = ...)` changes one"
+            f"pass the fields of `{called}` in order, without names; to change one field, write "
+            f"`r with ({s.before} = ...)`"
         )
         return _answer(s, s.index - 1, "a named argument", advice)
     if s.found == "|" and s.wants_term and "|" in words[s.index + 2 :] and s.declaration != "type":
@@ -50,9 +56,14 @@ def foreign(s: Situation) -> Diagnostic | None:
     if is_statement and (s.word() or s.found.isdigit()) and pattern_for(s.head):
         return _answer(s, 0, f"`{s.head}`", pattern_for(s.head))
     if s.found in ("subseteq", "issubset") and "subset" in s.accepted:
-        return _answer(s, s.index, f"`{s.found}`", "write `subset`; it allows equal sets")
+        return _answer(
+            s, s.index, f"`{s.found}`", "write `subset`, which is also true for equal sets"
+        )
     if s.declaration == "proof" and s.before == "without" and s.word():
-        advice = f"leave the rule out for one call: `modelcheck prove FILE --without {s.found}`"
+        advice = (
+            "remove the named rule on the command line: `modelcheck prove FILE --without "
+            f"{s.found}`"
+        )
         return _answer(s, s.index - 1, "`without` in a proof", advice)
     if (s.before, s.found) == ("else", "if"):
         return _answer(s, s.index - 1, "`else if`", "write `elif`")
@@ -60,6 +71,4 @@ def foreign(s: Situation) -> Diagnostic | None:
 
 
 def _answer(s: Situation, at: int, what: str, ours: str) -> Diagnostic:
-    return s.report(
-        "other-language", f"{what} is written otherwise here", at=s.line.tokens[at], help=ours
-    )
+    return s.report("other-language", f"{what} is not supported", at=s.line.tokens[at], help=ours)

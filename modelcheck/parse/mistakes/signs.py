@@ -33,17 +33,17 @@ def names(s: Situation) -> Diagnostic | None:
         return None
     if s.found == "_":
         return s.report(
-            "blank-as-name",
-            "`_` where a name is declared or referred to",
-            note="`_` stands for a value that is not needed: in a pattern, after `on`, "
-            "and in the head of a binding",
+            "underscore-as-name",
+            "`_` cannot be used as a name",
+            note="`_` ignores a value; it is only allowed in a pattern, after `on`, and among "
+            "the parameters of a template argument",
             help="choose a name",
         )
     if s.found in RESERVED and (s.accepted == names or s.after in (":", "=", "(", "in", ",", ")")):
         return s.report(
             "reserved-word",
-            f"the reserved word `{s.found}` used as a name",
-            note="reserved: " + " ".join(sorted(RESERVED)),
+            f"`{s.found}` is a reserved word and cannot be used as a name",
+            note="the reserved words are: " + " ".join(sorted(RESERVED)),
             help=f"choose another name, such as `{s.found}_` or `{s.found}s`",
         )
     missing = s.found in _CONNECTORS and s.accepted <= {LOWER, UPPER}
@@ -52,8 +52,8 @@ def names(s: Situation) -> Diagnostic | None:
             case = {frozenset([LOWER]): " lower-case", frozenset([UPPER]): "n upper-case"}
             return s.report(
                 "missing-name",
-                f"no name after `{s.before}`",
-                note=f"a{case.get(names, '')} name belongs here",
+                f"expected a name after `{s.before}`",
+                note=f"a{case.get(names, '')} name is required here",
             )
         return None
     return _case_of_name(s, names)
@@ -70,8 +70,7 @@ def _case_of_name(s: Situation, names: frozenset[str]) -> Diagnostic | None:
         return None
     return s.report(
         "case-of-name",
-        f"`{s.found}` where a name with {'a lower' if wanted == 'lower' else 'an upper'}-case "
-        "first letter belongs",
+        f"`{s.found}` must start with {'a lower' if wanted == 'lower' else 'an upper'}-case letter",
         note=note,
         help=f"write `{other}`",
     )
@@ -88,7 +87,7 @@ def lower_constructor(s: Situation) -> Diagnostic | None:
         return None
     return s.report(
         "case-of-name",
-        f"`{s.before}` where a name with an upper-case first letter belongs",
+        f"`{s.before}` must start with an upper-case letter",
         at=s.line.tokens[s.index - 1],
         note=UPPER_THINGS,
         help=f"write `{upper_case(s.before)}`",
@@ -108,9 +107,9 @@ def each_basic(s: Situation) -> Diagnostic | None:
     example = wanted.get(s.found, "type Index = 0..3")
     return s.report(
         "each-key",
-        f"`each` over `{s.found}{'..' if s.after == '..' else ''}`",
+        f"`each` needs a named type, found `{s.found}{'..' if s.after == '..' else ''}`",
         note="`each` takes a sort, a named enum or a named range",
-        help=f"declare a type, such as `{example}`, and name it after `each`",
+        help=f"declare a type, such as `{example}`, and write its name after `each`",
     )
 
 
@@ -124,8 +123,8 @@ def second_on_line(s: Situation) -> Diagnostic | None:
         return None
     return s.report(
         "missing-comma",
-        f"nothing stands between `{s.before}` and `{s.found}`",
-        help="write a comma between them",
+        f"missing comma between `{s.before}` and `{s.found}`",
+        help="add a comma between them",
     )
 
 
@@ -135,29 +134,29 @@ def equals(s: Situation) -> Diagnostic | None:
         return None
     if s.found == "=" and s.accepted >= UPDATES:
         return s.report(
-            "equals-for-becomes",
-            "`=` in an update",
-            note="`:=` gives a place its value after the step, `==` compares, and `=` defines",
-            help="write `:=`, or begin the line with `when` and write `==` for a guard",
+            "equals-in-assignment",
+            "an assignment uses `:=`, not `=`",
+            note="`:=` assigns a value, `==` compares two values, and `=` is for definitions",
+            help="write `:=` to assign; for a guard, start the line with `when` and write `==`",
         )
     if s.found in (":=", "==") and ("=" in s.accepted or s.split):
         return s.report(
-            "definition-sign",
-            f"`{s.found}` where something is defined",
-            help="write a single `=` in declarations, settings and bindings",
+            "definition-operator",
+            f"a definition uses `=`, not `{s.found}`",
+            help="write a single `=` in declarations, settings and named arguments",
         )
     if s.found in ("=", ":=") and COMPARISONS & s.accepted:
         return s.report(
             "assignment-for-equality",
-            f"`{s.found}` inside a term",
-            note="a term has no effect; `==` asks whether two values are equal",
+            f"`{s.found}` cannot be used inside an expression",
+            note="an expression cannot assign; `==` tests whether two values are equal",
             help="write `==`",
         )
     if s.found in ("+=", "-=") and LINE_END in s.accepted and s.head in STATEMENTS:
         return s.report(
-            "update-after-term",
-            f"an update on the line of `{s.head}`",
-            help="put the update on a line of its own",
+            "update-on-same-line",
+            f"unexpected update on the same line as `{s.head}`",
+            help="put the update on its own line",
         )
     return None
 
@@ -167,17 +166,17 @@ def colons(s: Situation) -> Diagnostic | None:
     if s.found == ":" and "in" in s.accepted and ":" not in s.accepted and s.before[:1].isalpha():
         return s.report(
             "colon-for-in",
-            f"`{s.before} : ...` where a choice is made",
-            note="`in` chooses a member of a type or set; `:` gives the type of a parameter, "
-            "field or variable",
+            f"expected `in` after `{s.before}`, found `:`",
+            note="`in` ranges over the values of a type or set; `:` declares the type of a "
+            "parameter, field or variable",
             help=f"write `{s.before} in ...`",
         )
     if s.found == "in" and ":" in s.accepted and "(" in s.accepted | {"("} and s.in_header:
         return s.report(
             "in-for-colon",
-            f"`{s.before} in ...` where a parameter is declared",
-            note="it is given a value by the caller, so it has a type and is not a choice",
-            help=f"write `{s.before}: ...` with a type",
+            f"expected `:` after `{s.before}`, found `in`",
+            note="this parameter gets its value from the caller, so it is declared with a type",
+            help=f"write `{s.before}: ` followed by the type",
         )
     if ":" in s.accepted and s.found in ("=", ")", ",", "", "==", ":=") and not s.wants_term:
         if "in" in s.accepted or COMPARISONS & s.accepted:
@@ -188,16 +187,17 @@ def colons(s: Situation) -> Diagnostic | None:
     if s.declaration == "state" and s.found == ":" and s.accepted == {LINE_END}:
         return s.report(
             "variable-without-group",
-            f"the variable `{s.before}` belongs to nobody",
+            f"the variable `{s.before}` is not in a group",
             at=s.line.tokens[s.index - 1],
-            note="variables stand under the name of their owner:\n\n" + indented(EXAMPLES["state"]),
-            help="put the name of a group above it, and indent it",
+            note="every variable is declared in a group, which names its owner:\n\n"
+            + indented(EXAMPLES["state"]),
+            help="add a group name above the variable, and indent the variable under it",
         )
     if s.declaration == "type" and s.found == "," and "|" in s.accepted:
         return s.report(
             "comma-for-bar",
-            "a comma between the alternatives of a type",
-            help="separate them with `|`",
+            "variants are separated by `|`, not by a comma",
+            help="replace the comma with `|`",
         )
     return None
 
@@ -206,10 +206,10 @@ def missing_type(s: Situation, name: str) -> Diagnostic:
     """Build the diagnostic for a name that is declared without a type."""
     return s.report(
         "missing-type",
-        f"`{name}` has no type",
+        f"missing type for `{name}`",
         note="types are written after a colon: `count: 0..MAX`, `holder: Node?`, "
         "`seen: set of Node`",
-        help=f"write `{name}: ` and its type",
+        help=f"write `{name}: ` followed by its type",
     )
 
 
@@ -218,9 +218,9 @@ def element_types(s: Situation) -> Diagnostic | None:
     if s.before == "?" and s.found == "?":
         return s.report(
             "nested-option",
-            "an option of an option",
+            "optional types cannot be nested",
             note="`none` would have two meanings",
-            help="use a type with three forms instead",
+            help="declare a union with three variants instead",
         )
     # In the place of an element, `set` is read as a name that begins a range.
     if ".." in s.accepted and (
@@ -228,9 +228,9 @@ def element_types(s: Situation) -> Diagnostic | None:
     ):
         return s.report(
             "nested-type",
-            f"`{s.before}` inside another type",
+            f"`{s.before}` cannot be nested inside another type",
             at=s.line.tokens[s.index - 1],
-            note="an element is a name, an option such as `T?`, or a range",
-            help="name the inner type with `type`, and use the name",
+            note="an element type must be a type name, an optional type such as `T?`, or a range",
+            help="declare the inner type with `type`, and use its name here",
         )
     return None

@@ -152,12 +152,12 @@ Rule: TypeAlias = Callable[[Situation], Diagnostic | None]
 
 
 LOWER_THINGS: Final = (
-    "groups, variables, fields, binders, `let`s, actions, effects and checks begin with a "
+    "names of groups, variables, fields, `let`s, actions, effects and checks start with a "
     "lower-case letter"
 )
 UPPER_THINGS: Final = (
-    "types, constructors, parameters, sorts, properties, templates, objects and proofs begin "
-    "with an upper-case letter"
+    "names of types, variants, parameters, sorts, properties, templates, objects and proofs "
+    "start with an upper-case letter"
 )
 
 
@@ -166,7 +166,7 @@ def examples(declaration: str, statement: str = "") -> str:
     statement = {"elif": "if", "else": "if"}.get(statement, statement)
     if statement and declaration in BODIES:
         example = STATEMENT_EXAMPLES.get(statement, STATEMENT_EXAMPLES["update"])
-        return f"such lines look so:\n\n{indented(example)}"
+        return f"for example:\n\n{indented(example)}"
     example = EXAMPLES.get(declaration, "")
     word = {
         "fair": "action",
@@ -174,7 +174,7 @@ def examples(declaration: str, statement: str = "") -> str:
         "always": "always possible",
         "sequentially": "sequentially consistent",
     }.get(declaration, declaration)
-    return f"`{word}` is written so:\n\n{indented(example)}" if example else ""
+    return f"example of `{word}`:\n\n{indented(example)}" if example else ""
 
 
 def indented(text: str) -> str:

@@ -39,9 +39,9 @@ def statements(s: Situation) -> Diagnostic | None:
     if s.index == 1 and s.accepted >= UPDATES and (s.word() or s.found in ("(", "{")):
         return s.report(
             "unknown-statement",
-            f"no statement begins with `{s.head}`",
+            f"unknown statement `{s.head}`",
             at=s.line.first,
-            note="a line of a body is an update, an effect, or begins with one of "
+            note="a statement is an update or a call of an effect, or starts with one of: "
             + " ".join(sorted(STATEMENTS)),
             help=f"did you mean {listing(known, 'or')}?" if known else "",
         )
@@ -49,10 +49,10 @@ def statements(s: Situation) -> Diagnostic | None:
     starts = s.index == 0 and "when" in s.accepted and s.where == "token"
     if bare or starts:
         return s.report(
-            "bare-term",
-            "a line that is a term, and neither tests nor changes anything",
+            "expression-as-statement",
+            "expected a statement, found an expression",
             at=s.line.first,
-            help="begin it with `when` if it is a guard, or write `:=` if it is an update",
+            help="start the line with `when` for a guard, or use `:=` for an assignment",
         )
     return None
 
@@ -75,23 +75,23 @@ def expectations(s: Situation) -> Diagnostic | None:
         known = [verdict for verdict, others in _OTHER_VERDICTS.items() if s.found in others]
         return s.report(
             "unknown-verdict",
-            f"`{s.found}` is not a verdict",
-            note="a property `holds`, `fails`, `blocks` or `livelocks`",
+            f"unknown verdict `{s.found}`",
+            note="the verdicts are `holds`, `fails`, `blocks` and `livelocks`",
             help=did_you_mean(known or near(s.found, _OTHER_VERDICTS)),
         )
     alone = [v for v, others in _OTHER_VERDICTS.items() if s.before in (v, *others)]
     if alone:
         return s.report(
             "missing-name",
-            f"`{s.before}` stands without the name of a property",
+            f"expected a property name before `{s.before}`",
             at=s.line.tokens[s.index - 1],
-            help=f"say which property {alone[0]}: `P {alone[0]}`",
+            help=f"name the property: `P {alone[0]}`",
         )
     return s.report(
         "missing-verdict",
-        f"nothing is said about `{s.before}`",
+        f"expected a verdict after `{s.before}`",
         at=s.line.tokens[s.index - 1],
-        note="beside `holds` and counts, a verdict follows the name of a property",
+        note="in an `expect` line, each property name is followed by its expected verdict",
         help=f"write `{s.before} holds`, `{s.before} fails`, `{s.before} blocks` or "
         f"`{s.before} livelocks`",
     )
@@ -121,30 +121,30 @@ def unknown_start(source: Source, piece: Piece) -> Diagnostic:
     if word in STATEMENTS | INNER and word not in ("volatile", "ghost", "each", "channel"):
         return Diagnostic(
             "misplaced-keyword",
-            f"`{word}` begins no declaration",
+            f"`{word}` is not allowed at the top level",
             at,
-            notes=(f"`{word}` begins a line inside a declaration",),
-            help=("indent the line, so that it belongs to the declaration above it",),
+            notes=(f"`{word}` can only be used inside a declaration",),
+            help=("indent the line to make it part of the declaration above",),
         )
     if UPDATES & set(texts) or (len(texts) > 1 and texts[1] == "."):
         return Diagnostic(
             "statement-in-first-column",
-            "a statement in the first column",
+            "statement outside an action",
             at,
-            notes=("only declarations begin in the first column",),
-            help=("indent it by two, so that it belongs to the action above it",),
+            notes=("only declarations start in the first column",),
+            help=("indent the statement by two spaces to make it part of the action above",),
         )
     if pattern := pattern_for(word):
-        return Diagnostic(
-            "other-language", f"`{word}` is written otherwise here", at, help=(pattern,)
-        )
+        return Diagnostic("other-language", f"`{word}` is not supported", at, help=(pattern,))
     known = [w for w, others in _FOREIGN_DECLARATIONS.items() if word.lower() in others]
     known = known or near(word, DECLARATIONS)
     shown = word if len(word) <= 30 else word[:27] + "..."
     return Diagnostic(
         "unknown-keyword",
-        f"no declaration begins with `{shown}`",
+        f"expected a declaration, found `{shown}`",
         at,
-        notes=() if known else ("declarations begin with " + " ".join(sorted(DECLARATIONS)),),
+        notes=()
+        if known
+        else ("a declaration starts with one of: " + " ".join(sorted(DECLARATIONS)),),
         help=(did_you_mean(known[:4]),) if known else (),
     )

@@ -29,9 +29,9 @@ def operators(s: Situation) -> Diagnostic | None:
         previous = s.line.tokens[s.index - 1]
         return s.report(
             "doubled-operator",
-            f"`{s.found}` directly after `{s.before}`",
+            f"unexpected `{s.found}` after `{s.before}`",
             labels=[(previous, "")],
-            help="remove one of the two, or write what belongs between them",
+            help="remove one of the operators, or add an operand between them",
         )
     ends = s.where in ("line end", "dedent") or s.found in (")", "]", "}", ",", ":", "then", "else")
     if infix_found or (
@@ -42,9 +42,9 @@ def operators(s: Situation) -> Diagnostic | None:
         place = "before" if infix_found else "after"
         return s.report(
             "missing-operand",
-            f"nothing stands to the {side} of `{operator}`",
+            f"missing operand to the {side} of `{operator}`",
             at=None if infix_found or s.where == "token" else s.line.tokens[s.index - 1],
-            help=f"write the term that belongs {place} `{operator}`",
+            help=f"add an expression {place} `{operator}`",
         )
     return None
 
@@ -53,36 +53,37 @@ def prefixes(s: Situation) -> Diagnostic | None:
     """Diagnose a quantifier, `if` or `not` that needs parentheses."""
     if s.found in PREFIXES | {"not"} and s.wants_term and s.before:
         extent = (
-            "it reaches as far right as it can"
+            "it extends as far to the right as possible"
             if s.found != "not"
-            else ("`not` binds less tightly than comparison")
+            else ("`not` has lower precedence than comparisons")
         )
         return s.report(
             "needs-parentheses",
-            f"`{s.found}` directly after `{s.before}`",
-            note=f"a term that begins with `{s.found}` stands alone, last in a connective, "
-            f"or in parentheses, since {extent}",
-            help=f"put the whole term `{s.found} ...` in parentheses",
+            f"`{s.found}` needs parentheses after `{s.before}`",
+            note=f"an expression that starts with `{s.found}` cannot be an operand here, because "
+            f"{extent}",
+            help=f"put the whole expression `{s.found} ...` in parentheses",
         )
     if s.found in PREFIXES and s.declaration == "liveness" and s.index == 0:
         return s.report(
             "quantifier-before-temporal",
-            f"`{s.found}` around a temporal property",
-            note="only `forall` may stand around `~>` and `eventually`",
+            f"`{s.found}` cannot enclose a temporal formula",
+            note="only `forall` can enclose `~>` and `eventually`",
             help=f"put `({s.found} ...)` in parentheses on the left of `~>`",
         )
     return None
 
 
-def range_as_term(s: Situation) -> Diagnostic | None:
+def range_as_value(s: Situation) -> Diagnostic | None:
     """Diagnose a range `a..b` that is used as an expression."""
     if s.found != "..":
         return None
     return s.report(
-        "range-as-term",
-        "a range inside a term",
-        note="a range is a type, the domain of a binder, or a part of a sequence `s[i..j]`",
-        help="compare with both ends, or give the range a name with `type`",
+        "range-as-value",
+        "a range cannot be used as a value",
+        note="a range can be used as a type, after `in` in a quantifier or parameter, or in a "
+        "slice `s[i..j]`",
+        help="compare with both ends, or declare the range with `type` and use its name",
     )
 
 
@@ -96,23 +97,25 @@ def relations(s: Situation) -> Diagnostic | None:
                 return _compared_inside(s, earlier, aggregate)
             return s.report(
                 "chained-comparison",
-                f"`{s.found}` after the comparison with `{earlier.text}`",
+                f"comparisons cannot be chained: `{s.found}` follows `{earlier.text}`",
                 labels=[(earlier, "")],
-                note="a comparison yields true or false and is not compared further",
+                note="the result of a comparison can only be compared again if it is in "
+                "parentheses",
                 help="write two comparisons joined by `and`, or use parentheses",
             )
     if s.before == "is" or (s.before == "not" and "some" in s.accepted):
         if s.word(LOWER) and "some" in s.accepted and s.found not in RESERVED:
             return s.report(
                 "case-of-name",
-                f"`{s.found}` where a name with an upper-case first letter belongs",
-                note="after `is` stands a constructor, `some(x)` or `none`; " + UPPER_THINGS,
-                help=f"write `{upper_case(s.found)}`, or `==` to compare with a variable",
+                f"`{s.found}` must start with an upper-case letter",
+                note="`is` must be followed by a variant, `some(x)` or `none`; " + UPPER_THINGS,
+                help=f"write `{upper_case(s.found)}`, or use `==` to compare with a variable",
             )
+        found = f"`{s.found}`" if s.found else LINE_END
         return s.report(
             "not-a-pattern",
-            f"`{s.found or LINE_END}` after `{s.before}`",
-            note="a pattern is a constructor such as `Leading(t, _)`, `some(x)` or `none`",
+            f"expected a pattern after `{s.before}`, found {found}",
+            note="a pattern is a variant such as `Leading(t, _)`, or `some(x)`, or `none`",
             help="use `==` to compare with a value",
         )
     return None
@@ -125,9 +128,10 @@ def _compared_inside(s: Situation, earlier: RawToken, aggregate: RawToken) -> Di
         whole = f"{aggregate.text} ..."
     return s.report(
         "chained-comparison",
-        f"`{s.found}` after the comparison with `{earlier.text}`",
+        f"comparisons cannot be chained: `{s.found}` follows `{earlier.text}`",
         labels=[(earlier, "")],
-        note=f"what stands after `:` belongs to the `{aggregate.text}`, as far right as it can",
+        note=f"the body of `{aggregate.text}` starts after `:` and extends as far to the right "
+        "as possible",
         help=f"put the `{aggregate.text}` in parentheses: `({whole}) {s.found} ...`",
     )
 
@@ -173,29 +177,30 @@ def temporal(s: Situation) -> Diagnostic | None:
     if temporal and s.declaration not in ("liveness", "always"):
         return s.report(
             "temporal-outside-liveness",
-            f"the temporal `{s.found if s.found == '~>' else s.before}` in `{s.declaration}`",
+            f"`{s.found if s.found == '~>' else s.before}` cannot be used in `{s.declaration}`",
             at=None if s.found == "~>" else s.line.tokens[s.index - 1],
-            note="an `invariant` is about single states, a `step` about pairs of them",
-            help="state it as a `liveness` property",
+            note="temporal operators describe whole runs; an `invariant` describes one state, "
+            "and a `step` property one step",
+            help="declare a `liveness` property instead",
         )
     if s.declaration != "liveness" or s.in_header or "~>" not in s.accepted:
         return None
     if s.found == "implies":
         return s.report(
             "implies-before-leads-to",
-            "`implies` where a temporal property begins",
-            note="the left of `~>` is a term without `implies`",
-            help="write `p ~> q` for `whenever p, then or later q`, or put the implication in "
-            "parentheses",
+            "`implies` needs parentheses in a liveness property",
+            note="the left side of `~>` cannot contain `implies` outside parentheses",
+            help='write `p ~> q` for "whenever p is true, q is eventually true", or put the '
+            "implication in parentheses",
         )
     if s.where == "line end":
         return s.report(
             "not-temporal",
-            "a liveness property about a single state",
+            "liveness property without a temporal operator",
             at=s.line.first,
             note=examples("liveness"),
-            help="say when it has to happen: with `~>`, `eventually` or `always eventually`, "
-            "or make it an `invariant`",
+            help="add `~>`, `eventually` or `always eventually`; if the condition must be true "
+            "in every state, declare an `invariant`",
         )
     return None
 
@@ -208,7 +213,7 @@ def shared_domain(s: Situation) -> Diagnostic | None:
     while len(rest) > 2 and rest[0].text == "," and rest[1].text.isidentifier():
         names.append(rest[1].text)
         rest = rest[2:]
-    help = "give each name a domain of its own: `n in Node, m in Node`"
+    help = "give each name its own `in`: `n in Node, m in Node`"
     if len(rest) > 1 and rest[0].text == "in" and len(names) <= 4:
         domain = rest[1].text
         help = "write `" + ", ".join(f"{name} in {domain}" for name in names) + "`"
@@ -216,8 +221,8 @@ def shared_domain(s: Situation) -> Diagnostic | None:
             help = "write `" + ", ".join(f"{name} in ..." for name in names) + "`"
     return s.report(
         "missing-word",
-        f"`in` is missing after `{s.before}`",
-        note="each name has a domain of its own",
+        f"expected `in` after `{s.before}`",
+        note="each name needs its own `in`",
         help=help,
     )
 
@@ -227,8 +232,8 @@ def missing_words(s: Situation) -> Diagnostic | None:
     if "then" in s.accepted and s.found != "then" and "if" in {t.text for t in s.line.tokens}:
         return s.report(
             "missing-then",
-            "an `if` in a term without `then`",
-            note="as a term: `if a then b else c`",
+            "`if` expression without `then`",
+            note="an `if` expression is written `if a then b else c`",
             help="add `then` after the condition",
         )
     if (
@@ -240,9 +245,9 @@ def missing_words(s: Situation) -> Diagnostic | None:
     ):
         return s.report(
             "missing-bracket",
-            f"no parentheses after `{s.before}`",
+            f"expected `(` after `{s.before}`",
             note=examples(s.declaration),
-            help="put what follows the name in parentheses, empty ones if there is nothing",
+            help="put the parameters or arguments in parentheses; write `()` if there are none",
         )
     begins_term = s.word() or s.found[:1].isdigit() or s.found in OPENERS or s.found in PREFIXES
     ended = s.before[:1].isalnum() or s.before in (")", "]", "}", "'", "?", "_")
@@ -251,22 +256,22 @@ def missing_words(s: Situation) -> Diagnostic | None:
         if opener is not None and "," in s.accepted:
             return s.report(
                 "missing-comma",
-                f"nothing stands between `{s.before}` and `{s.found}`",
-                labels=[(opener, "in here")],
+                f"missing comma between `{s.before}` and `{s.found}`",
+                labels=[(opener, "inside these brackets")],
                 help="separate them with a comma, or join them with an operator",
             )
         return s.report(
             "missing-operator",
-            f"nothing joins `{s.before}` and `{s.found}`",
-            help="write the operator between them, or begin a new line",
+            f"missing operator between `{s.before}` and `{s.found}`",
+            help="add an operator between them, or start a new line",
         )
     accepted = {steps(s.before)} if s.accepted == STEPS else s.accepted
     words = [a for a in accepted if a.isidentifier()]
     if len(accepted) == 1 and len(words) == 1:
         return s.report(
             "missing-word",
-            f"`{words[0]}` is missing after `{s.before}`",
-            note="a choice is written `x in domain where P`"
+            f"expected `{words[0]}` after `{s.before}`",
+            note="write `x in S`, optionally followed by `where` and a condition"
             if words == ["in"]
             else examples(s.declaration),
             help=f"add `{words[0]}`",

@@ -32,7 +32,9 @@ def share_fairness(group: tree.FairGroup, actions: list[Action], collector: Coll
     for each in group.actions:
         if each.name not in numbers:
             help_ = hint(each.name, numbers)
-            collector.error("unknown-action", f"no action `{each.name}`", each.span, help=(help_,))
+            collector.error(
+                "unknown-action", f"unknown action `{each.name}`", each.span, help=(help_,)
+            )
             continue
         action = actions[numbers[each.name]]
         per = _positions(group.fairness, each.name, action.binders, collector)
@@ -40,13 +42,21 @@ def share_fairness(group: tree.FairGroup, actions: list[Action], collector: Coll
             types.add(tuple(identity(action.binders[position].type) for position in per))
         if action.fault:
             _reject_action(
-                each, "is a fault", "leave it out: a fault never has to happen", collector
+                each,
+                "is a fault and cannot be fair",
+                "remove it from the list: a fault is never guaranteed to happen",
+                collector,
             )
         elif action.fairness is not None:
-            _reject_action(each, "is fair already", "ask fairness of an action once", collector)
+            _reject_action(
+                each,
+                "is already fair",
+                "declare the fairness of an action in only one place",
+                collector,
+            )
         elif len(types) > 1:
-            advice = "let the arguments after `per` go through the same types"
-            _reject_action(each, "has arguments of other types", advice, collector)
+            advice = "give the parameters named after `per` the same types in all listed actions"
+            _reject_action(each, "has `per` parameters of different types", advice, collector)
         fairness = Fairness(group.fairness.strong, per, among)
         actions[numbers[each.name]] = evolve(action, fairness=fairness)
 
@@ -64,9 +74,9 @@ def _positions(
         if each.name not in names:
             collector.error(
                 "unknown-per",
-                f"`{action}` has no argument `{each.name}`",
+                f"`{action}` has no parameter `{each.name}`",
                 each.span,
-                help=("`per` names arguments of the action's own header",),
+                help=("`per` must name parameters of the action",),
             )
     return tuple(names.index(each.name) for each in per if each.name in names)
 
@@ -76,20 +86,21 @@ def _warn_of_wide_fairness(
 ) -> None:
     for written, binder in zip(declared.binders, binders, strict=True):
         if isinstance(binder.domain, core.Subsets | core.Interval):
-            what = "a subset" if isinstance(binder.domain, core.Subsets) else "a position"
+            what = "a subset" if isinstance(binder.domain, core.Subsets) else "an index"
             others = [b.name for b in binders if b is not binder]
             collector.error(
                 "fairness-per-choice",
-                f"fairness is asked for each choice of {what}, `{binder.name}`",
+                f"fairness applies separately to each value of `{binder.name}`, which is {what}",
                 written.span,
                 notes=(
-                    "that each single choice is taken again and again is more than a "
-                    "scheduler can promise",
+                    "this assumes that every single value is eventually chosen, which a real "
+                    "scheduler does not guarantee",
                 ),
                 help=(
-                    f"name the arguments that matter: `fair per {', '.join(others)} action`"
+                    f"name only the parameters that need fairness: `fair per {', '.join(others)} "
+                    "action`"
                     if others
-                    else f"ask it of the whole action: `fair one of {declared.name.name}`",
+                    else f"make the action fair as a whole: `fair one of {declared.name.name}`",
                 ),
                 severity=Severity.WARNING,
             )

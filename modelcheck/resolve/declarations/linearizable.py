@@ -91,12 +91,12 @@ class Objects:
             ]
             self.collector.error(
                 "unknown-object-type",
-                f"no object `{claim.object.name}`",
+                f"unknown object `{claim.object.name}`",
                 claim.object.span,
                 help=(
                     did_you_mean(claim.object.name, objects)
                     or (
-                        f"there is {listing(objects)}; others are imported"
+                        f"this file has {listing(objects)}; other objects must be imported"
                         if objects
                         else 'import it: `import "register.model" (Register)`'
                     ),
@@ -156,9 +156,9 @@ class Objects:
         if result is not None and not written.returns:
             self.collector.error(
                 "operation-without-result",
-                f"`{operation.name.name}` returns nothing",
+                f"`{operation.name.name}` has a result type but no `returns`",
                 operation.name.span,
-                help=("say what it answers: `returns t`; or drop the result's type",),
+                help=("add `returns` with a value, or remove the result type",),
             )
         names = (parameter.name.name for parameter in operation.parameters)
         return Operation(

@@ -66,13 +66,13 @@ class Markers:
             close = near(name, self.objects)
             self.collector.error(
                 "unknown-object",
-                f"no object is called `{name}`",
+                f"unknown object `{name}`",
                 call.object.span,
                 help=(
                     f"did you mean {listing(close or self.objects, 'or')}?"
                     if self.objects
-                    else f"declare what its operations must look like: "
-                    f"`linearizable {name}: Register(...)`",
+                    else f"declare the object and its specification: `linearizable {name}: "
+                    "Register(...)`",
                 ),
             )
         else:
@@ -99,17 +99,17 @@ class Markers:
         # equal values of these can have different types.
         if isinstance(who.type, Option):
             self.collector.error(
-                "option-unopened",
-                f"{describe(who.type)} where a caller is wanted",
+                "optional-not-unwrapped",
+                f"expected a caller, found {describe(who.type)}",
                 written.span,
-                help=("match it first: `is some(x)` binds `x` to its value",),
+                help=("unwrap the optional value first: `is some(x)` binds `x` to it",),
             )
         elif isinstance(who.type, Set | Bag | Seq | Map):
             self.collector.error(
                 "type-mismatch",
-                f"{describe(who.type)} where a caller is wanted",
+                f"expected a caller, found {describe(who.type)}",
                 written.span,
-                help=("a caller is a member of a sort, a number, a bool or a value of a union",),
+                help=("a caller is a member of a sort, a number, a Boolean or a value of a union",),
             )
         if not is_number(who.type) or who.type.declared is not None:
             return who
@@ -138,9 +138,9 @@ class Markers:
         if types and not any(agree(result.type, each) for each in (*types, *items)):
             self.collector.error(
                 "type-mismatch",
-                f"{describe(result.type)} where the result of an operation is wanted",
+                f"no operation returns {describe(result.type)}",
                 value.span,
-                notes=("operations return " + " or ".join(map(describe, types)),),
+                notes=("the operations return " + " or ".join(map(describe, types)),),
             )
         return result
 
@@ -167,5 +167,5 @@ class Markers:
                 f"not {len(call.arguments)}",
                 call.span,
                 labels=(Label(declared.name.span, "declared here"),),
-                help=("give one argument for each parameter of the operation",),
+                help=("pass one argument for each parameter of the operation",),
             )

@@ -102,10 +102,10 @@ class Part:
         own = [each for each in self.groups if each.kind != "each"]
         for group in own[1:]:
             collector.error(
-                "second-block",
-                "a second group in a part, beside those of `each`",
+                "duplicate-block",
+                "a module can have only one group besides its `each` groups",
                 group.name.span,
-                help=("keep its variables in one group, which gets the name after `as`",),
+                help=("put these variables in one group; it takes the name given after `as`",),
             )
         for name in (variable.name for group in own for variable in group.variables):
             if (other := module.lower.get(name.name)) and not isinstance(other, GroupEntity):
@@ -141,8 +141,8 @@ def declare_parts(module: Module, collector: Collector) -> None:
         own = [each for each in part.groups if each.kind != "each"]
         if name.name[0].isupper():
             collector.error(
-                "unnamed-part",
-                f"the part `{part.template.name}` needs a lower-case name",
+                "unnamed-module",
+                f"the module `{part.template.name}` needs a lower-case name",
                 name.span,
                 help=(f"end the line with `as {part.template.name.lower()}`",),
             )

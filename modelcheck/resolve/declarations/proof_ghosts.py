@@ -37,10 +37,13 @@ def validate_proof_ghosts(parts: Sequence[object], module: Module, collector: Co
     for span in spans:
         collector.error(
             "proof-ghost",
-            "a check would depend on a variable that only proofs have",
+            "a check cannot depend on a `proof` variable",
             span,
-            notes=("it begins with one value; only lemmas, and the updates of such, read it",),
-            help=("declare it `ghost` instead of `proof`",),
+            notes=(
+                "a `proof` variable has a single initial value, and only lemmas and updates of "
+                "other `proof` variables may read it",
+            ),
+            help=("declare the variable `ghost` instead of `proof`",),
         )
 
 

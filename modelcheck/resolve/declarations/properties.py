@@ -114,10 +114,12 @@ class Properties:
         if differ and reads.result is not None:
             self.collector.error(
                 "type-mismatch",
-                "`result` has several types here",
+                "`result` has more than one possible type here",
                 reads.result,
-                notes=("the steps return " + " or ".join(dict.fromkeys(map(describe, returned))),),
-                help=("name actions that return one type after `on`",),
+                notes=(
+                    "the actions return " + " or ".join(dict.fromkeys(map(describe, returned))),
+                ),
+                help=("after `on`, list only actions that return the same type",),
             )
         return StepProperty(
             name,
@@ -139,16 +141,16 @@ class Properties:
                     "repeated-binding",
                     f"`{each.name}` is bound twice",
                     each.span,
-                    label="and again here",
-                    labels=(Label(names[each.name].span, "bound here"),),
-                    help=("give the second one another name and compare the two with `==`",),
+                    label="bound again here",
+                    labels=(Label(names[each.name].span, "first bound here"),),
+                    help=("rename the second one, and compare the two with `==`",),
                 )
             elif each.name != "_":
                 names[each.name] = Bound(NOTHING, each.span)
         if action not in self.arguments:
             self.collector.error(
                 "unknown-action",
-                f"no action or fault `{action}`",
+                f"unknown action or fault `{action}`",
                 event.action.span,
                 help=(hint(action, self.arguments),),
             )
@@ -162,8 +164,8 @@ class Properties:
                 f"`{action}` takes {number_of(len(arguments), 'argument')}, not {len(event.names)}",
                 event.span,
                 help=(
-                    f"write `{action}({', '.join(name for name, _ in arguments)})`, "
-                    "with `_` for one that does not matter",
+                    f"write `{action}({', '.join((name for name, _ in arguments))})`; use `_` to "
+                    "ignore an argument",
                 ),
             )
             return None, names
@@ -190,14 +192,16 @@ class Properties:
         if not same:
             self.collector.error(
                 "event-names",
-                "the events of one property bind different names",
+                "the actions after `on` bind different names",
                 event.span,
-                labels=(Label(first_event.span, "the first event"),),
+                labels=(Label(first_event.span, "the first action"),),
                 notes=(
-                    "the property is read with the arguments of whichever action takes the step",
+                    "the property is evaluated with the arguments of whichever action takes the "
+                    "step",
                 ),
                 help=(
-                    "bind the same names, of the same types, in every event; `_` for the others",
+                    "bind the same names, with the same types, for every action; use `_` for "
+                    "other arguments",
                 ),
             )
         return joined
@@ -214,11 +218,11 @@ class Properties:
                 if reads.state is not None:
                     self.collector.error(
                         "temporal-domain",
-                        "the domain of a temporal `forall` reads the state",
+                        "the `forall` of a liveness property cannot range over the state",
                         reads.state,
-                        notes=("the choice is made once, for the whole of a behaviour",),
+                        notes=("its values are chosen once, for the whole run",),
                         help=(
-                            "go through a type, and put the condition left of `~>`: "
+                            "range over a type, and put the condition on the left of `~>`: "
                             "`forall m in Msg: m in net ~> ...`",
                         ),
                     )
@@ -255,7 +259,7 @@ class Properties:
             ]
             self.collector.error(
                 "unknown-template",
-                f"no template `{use.template.name}`",
+                f"unknown template `{use.template.name}`",
                 use.template.span,
                 subject=use.template.name,
                 help=(
@@ -347,12 +351,14 @@ def bind_parameters(
     for binding in bindings:
         if binding.name.name not in known:
             collector.error(
-                "unknown-binding",
+                "unknown-argument",
                 f"`{what}` has no parameter `{binding.name.name}`",
                 binding.name.span,
                 help=(
                     did_you_mean(binding.name.name, known)
-                    or (f"its parameters are {listing(known)}" if known else "it takes none"),
+                    or (
+                        f"its parameters are {listing(known)}" if known else "it has no parameters"
+                    ),
                 ),
             )
     for parameter in parameters:
@@ -360,8 +366,8 @@ def bind_parameters(
         found = given.get(name)
         if found is None:
             collector.error(
-                "missing-binding",
-                f"`{what}` needs `{name}`",
+                "missing-argument",
+                f"missing argument `{name}` for `{what}`",
                 at,
                 labels=(Label(parameter.span, "declared here"),),
                 help=(f"add `{_head(parameter)} = ...` in the parentheses",),
@@ -409,7 +415,9 @@ def _bind_one(
                 or binding.parameters is None
                 or len(binding.parameters) != len(parameter.parameters)
             ):
-                given = "a function of other parameters" if _functional(binding) else "a value"
+                given = (
+                    "a function with different parameters" if _functional(binding) else "a value"
+                )
                 _kind(collector, binding, parameter, given)
                 open_parameters((parameter,), instance, terms)
                 return
@@ -443,11 +451,11 @@ def _kind(
 ) -> None:
     wanted = "a function" if isinstance(parameter, tree.FunctionParameter) else "a value"
     collector.error(
-        "binding-kind",
-        f"`{binding.name.name}` stands for {wanted}, and is bound to {given}",
+        "argument-kind",
+        f"expected {wanted} for `{binding.name.name}`, found {given}",
         binding.span,
         labels=(Label(parameter.span, "declared here"),),
-        help=(f"write `{_head(parameter)} = ...`, with a term after `=`",),
+        help=(f"write `{_head(parameter)} = ...`, with an expression after `=`",),
     )
 
 
@@ -461,7 +469,7 @@ def _bound_type(
         return terms.types.named(value.name, value.span, user)
     collector.error(
         "not-a-type-argument",
-        f"`{binding.name.name}` is bound to a term, not to a type",
+        f"expected a type for `{binding.name.name}`, found an expression",
         value.span,
         help=("write the name of a type or sort, or `bool`",),
     )

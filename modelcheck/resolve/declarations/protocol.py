@@ -288,9 +288,9 @@ class Protocol:
             if own is not None and own < 0:
                 self.collector.error(
                     "negative-bound",
-                    f"`at most` comes to {own}",
+                    f"`at most` must not be negative, but is {own}",
                     declared.at_most.span,
-                    help=("give the number of times that the fault may happen, from 0 up",),
+                    help=("give the number of times that the fault may happen: 0 or more",),
                 )
         if declared.fault and self.budgets is not None and declared.name.name in self.budgets:
             return self.budgets[declared.name.name]
@@ -300,12 +300,17 @@ class Protocol:
         name = dependence(bound)
         assert declared.at_most is not None
         self.collector.error(
-            "open-bound",
-            f"how often `{declared.name.name}` happens depends on `{name}`, "
-            "which the proof leaves open",
+            "for-any-fault-bound",
+            f"the bound of `{declared.name.name}` depends on `{name}`, which has no fixed value "
+            "in this proof",
             declared.at_most.span,
-            notes=("steps of a fault are counted up to a number that is known",),
-            help=(f"set `{name}` in the proof, or drop `at most`: then every number is proved",),
+            notes=(
+                "`at most` needs a known number, because the occurrences of the fault are counted",
+            ),
+            help=(
+                f"set `{name}` in the proof, or remove `at most` to prove the goals for any "
+                "number of faults",
+            ),
         )
 
     # --- the model ------------------------------------------------------------------

@@ -54,9 +54,12 @@ def _part(terms: Elaborator, item: tree.Term, scope: Scope) -> core.Term:
     if not is_rank(part.type):
         terms.collector.error(
             "not-a-rank",
-            f"{describe(part.type)} where a rank is wanted",
+            f"expected a ranking function, found {describe(part.type)}",
             item.span,
-            notes=("a rank is a number, a condition, a set, a bag, a map of these, or a tuple",),
-            help=("count what is left to do: `if x is Form then 1 else 0`, `len(s)`",),
+            notes=(
+                "a ranking function is a number, a condition, a set, a bag, a map of these, or "
+                "a tuple",
+            ),
+            help=("count the remaining work: `if x is Variant then 1 else 0`, `len(s)`",),
         )
     return part

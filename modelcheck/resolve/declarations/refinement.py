@@ -60,7 +60,7 @@ def refine(
         ]
         collector.error(
             "unknown-protocol",
-            f"no protocol `{name}`",
+            f"unknown protocol `{name}`",
             declared.protocol.span,
             help=(
                 did_you_mean(name, protocols)
@@ -153,7 +153,13 @@ def _abstract(
                 "unknown-mapping",
                 f"`{module.protocol}` has no sort or parameter `{each.name.name}`",
                 each.name.span,
-                help=(hint(each.name.name, known, "variables are mapped as `group.variable = t`"),),
+                help=(
+                    hint(
+                        each.name.name,
+                        known,
+                        "to map a variable, write `group.variable = expression`",
+                    ),
+                ),
             )
     abstract = Protocol(module, elaborator, collector)
     abstract.elaborate()
@@ -173,7 +179,7 @@ def _sort(
         if module.find_upper(entity.name) is None:
             concrete.collector.error(
                 "unmapped-name",
-                f"the abstract `{entity.name}` has no counterpart",
+                f"missing mapping for `{entity.name}` of the abstract protocol",
                 declared.protocol.span,
                 labels=(Label(entity.span, "declared here"),),
                 help=(f"add `{entity.name} = ...` after `with`",),
@@ -189,7 +195,7 @@ def _sort(
             return type_
     concrete.collector.error(
         "sort-mapping",
-        f"the sort `{entity.name}` is mapped to something that is not a type of members",
+        f"the sort `{entity.name}` cannot be mapped to this type",
         value.span,
         help=("map it to a sort, an enum or a named range",),
     )
@@ -219,7 +225,7 @@ def _parameter(
         return abstract.wanted(entity.default, Scope(entity.module, CLOSED), type_)
     concrete.collector.error(
         "unmapped-name",
-        f"the abstract `{entity.name}` has no counterpart",
+        f"missing mapping for `{entity.name}` of the abstract protocol",
         at,
         labels=(Label(entity.span, "declared here"),),
         help=(f"add `{entity.name} = ...` after `with`",),
@@ -256,8 +262,8 @@ def _variables(
                 "mapped-twice",
                 f"`{_as_mapped(variable)}` is mapped twice",
                 mapping.name.span.to(mapping.field.span),
-                labels=(Label(first[variable], "first here"),),
-                help=("keep one of the two",),
+                labels=(Label(first[variable], "first mapped here"),),
+                help=("remove one of the two mappings",),
             )
             continue
         first[variable] = mapping.name.span.to(mapping.field.span)
@@ -269,11 +275,17 @@ def _variables(
     if missing and not unknown:
         collector.error(
             "unmapped-variable",
-            f"the mapping to `{declared.protocol.name}` leaves out "
+            f"the mapping to `{declared.protocol.name}` is missing "
             f"{listing([_as_mapped(v) for v in missing])}",
             declared.protocol.span,
-            notes=("every variable of the abstract protocol is a term over this one's state",),
-            help=(f"add `{_as_mapped(missing[0])} = ...`, a term over the state, after `with`",),
+            notes=(
+                "every variable of the abstract protocol must be mapped to an expression over "
+                "this protocol's state",
+            ),
+            help=(
+                f"add `{_as_mapped(missing[0])} = ...` after `with`, with an expression over the "
+                "state",
+            ),
         )
     return tuple(found[v] for v in wanted if v in found)
 
@@ -317,13 +329,17 @@ def _mapped(
         concrete.terms.uses.add(mapping.name.span, scope.names[member])
     term = concrete.terms.term(mapping.value, scope, variable.type)
     if not fits(term.type, variable.type):
+        wanted, found = describe(variable.type), describe(term.type)
+        if found == wanted:
+            found = "a different type of the same name"
         concrete.collector.error(
             "mapping-type",
-            f"`{_as_mapped(variable)}` is {describe(variable.type)}, "
-            f"mapped to {describe(term.type)}",
+            f"expected {wanted} for `{_as_mapped(variable)}`, found {found}",
             mapping.value.span,
             labels=() if variable.span is None else (Label(variable.span, "declared here"),),
-            help=("types of the two levels agree if their forms and fields have the same names",),
+            help=(
+                "types of the two protocols match if their variants and fields have the same names",
+            ),
         )
         return member, concrete.terms.wrong(mapping.value.span)
     return member, concrete.terms.fit(term, variable.type, mapping.value.span)

@@ -31,13 +31,22 @@ def validate_rule_name(
 ) -> bool:
     """Return true if `name` is one of the named rules; otherwise report an error."""
     if name.name not in rules:
-        help = hint(name.name, rules, f"give a line this name: `{name.name}: when ...`")
+        help = hint(
+            name.name,
+            rules,
+            f"to declare it, put the name in front of a line: `{name.name}: when ...`",
+        )
         for each in module.file.declarations if module.file else ():
             if isinstance(each, tree.Action) and each.name.name == name.name:
-                help = f"a rule is a name in front of a line: `some_name: action {name.name}`"
+                help = (
+                    "`without` removes named rules; name the action first: `some_name: action "
+                    f"{name.name}`"
+                )
                 if each.fault:
-                    help = f"to leave the fault out, give it no budget: `faults {name.name} = 0`"
-        collector.error("unknown-rule", f"no rule `{name.name}`", name.span, help=(help,))
+                    help = f"to disable the fault, set its budget to zero: `faults {name.name} = 0`"
+        collector.error(
+            "unknown-rule", f"unknown named rule `{name.name}`", name.span, help=(help,)
+        )
     return name.name in rules
 
 
@@ -50,15 +59,23 @@ def validate_rules(module: Module, rules: Sequence[str], collector: Collector) -
                 for name in names:
                     validate_rule_name(name, rules, module, collector)
             case tree.Variable(modifier="ghost" | "proof", rule=tree.Identifier() as rule):
-                _reject_rule(rule, "a ghost is no rule", "name its updates instead", collector)
+                _reject_rule(
+                    rule,
+                    "a ghost variable cannot be removed",
+                    "put the name on the variable's updates instead",
+                    collector,
+                )
             case tree.Not(tree.Parenthesized(rule=tree.Identifier() as rule)):
                 _reject_rule(
-                    rule, "without it this is `not true`", "put `not` inside the rule", collector
+                    rule,
+                    "removing it would leave `not true`",
+                    "move `not` inside the named rule",
+                    collector,
                 )
             case tree.MayBeRule(rule=tree.Identifier() as rule) if rule.name in LINES:
-                _reject_rule(rule, "it begins a line of a check", "choose another name", collector)
+                _reject_rule(rule, "it is a keyword in checks", "choose another name", collector)
 
 
 def _reject_rule(rule: tree.Identifier, reason: str, advice: str, collector: Collector) -> None:
-    headline = f"`{rule.name}` cannot name a rule here: {reason}"
-    collector.error("not-a-rule", headline, rule.span, help=(advice,))
+    headline = f"`{rule.name}` cannot be a named rule here: {reason}"
+    collector.error("invalid-named-rule", headline, rule.span, help=(advice,))

@@ -23,13 +23,15 @@ def warn_of_old_values(block: Sequence[stmt.Statement], collector: Collector) ->
             if read in counted and read.span and (changed := counted[read].span):
                 collector.error(
                     "old-value",
-                    f"this sends `{read.span.text}` as it was before the step",
+                    f"this sends the old value of `{read.span.text}`",
                     read.span,
                     labels=(Label(changed, "changed here"),),
-                    notes=("all terms of a step read the state before it",),
+                    notes=("every expression in an action reads the state from before the step",),
                     help=(
-                        "for the new value, name it above both: `let next = ...`",
-                        f"if the old one is meant, say so: `let old = {read.span.text}`",
+                        "to send the new value, compute it first and use it in both lines: `let "
+                        "next = ...`",
+                        "if you mean the old value, make that explicit: `let old = "
+                        f"{read.span.text}`",
                     ),
                     severity=Severity.WARNING,
                 )
@@ -68,11 +70,14 @@ def reject_double_writes(block: Sequence[stmt.Statement], collector: Collector) 
         assert place is not None and other is not None
         collector.error(
             "two-writes",
-            f"`{place.text}` is written twice in one step",
+            f"conflicting writes to `{place.text}` in one step",
             place,
-            label="and again here",
+            label="written again here",
             labels=(Label(other, "first written here"),),
-            notes=("all updates of an action happen at once, so neither comes last",),
+            notes=(
+                "all updates of an action take effect at once, so a later one does not override "
+                "an earlier one",
+            ),
             help=("choose one value with `if ... then ... else`, or split the action in two",),
         )
 

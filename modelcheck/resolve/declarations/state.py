@@ -37,6 +37,7 @@ from modelcheck.model.visit import read_in, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import domain_of
 from modelcheck.resolve.expressions.constructors import big
+from modelcheck.resolve.expressions.mismatch import help_for_initial_entry
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.builtins import number_of_values
 from modelcheck.resolve.symbols.intervals import is_number
@@ -75,9 +76,9 @@ class StateBlock:
                     "duplicate-group",
                     f"the group `{name.name}` is declared twice",
                     name.span,
-                    label="again here",
-                    labels=(Label(seen[name.name], "first here"),),
-                    help=("put its variables together under one heading",),
+                    label="declared again here",
+                    labels=(Label(seen[name.name], "first declared here"),),
+                    help=("merge the two declarations into one group",),
                 )
                 continue
             seen[name.name] = name.span
@@ -95,10 +96,10 @@ class StateBlock:
         if not indexable or (self.terms.closed and key == INT):
             self.collector.error(
                 "each-key",
-                f"`each` over {describe(key)}",
+                f"`each` cannot range over {describe(key)}",
                 name.span,
                 notes=("a group has one copy per member of a sort, an enum or a range",),
-                help=(f"keep it under one owner, in a map: `up: map {name.name} to bool`",),
+                help=(f"use a map in a single group instead: `up: map {name.name} to bool`",),
             )
             key = Range(0, 0)
         called = name.name
@@ -125,10 +126,10 @@ class StateBlock:
             if name.name in seen:
                 self.collector.error(
                     "duplicate-variable",
-                    f"`{owner.name}` has two variables `{name.name}`",
+                    f"duplicate variable `{name.name}` in `{owner.name}`",
                     name.span,
-                    label="again here",
-                    labels=(Label(seen[name.name], "first here"),),
+                    label="declared again here",
+                    labels=(Label(seen[name.name], "first declared here"),),
                     help=("rename one of them",),
                 )
                 continue
@@ -178,7 +179,9 @@ class StateBlock:
         words = (each for each in tree.nodes((written,)) if isinstance(each, tree.Name | tree.Call))
         if written is None or not any(words):
             return None
-        scope = Scope(self.module, Site(INITIAL.word, ghosts=variable.ghost))
+        unnamed = variable.owner.name if variable.owner.key and not member else None
+        site = Site(INITIAL.word, ghosts=variable.ghost, unnamed_member=unnamed)
+        scope = Scope(self.module, site)
         if member and variable.owner.key:
             self.terms.reject_shadowing(member.name, member.span, scope)
             scope = scope.bind(member.name, Bound(variable.owner.key, member.span))
@@ -192,10 +195,18 @@ class StateBlock:
             self.collector.error(
                 "dependent-initial",
                 f"the initial value of `{variable.name}` "
-                + ("reads a variable that is not above it" if later else "is not a constant"),
+                + (
+                    "reads a variable that is not declared above it"
+                    if later
+                    else "is not a constant"
+                ),
                 written.span,
                 notes=() if later else ("`lose` resets a volatile variable to a constant",),
-                help=("declare first what it reads" if later else "set it back by an update",),
+                help=(
+                    "move the variables that it reads above this one"
+                    if later
+                    else "remove `volatile`, and reset the variable with an assignment",
+                ),
             )
         self._validate_has_values(variable, declared, written.span)
         value = _checked(variable, value, written.span)
@@ -212,10 +223,15 @@ class StateBlock:
             if declared.modifier == "volatile":
                 self.collector.error(
                     "volatile-choice",
-                    f"the volatile `{declared.name.name}` begins with a choice",
+                    f"the volatile variable `{declared.name.name}` has several initial values",
                     declared.choice.span,
-                    notes=("`lose` resets a volatile variable to its one initial value",),
-                    help=("give it one value, or choose in an action",),
+                    notes=(
+                        "`lose` resets a volatile variable to its initial value, so there must "
+                        "be exactly one",
+                    ),
+                    help=(
+                        "give it one initial value with `=`, and choose other values in an action",
+                    ),
                 )
         elif declared.initial is not None:
             initial = self.initial(declared.initial, type_, scope)
@@ -225,7 +241,11 @@ class StateBlock:
                 "no-initial-value",
                 f"`{declared.name.name}` has no initial value",
                 declared.name.span,
-                help=("end the line with `= t`, or with `in S` for any member of `S`",),
+                help=(
+                    "add `= value`"
+                    if declared.modifier in ("volatile", "proof")
+                    else "add `= value`, or `in S` to start with any member of `S`",
+                ),
             )
         return Initial(initial, choice)
 
@@ -253,12 +273,12 @@ class StateBlock:
         assert declared.initial is not None
         if variable.volatile:
             self.collector.error(
-                "open-initial",
-                f"the volatile `{variable.name}` begins as what depends on `{read}`, "
-                "which the proof leaves open",
+                "for-any-initial-value",
+                f"the initial value of `{variable.name}` depends on `{read}`, which has no fixed "
+                "value in this proof",
                 declared.initial.span,
                 notes=("`lose` resets a volatile variable to a constant",),
-                help=("set it back by an update, in place of `volatile`",),
+                help=("reset the variable with an assignment instead of declaring it `volatile`",),
             )
         value = _checked(variable, first.value, declared.initial.span)
         return of_all(variable, "<member>", core.Equal(read_of(variable, "<member>"), value))
@@ -277,9 +297,9 @@ class StateBlock:
         elif not agree(of, type_):
             self.collector.error(
                 "choice-type",
-                f"a choice of {describe(of)} for {describe(type_)}",
+                f"expected {describe(type_)} as the initial value, found {describe(of)}",
                 written.span,
-                help=("choose among values of the variable's own type",),
+                help=("after `in`, give a set of values of the variable's type",),
             )
         self._validate_choice(choice, type_, declared)
         return choice
@@ -299,6 +319,9 @@ class StateBlock:
                 entries = Map(type_.key, inner.type)
                 return core.MapOf(f"<key {depth}>", inner, type=entries, span=term.span)
             return self.terms.fit(value, type_, term.span)
+        if depth > 0:
+            entry = self.terms.term(term, scope, type_)
+            return self.terms.fit(entry, type_, term.span, help_for_initial_entry)
         return self.terms.wanted(term, scope, type_)
 
     # --- validation that needs the settings --------------------------------------------
@@ -314,8 +337,14 @@ class StateBlock:
                 "not-finite",
                 f"`{owner.name}.{declared.name.name}` has infinitely many values",
                 declared.type.span,
-                notes=("a protocol that is refined has no search of its own to take bounds from",),
-                help=("give a number a range, such as `0..MAX`, and a collection its `up to`",),
+                notes=(
+                    "bounds cannot be inferred for the abstract protocol of a refinement, "
+                    "because it is not searched",
+                ),
+                help=(
+                    "give each number a range, such as `0..MAX`, and each collection a capacity "
+                    "with `up to`",
+                ),
             )
             return
         copies = 1 if owner.key is None else number_of_values(owner.key) or 0
@@ -327,9 +356,9 @@ class StateBlock:
     def _too_many_keys(self, count: int, span: Span) -> None:
         self.collector.error(
             "too-many-keys",
-            f"a map or group with {big(count)} keys",
+            f"too many keys in a map or group: {big(count)}",
             span,
-            notes=(f"a map or an `each` group has at most {LARGEST_KEY:,} of them",),
+            notes=(f"a map or an `each` group can have at most {LARGEST_KEY:,} keys",),
             help=("use a smaller range in the check",),
         )
 
@@ -341,17 +370,14 @@ class StateBlock:
                 if bound is None and count > WIDEST_BIT_SET:
                     shown = f"{count:,}" if count < 10**15 else f"2^{count.bit_length() - 1}"
                     self.collector.error(
-                        "too-wide",
-                        f"a set over {shown} possible values",
+                        "set-needs-capacity",
+                        f"a set over {shown} possible values needs a capacity",
                         span,
                         notes=(
-                            f"a set without a bound takes a bit for each value, "
-                            f"up to {WIDEST_BIT_SET} of them",
+                            "a set without a capacity uses one bit per possible value, and is "
+                            f"limited to {WIDEST_BIT_SET} values",
                         ),
-                        help=(
-                            "say how many it holds at most, `set of T up to k`, "
-                            "or choose smaller parameters",
-                        ),
+                        help=("add a capacity, `set of T up to k`, or use smaller parameters",),
                     )
             case Map(key, value):
                 copies *= cardinality(key) if is_finite(key) else 1
@@ -391,10 +417,12 @@ class StateBlock:
         if self.terms.closed and is_finite(whole) and cardinality(whole) == 0:
             self.collector.error(
                 "initial-range",
-                f"no initial value fits `{variable.name}`: its type has no values",
+                f"`{variable.name}` cannot have an initial value: its type is empty",
                 span,
                 labels=(Label(declared.type.span, "its type"),),
-                help=("set the parameters so that the type has a value, or widen the type",),
+                help=(
+                    "set the parameters so that the type has at least one value, or widen the type",
+                ),
             )
 
     def _validate_choice(self, choice: core.Domain, type_: Type, declared: tree.Variable) -> None:
@@ -414,10 +442,10 @@ class StateBlock:
         if outside is not None:
             self.collector.error(
                 "initial-range",
-                f"`{declared.name.name}` begins as {shown_misfit(*outside)}",
+                f"`{declared.name.name}` is initialized to {shown_misfit(*outside)}",
                 span,
                 labels=(Label(declared.type.span, "its type"),),
-                help=("choose an initial value of the type, or widen the type",),
+                help=("choose an initial value within the type, or widen the type",),
                 subject=outside[1],
             )
         return outside is None
@@ -475,7 +503,7 @@ def shown_misfit(kind: str, type_: Type, value: Value) -> str:
     if kind == "range" and isinstance(type_, Range):
         return f"{show(type_, value)}, outside {type_.low}..{type_.high}"
     assert isinstance(type_, Set | Bag | Seq)
-    return f"{show(type_, value)}, but it holds no more than {type_.bound}"
+    return f"{show(type_, value)}, which exceeds its capacity of {type_.bound}"
 
 
 def evaluate(term: core.Term, collector: Collector, span: Span) -> Value | None:
@@ -492,10 +520,12 @@ def _evaluated(evaluator: Evaluator, collector: Collector, span: Span) -> Any:
         overflow = failed.failure.overflow
         collector.error(
             "undefined-constant",
-            f"a constant without a value: {failed.failure.reason}",
+            f"undefined constant expression: {failed.failure.reason}",
             failed.failure.span or span,
             help=(
-                failed.failure.help or "make the term defined for the values that this check sets",
+                failed.failure.help
+                or "change the expression or the settings of the check so that the value is "
+                "defined",
             ),
             subject=None if overflow is None else overflow.type,
         )

@@ -145,10 +145,10 @@ class Statements:
         word = statement.span.text.split()[0]
         self.collector.error(
             "marker-in-operation",
-            f"`{word}` in an operation",
+            f"`{word}` is not allowed in an operation",
             Span(statement.span.source, statement.span.start, statement.span.start + len(word)),
-            notes=(f"`{word}` marks a step of a protocol that an object is compared with",),
-            help=("an operation answers by `returns t`, and calls nothing",),
+            notes=(f"`{word}` belongs in an action, where it records a client's use of an object",),
+            help=("use `returns value` for the result; an operation cannot call other operations",),
         )
 
     def _returns(
@@ -157,17 +157,17 @@ class Statements:
         if self.markers is not None:
             self.collector.error(
                 "returns-outside-operation",
-                "`returns` in an action",
+                "`returns` is not allowed in an action",
                 Span(span.source, span.start, span.start + len("returns")),
-                notes=("an operation of an object `returns t`",),
-                help=("in an action write `return t by c`",),
+                notes=("`returns` gives the result of an operation in an `object`",),
+                help=("in an action, write `return value by caller`",),
             )
         elif self.result is None:
             self.collector.error(
                 "undeclared-result",
-                "the operation returns a value of no declared type",
+                "the operation returns a value but has no result type",
                 span,
-                help=("declare it in the head: `operation read(): Value`",),
+                help=("add the result type to the signature: `operation read(): Value`",),
             )
         else:
             result = self.terms.wanted(value, scope, self.result)
@@ -190,7 +190,7 @@ class Statements:
 
     def place(self, term: tree.Term, scope: Scope) -> stmt.Place | None:
         """Elaborate the target on the left side of an update; return None after an error."""
-        anywhere = scope.at(_site(scope, "a place", ghosts=True))
+        anywhere = scope.at(_site(scope, "the target of an update", ghosts=True))
         value = self.terms.term(term, anywhere)
         if isinstance(value.type, Nothing):
             return None
@@ -198,21 +198,22 @@ class Statements:
         if union is not None:
             self.collector.error(
                 "field-types-differ",
-                f"`{' '.join(term.span.text.split())}` is written, "
-                "and is an option only in some forms",
+                f"cannot assign to `{' '.join(term.span.text.split())}`: it is optional in only "
+                "some variants",
                 term.span,
-                help=(f"ask for the form first: `if {shortened(union)} is ...`",),
+                help=(f"match the variant first: `if {shortened(union)} is ...`",),
             )
             return None
         place = _as_place(value)
         if place is None:
             self.collector.error(
-                "not-a-place",
-                f"`{' '.join(term.span.text.split())}` is updated, and is no variable",
+                "not-assignable",
+                f"cannot assign to `{' '.join(term.span.text.split())}`: it is not a state "
+                "variable",
                 term.span,
                 help=(
-                    "write a variable, an entry of a map or sequence, or a field: "
-                    "`n.role`, `m[k]`, `n.role.seen`",
+                    "assign to a variable, an entry of a map or sequence, or a field: `n.role`, "
+                    "`m[k]`, `n.role.seen`",
                 ),
             )
             return None
@@ -231,7 +232,7 @@ class Statements:
         self._note(place.variable, update.place.span, written, condition_ghost)
         # Under a condition that reads a ghost, the whole update has been reported already.
         ghosts = place.variable.ghost or condition_ghost is not None
-        reading = scope.at(_site(scope, "an update of an ordinary variable", ghosts=ghosts))
+        reading = scope.at(_site(scope, "an update of a non-ghost variable", ghosts=ghosts))
         if not ghosts:
             self._validate_ghost_index(update.place, scope)
         span = update.span
@@ -259,18 +260,20 @@ class Statements:
                 if operator == "-=":
                     self.collector.error(
                         "remove-from-sequence",
-                        "`-=` on a sequence",
+                        "cannot apply `-=` to a sequence",
                         _operator(update),
-                        help=("write what remains: `s := rest(s)`, `s := prefix(s, k)`",),
+                        help=(
+                            "assign the remaining elements: `s := rest(s)` or `s := prefix(s, k)`",
+                        ),
                     )
                     return []
                 value = terms.term(update.value, reading, element)
                 if isinstance(value.type, Seq) and not isinstance(element, Seq):
                     self.collector.error(
                         "append-sequence",
-                        "`+=` appends one element, and this is a sequence",
+                        "`+=` appends one element, but this is a sequence",
                         update.value.span,
-                        help=("join sequences by `s := s ++ t`",),
+                        help=("to concatenate sequences, write `s := s ++ t`",),
                     )
                     return []
                 value = terms.fit(value, element, update.value.span)
@@ -279,20 +282,23 @@ class Statements:
                 if not fits_64_bits(changed(type_, value.type)):
                     self.collector.error(
                         "number-too-large",
-                        "changes that may need more than 64 bits together",
+                        "the sum of these changes may overflow 64 bits",
                         update.value.span,
-                        notes=("a step may repeat this one, and what it adds to a place adds up",),
-                        help=("add or take smaller numbers: 2^30 will do",),
+                        notes=(
+                            "one step may run this update several times, and the changes add up",
+                        ),
+                        help=("add or subtract smaller numbers; up to 2^30 is always accepted",),
                     )
             case _:
                 self.collector.error(
-                    "change-of-other",
-                    f"`{operator}` on {describe(type_)}",
+                    "compound-assignment-type",
+                    f"cannot apply `{operator}` to {describe(type_)}",
                     _operator(update),
                     notes=(
-                        "`+=` and `-=` change numbers, sets and bags; `+=` appends to sequences",
+                        "`+=` and `-=` work on numbers, sets and bags; `+=` also appends to a "
+                        "sequence",
                     ),
-                    help=("write the new value: `place := ...`",),
+                    help=("assign the new value with `:=`",),
                 )
                 terms.term(update.value, reading)
                 return []
@@ -300,13 +306,13 @@ class Statements:
 
     def _validate_ghost_index(self, place: tree.Term, scope: Scope) -> None:
         """Report an update of an ordinary variable whose index or key reads a ghost."""
-        with_ghost = scope.at(_site(scope, "the place of an update", ghosts=True))
+        with_ghost = scope.at(_site(scope, "the target of an update", ghosts=True))
         with self.terms.watch() as reads:
             self.terms.term(place, with_ghost)
         if reads.ghost is not None:
-            place_site = scope.at(_site(scope, "the place of an update"))
+            place_site = scope.at(_site(scope, "the target of an update"))
             self.terms.ghost_read(
-                reads.ghost, place_site, f"the ghost `{shortened(reads.ghost)}` is read"
+                reads.ghost, place_site, f"the ghost variable `{shortened(reads.ghost)}` is read"
             )
 
     def _note(
@@ -319,11 +325,13 @@ class Statements:
         if condition_ghost is not None:
             self.collector.error(
                 "ghost-condition",
-                f"`{variable.full_name}` is written under a condition that reads a ghost",
+                f"the update of `{variable.full_name}` depends on a ghost variable",
                 span,
-                labels=(Label(condition_ghost, "the ghost"),),
-                notes=("a ghost records history for properties; it must not change behaviour",),
-                help=("move the update out of the block, or drop `ghost` from the variable",),
+                labels=(Label(condition_ghost, "ghost variable read here"),),
+                notes=(
+                    "a ghost variable records history for properties; it must not affect behaviour",
+                ),
+                help=("move the update out of the block, or remove `ghost` from the variable",),
             )
 
     # --- blocks ---------------------------------------------------------------------
@@ -372,10 +380,13 @@ class Statements:
         owners = list(dict.fromkeys(variable.owner for variable in found))
         if not owners:
             self.collector.error(
-                "lose-what",
-                f"`lose` of {describe(member.type)}",
+                "invalid-lose-target",
+                f"cannot apply `lose` to {describe(member.type)}",
                 owner.span,
-                notes=("`lose` resets the volatile variables of a group or of a member",),
+                notes=(
+                    "`lose` resets the volatile variables of a group, or of one member of an "
+                    "`each` group",
+                ),
                 help=("name a group, or a member of an `each` group",),
             )
             return []
@@ -402,10 +413,10 @@ class Statements:
         if not volatile:
             self.collector.error(
                 "nothing-to-lose",
-                f"`{name}` has no volatile variable",
+                f"`{name}` has no volatile variables",
                 at,
-                notes=("`lose` resets what is `volatile`; everything else survives a crash",),
-                help=("mark what a crash destroys: `volatile role: Role = Idle`",),
+                notes=("`lose` resets only `volatile` variables; all others survive a crash",),
+                help=("mark the variables that a crash resets: `volatile role: Role = Idle`",),
             )
             return []
         self._note(volatile[0], span, written, condition_ghost)
@@ -437,16 +448,16 @@ class Statements:
             ]
             self.collector.error(
                 "unknown-effect",
-                f"no effect `{name}`",
+                f"unknown effect `{name}`",
                 call.effect.span,
                 help=(
                     instead_of_method(name, call.arguments, scope.module)
                     or did_you_mean(name, effects)
                     or (
-                        f"`{name}` is a `let`: use its value inside a term"
+                        f"`{name}` is a `let`, so it can only be used in an expression"
                         if isinstance(entity, LetEntity)
                         else pattern_for(name)
-                        or f"declare it: `effect {name}(...)` and its updates"
+                        or f"declare it with `effect {name}(...)`, followed by its updates"
                     ),
                 ),
             )
@@ -459,7 +470,7 @@ class Statements:
                 f"not {len(call.arguments)}",
                 call.span,
                 labels=(Label(entity.span, "declared here"),),
-                help=("give one argument for each parameter of the effect",),
+                help=("pass one argument for each parameter of the effect",),
             )
             return []
         declared = parameter_types(self.terms, parameters, entity.module)
@@ -481,11 +492,11 @@ class Statements:
         if self.markers is None:
             self.collector.error(
                 "state-in-object",
-                f"the effect `{name}` changes the protocol's state in an operation of an object",
+                f"an operation cannot use the effect `{name}`, which changes the protocol's state",
                 call.span,
                 labels=(Label(entity.span, "declared here"),),
-                notes=("an object has variables of its own, and an operation changes no others",),
-                help=("write the updates of the object's variables in the operation itself",),
+                notes=("an operation can change only the variables of its own object",),
+                help=("update the object's variables directly in the operation",),
             )
             return []
         if inside.real is not None:
@@ -493,11 +504,14 @@ class Statements:
             if condition_ghost is not None:
                 self.collector.error(
                     "ghost-condition",
-                    f"`{name}` writes real variables under a condition that reads a ghost",
+                    f"the updates of `{name}` depend on a ghost variable",
                     call.span,
-                    labels=(Label(condition_ghost, "the ghost"),),
-                    notes=("a ghost records history for properties; it must not change behaviour",),
-                    help=("move the update out of the block, or drop `ghost` from the variable",),
+                    labels=(Label(condition_ghost, "ghost variable read here"),),
+                    notes=(
+                        "a ghost variable records history for properties; it must not affect "
+                        "behaviour",
+                    ),
+                    help=("move the update out of the block, or remove `ghost` from the variable",),
                 )
         written.ghost = written.ghost or inside.ghost
         written.returns += inside.returns
@@ -512,10 +526,10 @@ class Statements:
         if entity in self._open_effects:
             self.collector.error(
                 "recursive-effect",
-                f"the effect `{entity.name}` uses itself",
+                f"the effect `{entity.name}` is recursive",
                 span,
                 labels=(Label(entity.span, "declared here"),),
-                help=("write a block for every value with `for x in S`",),
+                help=("to repeat updates for several values, use `for x in S`",),
             )
             return None
         scope = Scope(entity.module, Site("an effect"))

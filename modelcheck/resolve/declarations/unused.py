@@ -33,9 +33,9 @@ def warn_of_unused(protocol: Protocol) -> None:
     for what, name in _unused_names(protocol.module, protocol.declarations):
         protocol.collector.error(
             "unused-name",
-            f"nothing uses the {what} `{name.name}`",
+            f"unused {what} `{name.name}`",
             name.span,
-            help=("remove it, or use it where it was meant",),
+            help=("remove it, or add the missing use",),
             severity=Severity.WARNING,
         )
     read = _read(protocol)
@@ -48,7 +48,7 @@ def warn_of_unused(protocol: Protocol) -> None:
             note, help = _advice(variable)
             protocol.collector.error(
                 "never-read",
-                f"nothing reads `{written(variable)}.{variable.name}`",
+                f"`{written(variable)}.{variable.name}` is never read",
                 variable.span,
                 notes=(note,),
                 help=(help,),
@@ -61,16 +61,17 @@ def _advice(variable: Variable) -> tuple[str, str]:
     if variable.for_proofs:
         return (
             "no lemma and no other `proof` variable depends on it; traces still show it",
-            "remove it with its updates, or read it in a lemma",
+            "remove the variable and its updates, or read it in a lemma",
         )
     if variable.ghost:
         return (
-            "no property and no other ghost depends on it",
-            "read it in a property, or declare it `proof` to see it in traces at no cost in states",
+            "no property and no other ghost variable depends on it",
+            "read it in a property, or declare it `proof`: traces then show it, and it adds no "
+            "states",
         )
     return (
         "no guard, no property and no other variable depends on it",
-        "remove it with its updates, or read it in a guard or a property",
+        "remove the variable and its updates, or read it in a guard or a property",
     )
 
 
@@ -94,7 +95,7 @@ def _declared(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]
     """Yield the file-level names that a declaration introduces, except actions and properties."""
     match each:
         case tree.Import():
-            yield from (("imported", name) for name in each.names)
+            yield from (("import", name) for name in each.names)
         case tree.Parameter():
             yield from (("parameter", name) for name in each.names)
         case tree.Sort():

@@ -65,10 +65,11 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             if not isinstance(type_, Set | Bag | Seq | Nothing):
                 e.collector.error(
                     "not-a-domain",
-                    f"a binder goes through {describe(type_)}",
+                    f"cannot iterate over {describe(type_)}",
                     term.span,
                     help=(
-                        "go through a type, a set, a bag, a sequence, `1..len(s)` or `subset of D`",
+                        "after `in`, write a type, a set, a bag, a sequence, `1..len(s)` or "
+                        "`subset of D`",
                     ),
                 )
                 type_ = NOTHING
@@ -89,9 +90,9 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
         case tree.InInt():
             e.collector.error(
                 "integers-as-domain",
-                "a binder goes through all numbers",
+                "cannot iterate over all integers",
                 domain.span,
-                help=("give the range: `x in 0..MAX`",),
+                help=("use a range with two ends: `x in 0..MAX`",),
             )
             return core.Values(e.wrong(domain.span), span=domain.span), NOTHING
         case _:
@@ -102,7 +103,7 @@ def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span) -> 
     if not isinstance(low, Range) or not isinstance(high, Range):
         return INT
     if e.closed and high.high - low.low >= LARGEST_DOMAIN:
-        too_wide(e, span, f"a range of up to {big(high.high - low.low + 1)} values")
+        too_wide(e, span, f"range too large: up to {big(high.high - low.low + 1)} values")
         return NOTHING
     return Range(low.low, high.high)
 
@@ -120,10 +121,10 @@ def _subsets(
     if count is not None and count > LARGEST_SUBSET_BASE:
         e.collector.error(
             "too-many-subsets",
-            f"subsets of up to {big(count)} values",
+            f"too many subsets: the set has up to {big(count)} elements",
             domain.of.span,
-            notes=(f"at most {LARGEST_SUBSET_BASE} values have their subsets gone through",),
-            help=("choose the members one by one, or fix their number by the parameters",),
+            notes=(f"`subset of` supports sets of at most {LARGEST_SUBSET_BASE} elements",),
+            help=("choose one element at a time, or make the set smaller in the check",),
         )
         return core.Subsets(e.wrong(domain.span), span=domain.span), NOTHING
     return core.Subsets(_as_set(of, element), span=domain.span), Set(element)
@@ -166,10 +167,10 @@ def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> co
             body = e.condition(term.body, inner).term
             if len(binders) != 1:
                 e.collector.error(
-                    "the-one",
-                    "`the` with more than one binder",
+                    "the-with-several-names",
+                    "`the` can bind only one name",
                     term.binders[1].span,
-                    help=("bind one name; ask for the others with `exists` in the body",),
+                    help=("bind one name, and use `exists` in the body for the others",),
                 )
                 return e.wrong(span)
             return core.The(binders[0], body, type=binders[0].type, span=span)

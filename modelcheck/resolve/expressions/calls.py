@@ -5,7 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from modelcheck.diagnostics import Label, did_you_mean, hint, pattern_for
+from modelcheck.diagnostics import (
+    TEMPORAL_FORMS,
+    TEMPORAL_WORDS,
+    Label,
+    did_you_mean,
+    hint,
+    pattern_for,
+)
 from modelcheck.model import terms as core
 from modelcheck.model.types import (
     NOTHING,
@@ -39,8 +46,8 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
             "not-a-function",
             f"`{name}` is a value, not a function",
             term.function.span,
-            labels=(Label(scope.names[name].span, "bound here"),),
-            help=("a sequence or map is read with brackets: `s[i]`, `m[k]`",),
+            labels=(Label(scope.names[name].span, "first bound here"),),
+            help=("index a sequence or map with square brackets: `s[i]`, `m[k]`",),
         )
         return e.wrong(term.span)
     entity = scope.module.find_lower(name)
@@ -53,10 +60,13 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
         case EffectEntity():
             e.collector.error(
                 "effect-as-value",
-                f"the effect `{name}` has no value",
+                f"the effect `{name}` does not return a value",
                 term.span,
                 labels=(Label(entity.span, "declared here"),),
-                help=("use it on a line of its own; a function is declared by `let`",),
+                help=(
+                    "call the effect on its own line; to compute a value, declare a function "
+                    "with `let`",
+                ),
             )
             return e.wrong(term.span)
         case GroupEntity() | BoundValue():
@@ -65,7 +75,7 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
                 f"`{name}` is not a function",
                 term.function.span,
                 labels=(Label(entity.span, "declared here"),),
-                help=("a sequence or map is read with brackets: `s[i]`, `m[k]`",),
+                help=("index a sequence or map with square brackets: `s[i]`, `m[k]`",),
             )
             return e.wrong(term.span)
         case None:
@@ -78,6 +88,15 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     if name == "some":
         _some_as_function(e, term)
         return e.wrong(term.span)
+    if name in TEMPORAL_WORDS:
+        # In an expression, `always (p)` is parsed as the call of a function.
+        e.collector.error(
+            "unsupported-temporal",
+            f"`{name}` is not supported inside an expression",
+            term.function.span,
+            notes=(TEMPORAL_FORMS,),
+        )
+        return e.wrong(term.span)
     functions = [
         each
         for each in scope.module.lower_names()
@@ -85,7 +104,7 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     ]
     e.collector.error(
         "unknown-function",
-        f"no function `{name}`",
+        f"unknown function `{name}`",
         term.function.span,
         help=(
             instead_of_method(name, term.arguments, scope.module)
@@ -116,20 +135,22 @@ def instead_of_method(name: str, arguments: Sequence[tree.Term], module: Module)
     argument = shortened(arguments[0].span) if arguments else "x"
     ours = (text for names, text in _METHODS.items() if method in names.split())
     text = next(ours, method + "({0}, ...)").format(subject, argument)
-    return f"values have no methods: write `{text}`" if subject else None
+    return f"there are no methods; write `{text}`" if subject else None
 
 
 def _some_as_function(e: ElaborationContext, term: tree.Call) -> None:
     inner = shortened(term.arguments[0].span) if len(term.arguments) == 1 else "..."
     e.collector.error(
         "unknown-function",
-        "no function `some`",
+        "`some` is not a function",
         term.function.span,
-        notes=("`some(x)` is a pattern: after `is` it binds `x` to the value of an option",),
+        notes=(
+            "`some(x)` is a pattern: after `is`, it binds `x` to the contents of an optional value",
+        ),
         help=(
-            "write the value itself, which an option takes as it is"
+            "write the value without `some`; it is converted to an optional value automatically"
             if inner == "..."
-            else f"write `{inner}`: an option takes the value itself",
+            else f"write `{inner}`; it is converted to an optional value automatically",
         ),
     )
 
@@ -159,10 +180,10 @@ def _apply_builtin(e: ElaborationContext, name: str, term: tree.Call, scope: Sco
         argument = arguments[applied.position]
         e.collector.error(
             "builtin-type",
-            f"`{name}` of {describe(argument.type)}",
+            f"cannot apply `{name}` to {describe(argument.type)}",
             term.arguments[applied.position].span,
             notes=(f"`{name}` takes {applied.wanted}",),
-            help=(applied.help or f"{example}, with a collection of that kind",),
+            help=(applied.help or f"pass a value of that type, {example}",),
         )
         return e.wrong(term.span)
     return e.within_64_bits(applied, term.span)
@@ -178,7 +199,7 @@ def wrong_count(
         f"`{name}` takes {takes}, not {given}",
         span,
         labels=(Label(declared, "declared here"),),
-        help=("give one argument for each of its parameters",),
+        help=("pass one argument for each parameter of the function",),
     )
 
 
@@ -243,13 +264,13 @@ def _reject_in_object(e: ElaborationContext, entity: LetEntity, read: Span, span
     argument = entity.signature is not None
     e.collector.error(
         "state-in-object",
-        f"the argument `{entity.name}` of an object reads the protocol's state"
+        f"the argument `{entity.name}` of an object cannot read the protocol's state"
         if argument
-        else f"`{entity.name}` reads the protocol's state in an operation of an object",
+        else f"an operation cannot use `{entity.name}`, which reads the protocol's state",
         read if argument else span,
         labels=(Label(span, "used here") if argument else Label(read, "read here"),),
-        notes=("what an object does depends on its own state and on what it is called with",),
-        help=("give the operation a parameter for the value",),
+        notes=("an operation can read only its arguments and the state of its own object",),
+        help=("pass the value to the operation as an argument",),
     )
 
 
@@ -261,14 +282,16 @@ def _validate_reads(
         if not scope.site.state:
             e.collector.error(
                 "state-in-constant",
-                f"`{name}` reads the state in {scope.site.word}",
+                f"`{name}` reads the state, which is not allowed in {scope.site.word}",
                 span,
                 labels=(Label(reads.state, "read here"),),
-                notes=("only parameters and literals have a value here",),
+                notes=("only parameters and literals can be used here",),
                 help=("move what depends on the state into a guard, an update or a property",),
             )
     if reads.ghost is not None:
-        e.ghost_read(span, scope, f"`{name}` reads a ghost", (Label(reads.ghost, "read here"),))
+        e.ghost_read(
+            span, scope, f"`{name}` reads a ghost variable", (Label(reads.ghost, "read here"),)
+        )
 
 
 def parameter_types(
@@ -282,10 +305,10 @@ def parameter_types(
         else:
             e.collector.error(
                 "parameter-kind",
-                f"the parameter `{each.name.name}` is not a value",
+                f"`{each.name.name}` must be a value parameter",
                 each.span,
-                notes=("only objects and templates take types and functions",),
-                help=("give it a lower-case name and the type of its values: `n: Node`",),
+                notes=("only objects and templates can take types and functions as parameters",),
+                help=("write a lower-case name and a type: `n: Node`",),
             )
             types.append(NOTHING)
     return tuple(types)
@@ -304,11 +327,11 @@ def function(
     if entity in e._open_lets:
         e.collector.error(
             "recursive-let",
-            f"`{entity.name}` uses itself",
+            f"`{entity.name}` is recursive",
             span,
             labels=(Label(entity.span, "declared here"),),
-            notes=("a `let` is an abbreviation: it has no recursion",),
-            help=("go through the values with a quantifier, `sum`, `count` or a comprehension",),
+            notes=("a `let` cannot refer to itself, directly or indirectly",),
+            help=("iterate with a quantifier, `sum`, `count` or a comprehension instead",),
         )
         return None
     if not all(isinstance(each, tree.ValueParameter) for each in entity.parameters):

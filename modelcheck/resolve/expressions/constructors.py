@@ -72,8 +72,8 @@ def upper_word(
                 span,
                 labels=(Label(entity.span, "declared here"),),
                 help=(
-                    "templates are used by `use`, objects by `linearizable`, "
-                    "protocols by `refines`",
+                    "use a template with `use`, an object with `linearizable`, and a protocol "
+                    "with `refines`",
                 ),
             )
         case None:
@@ -87,11 +87,11 @@ def unknown_upper(e: ElaborationContext, name: str, span: Span, scope: Scope) ->
     """Report an undeclared upper-case name, and suggest similar names."""
     help_ = (
         did_you_mean(name, scope.module.upper_names())
-        or "declare it: a `param`, a form of a `type`, or a `sort`"
+        or "declare it as a `param`, a `sort`, or a variant of a `type`"
     )
     e.collector.error(
         "unknown-constructor",
-        f"no constructor, parameter or type `{name}`",
+        f"unknown variant, parameter or type `{name}`",
         span,
         help=(help_,),
     )
@@ -107,12 +107,12 @@ def universe(e: ElaborationContext, type_: Type, span: Span) -> core.Term:
                 "infinite-domain",
                 f"`{shortened(span)}` has infinitely many values",
                 span,
-                help=("go through a range: `x in 0..MAX`",),
+                help=("use a finite range instead: `x in 0..MAX`",),
             )
             return e.wrong(span)
         count = number_of_values(type_)
         if count is not None and count > LARGEST_DOMAIN:
-            too_wide(e, span, f"a domain of {big(count)} values")
+            too_wide(e, span, f"too many values to enumerate: {big(count)}")
             return e.wrong(span)
     return core.Universe(type_, type=Set(type_), span=span)
 
@@ -120,11 +120,13 @@ def universe(e: ElaborationContext, type_: Type, span: Span) -> core.Term:
 def too_wide(e: ElaborationContext, span: Span, headline: str) -> None:
     """Report a domain that has too many values to enumerate."""
     e.collector.error(
-        "domain-too-wide",
+        "domain-too-large",
         headline,
         span,
-        notes=(f"at most {LARGEST_DOMAIN:,} values are gone through",),
-        help=("go through the values that can occur: a set in the state, or a smaller range",),
+        notes=(f"at most {LARGEST_DOMAIN:,} values can be enumerated",),
+        help=(
+            "iterate over a smaller range, or over a set in the state that holds the values in use",
+        ),
     )
 
 
@@ -152,8 +154,7 @@ def make(e: ElaborationContext, term: tree.Make, scope: Scope, hint: Type | None
             term.form.span,
             labels=(Label(entity.span, "declared here"),),
             help=(
-                "arguments belong to a constructor of a `type`, "
-                "or to a `let`, whose name is lower-case",
+                "only variants and `let` functions take arguments; function names are lower-case",
             ),
         )
     return e.wrong(term.span)
@@ -171,10 +172,11 @@ def _union_meant(
         if hint is not None and agree(hint, e.types.declared(each, span)):
             return each
     e.collector.error(
-        "ambiguous-form",
-        f"`{form.name}` is a form of {listing([each.name for each in form.types])}",
+        "ambiguous-variant",
+        f"ambiguous variant: `{form.name}` belongs to "
+        f"{listing([each.name for each in form.types])}",
         span,
-        help=(f"say which is meant: `let ...: {form.type.name} = {shortened(span)}`",),
+        help=(f"add a type annotation: `let ...: {form.type.name} = {shortened(span)}`",),
     )
     return form.type
 
@@ -226,10 +228,10 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
     if not isinstance(type_, Union):
         if not isinstance(type_, Nothing):
             e.collector.error(
-                "with-on-other",
-                f"`with` changes fields of a record, and this is {describe(type_)}",
+                "with-on-non-record",
+                f"`with` needs a record, found {describe(type_)}",
                 term.subject.span,
-                help=("an entry of a map is changed by an update: `m[k] := v`",),
+                help=("to change an entry of a map, assign to it: `m[k] := v`",),
             )
         return e.wrong(term.span)
     every = frozenset(range(len(type_.forms)))
@@ -250,13 +252,16 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
             close = near(name.name, all_fields)
             e.collector.error(
                 "with-field",
-                f"`{name.name}` cannot be replaced here",
+                f"`with` cannot replace the field `{name.name}` here",
                 name.span,
-                notes=("`with` names fields that every possible form has, each once",),
+                notes=(
+                    "each field after `with` must exist in every possible variant, and be "
+                    "listed only once",
+                ),
                 help=(
                     f"did you mean {listing(close, 'or')}?"
                     if close and name.name not in all_fields
-                    else "match the form first, or drop the repeated field",
+                    else "match the variant first, or remove the repeated field",
                 ),
             )
             e.term(value, scope)

@@ -60,9 +60,9 @@ def _items(
         if joined is None:
             e.collector.error(
                 "mixed-elements",
-                f"{describe(each.type)} among elements that are each {describe(type_)}",
+                f"elements have different types: {describe(type_)} and {describe(each.type)}",
                 item.span,
-                help=("elements of one collection have one type; declare a union for several",),
+                help=("all elements must have the same type; to mix types, declare a union",),
             )
             each = e.wrong(item.span)
         else:
@@ -85,10 +85,13 @@ def map_term(e: ElaborationContext, term: tree.Each, scope: Scope, hint: Type | 
         if not isinstance(binder.type, Nothing):
             e.collector.error(
                 "each-domain",
-                "the keys of a map term are not all values of a type",
+                "a map expression must cover every key of a type",
                 term.binder.span,
-                notes=("a map has a value for every key of its type",),
-                help=("write `each k in K: ...`, with `if` where some keys differ",),
+                notes=("a map has a value for every key of its key type",),
+                help=(
+                    "write `each k in K: ...` with a type `K`, and use `if` to treat some keys "
+                    "differently",
+                ),
             )
         return e.wrong(term.span)
     value_hint = hint.value if isinstance(hint, Map) else None
@@ -107,7 +110,7 @@ def is_sequence(e: ElaborationContext, term: core.Term, span: Span, what: str) -
             "not-a-sequence",
             f"{describe(term.type)} {what}",
             span,
-            help=("only sequences have positions; sets are joined by `union`",),
+            help=("slices and `++` work only on sequences; to combine sets, use `union`",),
         )
     return False
 
@@ -115,7 +118,7 @@ def is_sequence(e: ElaborationContext, term: core.Term, span: Span, what: str) -
 def slice_of(e: ElaborationContext, term: tree.Slice, scope: Scope) -> core.Term:
     """Elaborate a slice of a sequence between two positions, of which the last is optional."""
     subject = e.term(term.subject, scope)
-    sliced = is_sequence(e, subject, term.subject.span, "has no positions")
+    sliced = is_sequence(e, subject, term.subject.span, "cannot be sliced")
     low = e.number(term.low, scope)
     high = None if term.high is None else e.number(term.high, scope)
     if not sliced:
@@ -143,11 +146,11 @@ def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term
             e.term(term.index, scope)
             e.collector.error(
                 "not-indexable",
-                f"{describe(type_)} has no index",
+                f"cannot index {describe(type_)}",
                 term.span,
                 help=(
-                    "maps are read by key, sequences by position, bags by element; "
-                    "a set is asked with `in`",
+                    "only maps, sequences and bags can be indexed; to test membership in a set, "
+                    "use `in`",
                 ),
             )
     return e.wrong(term.span)
@@ -162,9 +165,12 @@ def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
     if not isinstance(collection.type, Set | Bag | Seq | Nothing):
         e.collector.error(
             "not-a-collection",
-            f"`in` asks {describe(collection.type)} for an element",
+            f"`in` needs a collection, found {describe(collection.type)}",
             term.collection.span,
-            help=("ask a set, a bag, a sequence or a type; a map's keys are all of its type",),
+            help=(
+                "`in` works on a set, a bag, a sequence or a type; a map always has every key, "
+                "so test the value `m[k]` instead",
+            ),
         )
         e.term(term.element, scope)
         return e.wrong(term.span)
@@ -182,10 +188,10 @@ def subset(e: ElaborationContext, term: tree.Subset, scope: Scope) -> core.Term:
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
             e.collector.error(
-                "subset-of-what",
-                f"`subset` compares sets, and this is {describe(each.type)}",
+                "subset-of-non-set",
+                f"`subset` needs a set, found {describe(each.type)}",
                 written.span,
-                help=("for one element write `x in S`",),
+                help=("to test a single element, write `x in S`",),
             )
             return e.wrong(term.span)
     if join(left.type, right.type) is None:
@@ -205,9 +211,9 @@ def combine(
         if not isinstance(each.type, Set | Nothing):
             e.collector.error(
                 "not-a-set",
-                f"{describe(each.type)} under `{operator}`",
+                f"`{operator}` needs a set, found {describe(each.type)}",
                 written.span,
-                help=("one element is a set in braces: `s union {x}`",),
+                help=("put a single element in braces: `s union {x}`",),
             )
             return e.wrong(term.span)
     if isinstance(left.type, Nothing) or isinstance(right.type, Nothing):
@@ -231,12 +237,12 @@ def mixed(
     """Report an operator on collections of different element types; return an error placeholder."""
     e.collector.error(
         "operands-differ",
-        f"{describe(left)} and {describe(right)} under `{operator}`",
+        f"cannot apply `{operator}` to {describe(left)} and {describe(right)}",
         between(term.left.span, term.right.span),
         labels=(
             Label(term.left.span, describe(left)),
             Label(term.right.span, describe(right)),
         ),
-        help=("both sides hold elements of one type",),
+        help=("both operands must have the same element type",),
     )
     return e.wrong(term.span)

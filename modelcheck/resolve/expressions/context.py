@@ -29,13 +29,13 @@ from modelcheck.model.types import (
     Nothing,
     Option,
     Range,
-    Seq,
     Set,
     Type,
 )
 from modelcheck.model.values import is_finite
 from modelcheck.model.visit import dependence, read_in
 from modelcheck.parse import tree
+from modelcheck.resolve.expressions.mismatch import help_for_comparison, help_for_mismatch
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.builtins import size_interval
 from modelcheck.resolve.symbols.intervals import is_number
@@ -45,7 +45,7 @@ from modelcheck.resolve.symbols.types import TypeTable, describe, fits
 from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Span
 
-CLOSED = Site("a constant term", state=False)
+CLOSED = Site("a constant expression", state=False)
 
 
 @define
@@ -128,11 +128,14 @@ class ElaborationContext(ABC):
         read = read_in(elaborated) if self.general else None
         if read is not None:
             self.collector.error(
-                "open-in-type",
-                f"a bound of a type depends on `{read}`, which the proof leaves open",
+                "for-any-in-type",
+                f"this bound depends on `{read}`, which has no fixed value in this proof",
                 term.span,
-                notes=("bounds depend on numbers, not on sets and maps",),
-                help=(f"bound it by a number of its own, or set `{read}` in the proof",),
+                notes=(
+                    "in a proof, the bounds of a type can depend on arbitrary numbers, but not "
+                    "on arbitrary sets or maps",
+                ),
+                help=(f"use a numeric parameter as the bound, or set `{read}` in the proof",),
             )
             return None
         return self.constant_value(elaborated) if self.closed else None
@@ -156,9 +159,9 @@ class ElaborationContext(ABC):
             return elaborated
         self.collector.error(
             "not-a-number",
-            f"{describe(elaborated.type)} where a number is wanted",
+            f"expected a number, found {describe(elaborated.type)}",
             term.span,
-            help=("numbers come from literals, ranges, `size`, `len`, `count` and `sum`",),
+            help=("to get a number from a collection, use `size`, `len`, `count` or `sum`",),
         )
         return self.wrong(term.span)
 
@@ -233,10 +236,18 @@ class ElaborationContext(ABC):
         """Build the placeholder, of type `Nothing`, for an erroneous or unreachable expression."""
         return core.Item(core.Absent(type=Option(NOTHING)), type=NOTHING, span=span)
 
-    def fit(self, term: core.Term, wanted: Type, span: Span) -> core.Term:
+    def fit(
+        self,
+        term: core.Term,
+        wanted: Type,
+        span: Span,
+        advise: Callable[[Type, Type], tuple[str, ...]] = help_for_mismatch,
+    ) -> core.Term:
         """Coerce an expression to the type `wanted`, or report a type mismatch.
 
         A value is wrapped in an option, and a set is converted to a bag, where that is wanted.
+
+        advise  returns the help for a mismatch, given the actual and the wanted type
         """
         if fits(term.type, wanted):
             if isinstance(term.type, Nothing):
@@ -247,17 +258,20 @@ class ElaborationContext(ABC):
         absent = term.type == Option(NOTHING)
         if isinstance(term.type, Option) and agree(term.type.item, wanted) and not absent:
             self.collector.error(
-                "option-unopened",
-                f"{describe(term.type)} where {describe(wanted)} is wanted",
+                "optional-not-unwrapped",
+                f"expected {describe(wanted)}, found {describe(term.type)}",
                 span,
-                help=(f"match it first: `{shortened(span)} is some(x)` binds `x` to its value",),
+                help=(
+                    f"the value may be `none`; unwrap it first with `{shortened(span)} is "
+                    "some(x)`, and use `x`",
+                ),
             )
         else:
             self.collector.error(
                 "type-mismatch",
-                f"{describe(term.type)} where {describe(wanted)} is wanted",
+                f"expected {describe(wanted)}, found {describe(term.type)}",
                 span,
-                help=_enclosing(term.type, wanted),
+                help=advise(term.type, wanted),
             )
         return self.wrong(span)
 
@@ -284,15 +298,14 @@ class ElaborationContext(ABC):
         if joined is None:
             self.collector.error(
                 "incomparable",
-                f"{describe(first.type)} compared with {describe(second.type)}",
+                f"cannot compare {describe(first.type)} with {describe(second.type)}",
                 between(left.span, right.span),
                 labels=(
                     Label(left.span, describe(first.type)),
                     Label(right.span, describe(second.type)),
                 ),
-                help=(
-                    "only values of one type can be equal; compare a field, or convert one side",
-                ),
+                help=help_for_comparison(first.type, second.type)
+                or ("both sides must have the same type; compare a field, or convert one side",),
             )
             return None
         if isinstance(joined, Option):
@@ -325,10 +338,10 @@ class ElaborationContext(ABC):
             return term
         self.collector.error(
             "number-too-large",
-            "a number that may need more than 64 bits",
+            "this expression may overflow 64 bits",
             span,
-            notes=(f"it may lie anywhere in {_shown(term.type)}",),
-            help=("give the variables and parameters in it smaller ranges",),
+            notes=(f"its possible values are {_shown(term.type)}",),
+            help=("use smaller ranges for the variables and parameters in it",),
         )
         return self.wrong(span)
 
@@ -353,15 +366,18 @@ class ElaborationContext(ABC):
             return
         self.collector.error(
             "shadowed-name",
-            f"`{name}` already has a meaning here",
+            f"`{name}` is already defined",
             span,
-            label="bound again",
-            labels=(Label(where, "first meaning"),),
-            notes=("a name in a pattern or binder is always a new one",),
+            label="redefined here",
+            labels=(Label(where, "first defined here"),),
+            notes=(
+                "a pattern, quantifier or parameter always introduces a new name, and shadowing "
+                "is not allowed",
+            ),
             help=(
-                f"choose another name, and compare: `... is Form(x) and x == {name}`"
+                f"choose another name, and compare: `... is Variant(x) and x == {name}`"
                 if matched
-                else "choose another name for the new one",
+                else "rename the new one",
             ),
         )
 
@@ -383,15 +399,16 @@ class ElaborationContext(ABC):
             # unsupported.
             return True
         self.collector.error(
-            "open-count",
-            f"`{what}` over something of any size, in a proof",
+            "for-any-sum",
+            f"a proof cannot use `{what}` over a collection of arbitrary size",
             span,
             notes=(
-                f"the proof leaves `{name}` open; it knows sizes of sets then, but no sums or bags",
+                f"`{name}` has no fixed value in this proof; sizes of sets are supported then, "
+                "but sums and bags are not",
             ),
             help=(
-                "say it with `forall`, `exists` or the `size` of a set, "
-                "or set the size in the proof",
+                "use `forall`, `exists` or the `size` of a set instead, or fix the size in the "
+                "proof",
             ),
         )
         return False
@@ -408,8 +425,10 @@ class ElaborationContext(ABC):
                 f"{what} in {scope.site.word}",
                 span,
                 labels=labels,
-                notes=("a ghost records history for properties; it must not change behaviour",),
-                help=("drop `ghost` from the variable if the protocol consults it",),
+                notes=(
+                    "a ghost variable records history for properties; it must not affect behaviour",
+                ),
+                help=("remove `ghost` from the variable if the protocol needs to read it",),
             )
 
 
@@ -446,19 +465,6 @@ def _bound(number: int) -> str:
     if abs(number) < 10**21:
         return str(number)
     return f"{'-' if number < 0 else ''}2^{abs(number).bit_length() - 1}"
-
-
-def _enclosing(type_: Type, wanted: Type) -> tuple[str, ...]:
-    """Return help for a mismatch: a misplaced `none`, or an element in place of a collection."""
-    if type_ == Option(NOTHING):
-        return ("write a `?` behind the declared type if the value may be absent",)
-    match wanted:
-        case Set(element) | Bag(element) if agree(type_, element):
-            return ("put braces around it: one element is no set",)
-        case Seq(element) if agree(type_, element):
-            return ("put brackets around it: one element is no sequence",)
-        case _:
-            return ()
 
 
 def between(left: Span, right: Span) -> Span:

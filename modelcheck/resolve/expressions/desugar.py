@@ -85,9 +85,9 @@ def seq_comprehension(
     if places is None:
         e.collector.error(
             "seq-domain",
-            "the elements of a sequence need an order and a bound",
+            "a sequence comprehension needs an ordered, bounded source",
             term.binder.domain.span,
-            help=(f"go through a sequence or `low..high`, of at most {_LONGEST} values",),
+            help=(f"iterate over a sequence or a range `low..high` of at most {_LONGEST} values",),
         )
         return e.wrong(term.span)
     one = Seq(head.type, 1)

@@ -69,7 +69,7 @@ def _bare_form(
     if not isinstance(type_, Union) or index is None or not type_.forms[index].fields:
         return False
     word = "is" if operator == "==" else "is not"
-    help_ = f"ask for the form alone with `{word}`: `{shortened(subject.span)} {word} {name}`"
+    help_ = f"to test only the variant, use `{word}`: `{shortened(subject.span)} {word} {name}`"
     wrong_arguments(e, entity.type, type_.forms[index], 0, at.span, help_)
     return True
 

@@ -61,7 +61,7 @@ def binary(e: ElaborationContext, term: tree.Binary, scope: Scope) -> core.Term:
             return _arithmetic(e, operator, term, scope)
         case "++":
             left, right = e.operands(term.left, term.right, scope)
-            what = "cannot be joined by `++`"
+            what = "cannot be concatenated with `++`"
             if not is_sequence(e, left, term.left.span, what):
                 return e.wrong(term.span)
             if not is_sequence(e, right, term.right.span, what):
@@ -116,14 +116,14 @@ def _is_operand(
     if isinstance(type_, Sort):
         e.collector.error(
             "arithmetic-on-sort",
-            f"`{operator}` on a member of the sort `{type_.name}`",
+            f"cannot apply `{operator}` to a member of the sort `{type_.name}`",
             span,
-            notes=("members of a sort are interchangeable: they have no number",),
+            notes=("members of a sort are interchangeable identifiers, not numbers",),
             help=(
-                "give the template or object a function for the number: `rank(x: T): int`"
+                "pass the template or object a function that returns the number: `rank(x: T): int`"
                 if isinstance(scope.module.find_upper(type_.name), BoundType)
-                else f"declare a range instead, `type {type_.name} = 0..N - 1`, "
-                "if the protocol counts them",
+                else "if the protocol needs numeric ids, declare a range instead: `type "
+                f"{type_.name} = 0..N - 1`",
             ),
         )
     elif isinstance(type_, Set | Bag | Seq) and operator in "+-":
@@ -133,14 +133,14 @@ def _is_operand(
         }
         e.collector.error(
             "arithmetic-on-collection",
-            f"`{operator}` on {describe(type_)}",
+            f"cannot apply `{operator}` to {describe(type_)}",
             span,
-            help=(f"write {words[operator][type(type_)]}",),
+            help=(f"use {words[operator][type(type_)]}",),
         )
     else:
         e.collector.error(
-            "arithmetic-on-other",
-            f"`{operator}` on {describe(type_)}",
+            "arithmetic-on-non-number",
+            f"cannot apply `{operator}` to {describe(type_)}",
             span,
             help=("to count, write `if ... then 1 else 0`, or `count x in S: ...`",),
         )
@@ -152,8 +152,8 @@ def _constant(e: ElaborationContext, term: tree.Term, scope: Scope) -> core.Term
     names = (each for each in tree.nodes(term) if isinstance(each, tree.Name))
     for name in names:
         if name.name in scope.names:
-            label = Label(scope.names[name.name].span, "bound here")
-            return _not_constant(e, name.span, f"the bound name `{name.name}`", (label,))
+            label = Label(scope.names[name.name].span, "first bound here")
+            return _not_constant(e, name.span, f"the local name `{name.name}`", (label,))
     with e.watch() as reads:
         elaborated = e.term(term, Scope(scope.module, evolve(scope.site, ghosts=True)))
     if reads.state is not None and scope.site.state:
@@ -166,11 +166,16 @@ def _not_constant(
 ) -> core.Term:
     e.collector.error(
         "divisor-not-constant",
-        f"division by a term that reads {what}",
+        f"the divisor must be a constant, but it reads {what}",
         at,
         labels=labels,
-        notes=("`div` and `mod` divide by a positive constant or parameter, so they have a value",),
-        help=("look for the quotient: `the q in 0..MAX: q * d <= x and x < (q + 1) * d`",),
+        notes=(
+            "`div` and `mod` need a positive constant or parameter, which rules out division by "
+            "zero",
+        ),
+        help=(
+            "search for the quotient instead: `the q in 0..MAX: q * d <= x and x < (q + 1) * d`",
+        ),
     )
     return e.wrong(at)
 
@@ -182,7 +187,7 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
     if value is not None and value <= 0:
         e.collector.error(
             "divisor-not-positive",
-            f"division by {value}",
+            f"the divisor must be positive, but is {value}",
             span,
             help=("divide by a positive constant or parameter",),
         )
@@ -239,31 +244,34 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
     if isinstance(type_, Sort):
         e.collector.error(
             "order-on-sort",
-            f"`{operator}` on members of the sort `{type_.name}`",
+            f"cannot apply `{operator}` to members of the sort `{type_.name}`",
             span,
-            notes=("members of a sort are interchangeable: only `==` and `!=` apply",),
-            help=("use a range if their order matters",),
+            notes=(
+                "members of a sort are interchangeable and have no order; only `==` and `!=` "
+                "compare them",
+            ),
+            help=("if the order matters, declare a range instead of a sort",),
         )
     elif isinstance(type_, Set):
         e.collector.error(
             "order-on-sets",
-            f"`{operator}` on {describe(type_)}",
+            f"cannot apply `{operator}` to {describe(type_)}",
             span,
-            help=("`s subset t` compares sets, `size(s)` counts them",),
+            help=("use `s subset t` to compare sets, or compare their `size`",),
         )
     elif isinstance(type_, Option):
         e.collector.error(
             "order-on-option",
-            f"`{operator}` on {describe(type_)}",
+            f"cannot apply `{operator}` to {describe(type_)}",
             span,
-            help=("match it first, `v is some(x)`, and compare `x`",),
+            help=("unwrap the value first with `v is some(x)`, and compare `x`",),
         )
     else:
         e.collector.error(
             "not-ordered",
-            f"`{operator}` on {describe(type_)}",
+            f"cannot apply `{operator}` to {describe(type_)}",
             span,
-            help=("compare numbers, or records of one type whose fields are numbers",),
+            help=("only numbers, and tuples or records of numbers, are ordered",),
         )
     return False
 
@@ -278,9 +286,9 @@ def _compare_tuples(
     ):
         e.collector.error(
             "tuple-lengths",
-            "a tuple compared with something of another length",
+            "a tuple can only be compared with a tuple of the same length",
             term.span,
-            help=("give both sides the same number of parts: `(a, b) >= (c, d)`",),
+            help=("give both sides the same number of elements: `(a, b) >= (c, d)`",),
         )
         return e.wrong(term.span)
     operator = term.operator

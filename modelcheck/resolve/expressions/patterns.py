@@ -121,9 +121,9 @@ class _Matcher:
                     "repeated-binding",
                     f"the pattern binds `{name}` twice",
                     span,
-                    label="and again here",
-                    labels=(Label(first, "bound here"),),
-                    help=("give the second part another name and compare the two with `==`",),
+                    label="bound again here",
+                    labels=(Label(first, "first bound here"),),
+                    help=("rename the second one, and then compare the two with `==`",),
                 )
                 return
         self.matched.lets.append((name, subject, span))
@@ -173,10 +173,10 @@ class _Matcher:
         if not isinstance(type_, Nothing):
             self.collector.error(
                 "not-an-option",
-                f"{describe(type_)} is never `none`",
+                f"{describe(type_)} is not an optional type",
                 span,
-                notes=("only a value of a type `T?` is `none` or `some(x)`",),
-                help=("compare the value itself, or declare it with `?`",),
+                notes=("`none` and `some(x)` match only values of an optional type `T?`",),
+                help=("use the value directly, or add `?` to its declared type",),
             )
         return None
 
@@ -198,9 +198,9 @@ class _Matcher:
         """Report a pattern of type `other` that can never match a value of type `type_`."""
         self.collector.error(
             "pattern-mismatch",
-            f"{describe(type_)} never has the form of {describe(other)}",
+            f"expected a pattern for {describe(type_)}, found {describe(other)}",
             span,
-            help=("match it with a form of its own type, or with `_`",),
+            help=("use a pattern of the same type, or `_` to match anything",),
         )
 
     def form(self, pattern: tree.FormPattern, subject: core.Term) -> None:
@@ -230,11 +230,12 @@ class _Matcher:
         if len(pattern.arguments) != len(form.fields):
             self.collector.error(
                 "pattern-arguments",
-                f"`{name}` has {_fields(len(form.fields))}, the pattern {len(pattern.arguments)}",
+                f"`{name}` has {_fields(len(form.fields))}, but the pattern has "
+                f"{len(pattern.arguments)}",
                 pattern.span,
                 help=(
-                    f"write `{_example(name, [f.name for f in form.fields])}`, "
-                    f"with `_` for a part that does not matter, or `{name}` alone",
+                    f"write `{_example(name, [f.name for f in form.fields])}`, with `_` for "
+                    f"fields to ignore, or just `{name}`",
                 ),
             )
             self.lost(pattern)
@@ -258,19 +259,19 @@ class _Matcher:
             return
         if not isinstance(type_, Union):
             self.collector.error(
-                "no-forms",
-                f"{describe(type_)} has no form `{name}`",
+                "not-a-union",
+                f"cannot match {describe(type_)} against the variant `{name}`",
                 pattern.name.span,
-                notes=("`is` asks for a form of a union, for `some(x)` or for `none`",),
+                notes=("`is` matches a variant of a union, `some(x)` or `none`",),
                 help=("compare with `==`",),
             )
             return
         forms = [form.name for form in type_.forms]
         self.collector.error(
-            "unknown-form",
-            f"`{type_.name}` has no form `{name}`",
+            "unknown-variant",
+            f"`{type_.name}` has no variant `{name}`",
             pattern.name.span,
-            help=(did_you_mean(name, forms) or f"its forms are {listing(forms[:8])}",),
+            help=(did_you_mean(name, forms) or f"its variants are {listing(forms[:8])}",),
         )
 
 

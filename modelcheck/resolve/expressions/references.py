@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from itertools import chain, count
 from typing import assert_never
 
 from attrs import evolve
@@ -36,18 +38,19 @@ from modelcheck.resolve.symbols.variables import (
     all_variables,
     ambiguous_member,
     first_variable,
+    is_member,
     member_variables,
     written,
 )
 from modelcheck.source import Span
 
 _CONSTANTS = {
-    "a setting": "a setting is a literal, a constructor or a parameter",
-    "the size of a sort": "a sort is set to its number of members: `Node = 2`",
+    "a setting": "a setting can use only literals, variants and parameters",
+    "the size of a sort": "set a sort to its number of members: `Node = 2`",
 }
 """Help on what may be written, for some of the places where the state cannot be read."""
 
-PRIMED = "a term that has a `'` already"
+PRIMED = "an expression that is already primed"
 """The `Site.word` of an expression inside `(...)'`."""
 
 
@@ -58,7 +61,7 @@ def lower_word(e: ElaborationContext, term: tree.Name, scope: Scope) -> core.Ter
     if bound is not None:
         e.uses.add(term.span, bound)
         if bound.ghost:
-            e.ghost_read(term.span, scope, f"`{name}`, which comes from a ghost, is read")
+            e.ghost_read(term.span, scope, f"`{name}`, which depends on a ghost variable, is read")
         return core.Name(name, type=bound.type, span=term.span)
     if name == "result" and scope.site.result is not None:
         e.note(Reads(result=term.span))
@@ -101,17 +104,15 @@ def unknown_name(
     if name == "result":
         e.collector.error(
             "result-outside-step",
-            "`result` where no operation returns",
+            "`result` is not available here",
             span,
-            notes=("`result` is what the step's operation returned",),
-            help=("use it in a `step` property `on` actions that `return` a value",),
+            notes=("`result` is the value that the step returns to a caller",),
+            help=(
+                "use `result` in a `step` property whose `on` lists actions that `return` a value",
+            ),
         )
         return
-    members = [
-        f"{written(variable)}.{variable.name}"
-        for variable in all_variables(scope.module)
-        if variable.name == name
-    ]
+    variables = [each for each in all_variables(scope.module) if each.name == name]
     upper = [each for each in scope.module.upper_names() if each.lower() == name.lower()]
     lower = scope.module.lower_names()
     if not scope.site.state:
@@ -119,42 +120,84 @@ def unknown_name(
     earlier = e.bound.get(name)
     labels: tuple[Label, ...] = ()
     notes: tuple[str, ...] = ()
-    if members and scope.site.state:
-        help_ = f"it is a variable: write {listing(members[:4], 'or')}"
+    if variables and scope.site.state:
+        help_ = _how_to_read(variables, scope)
     elif matching is not None:
-        help_ = f"a match binds names, a comparison does not: write `{matching}`"
+        help_ = f"`==` does not bind names; use a pattern: `{matching}`"
     elif earlier is not None and _same_declaration(earlier, span):
-        labels = (Label(earlier, "bound here"),)
+        labels = (Label(earlier, "first bound here"),)
         notes = (
-            "a name is known inside its quantifier or block; one bound by `is`, where the match "
-            "has succeeded: not in `else`, across `~>`, outside a `not`, or from one side of `or`",
+            "a name is in scope only inside its quantifier or block; a name bound by `is` is in "
+            "scope only where the match has succeeded, so not in `else`, across `~>`, outside a "
+            "`not`, or across `or`",
         )
-        help_ = "bind it again where it is needed"
+        help_ = "bind the name again where you need it"
     elif name == "any":
-        help_ = "to take any value, choose it in the head: `action a(x in S)`"
+        help_ = "to pick any value, add a parameter to the action: `action a(x in S)`"
     elif name in BUILTINS and not upper:
-        help_ = f"it is a function, for example `{BUILTINS[name].example}`"
+        help_ = f"`{name}` is a function; call it like `{BUILTINS[name].example}`"
     elif close := [*upper, *near(name, [*scope.names, *lower])]:
         help_ = f"did you mean {listing(close[:4], 'or')}?"
     elif pattern := pattern_for(name):
         help_ = pattern
+    elif scope.site.unnamed_member is not None:
+        help_ = (
+            f"to name the member, declare the group as `each {name} in {scope.site.unnamed_member}`"
+        )
     elif scope.names:
         names = list(scope.names)[:6]
-        help_ = f"known here {'is' if len(names) == 1 else 'are'} {listing(names)}"
+        help_ = f"{listing(names)} {'is' if len(names) == 1 else 'are'} in scope here"
     elif not scope.site.state:
         help_ = _CONSTANTS.get(
-            scope.site.word, "write a literal, a constructor or a parameter: they have a value here"
+            scope.site.word, "only literals, variants and parameters can be used here"
         )
     else:
-        help_ = "bind it in the header (`n in Node`), by `is`, or with `let`"
+        help_ = (
+            f"introduce it as a parameter (`{name} in S`), with a quantifier, with `is`, or "
+            "with `let`"
+        )
     e.collector.error(
         "unknown-name",
-        f"no `{name}` is known here",
+        f"unknown name `{name}`",
         span,
         labels=labels,
         notes=notes,
         help=(help_,),
     )
+
+
+def _how_to_read(variables: Sequence[Variable], scope: Scope) -> str:
+    """Return help for a state variable that is written without its group or member.
+
+    variables  all the variables that have the name, at least one
+    """
+    name = variables[0].name
+    for variable in variables:
+        if variable.owner.name == scope.site.unnamed_member:
+            member = _unused_name(written(variable), scope)
+            return f"write `each {member} in {variable.owner.name}`, and `{member}.{name}`"
+    readable = [f"{each}.{name}" for variable in variables for each in _owners(variable, scope)]
+    if readable:
+        return f"`{name}` is a state variable; write {listing(readable[:4], 'or')}"
+    member, group = _unused_name(written(variables[0]), scope), variables[0].owner.name
+    return (
+        f"every `{group}` has its own `{name}`; introduce `{member} in {group}` with a quantifier "
+        f"or as a parameter of the action, and write `{member}.{name}`"
+    )
+
+
+def _owners(variable: Variable, scope: Scope) -> list[str]:
+    """Return the names in scope through which a variable can be read: its group, or members."""
+    key = variable.owner.key
+    if key is None:
+        return [variable.owner.name]
+    return [name for name, bound in scope.names.items() if is_member(bound.type, key)]
+
+
+def _unused_name(name: str, scope: Scope) -> str:
+    """Return `name`, with a number appended if it already has a meaning in the scope."""
+    candidates = chain([name], (f"{name}{number}" for number in count(2)))
+    return next(x for x in candidates if x not in scope.names and not scope.module.find_lower(x))
 
 
 def _same_declaration(earlier: Span, later: Span) -> bool:
@@ -175,7 +218,9 @@ def read(
         state_in_constant(e, f"{written(variable)}.{variable.name}", span, scope)
         return e.wrong(span)
     if variable.ghost:
-        e.ghost_read(span, scope, f"the ghost `{written(variable)}.{variable.name}` is read")
+        e.ghost_read(
+            span, scope, f"the ghost variable `{written(variable)}.{variable.name}` is read"
+        )
     return core.Read(variable, index, type=variable.type, span=span)
 
 
@@ -183,9 +228,9 @@ def state_in_constant(e: ElaborationContext, what: str, span: Span, scope: Scope
     """Report a state variable that is read where a constant is required."""
     e.collector.error(
         "state-in-constant",
-        f"`{what}` is read in {scope.site.word}",
+        f"`{what}` cannot be read in {scope.site.word}",
         span,
-        notes=("only parameters and literals have a value here",),
+        notes=("only parameters and literals can be used here",),
         help=("move what depends on the state into a guard, an update or a property",),
     )
 
@@ -234,7 +279,7 @@ def _group_variable(
     close = near(term.field.name, names)
     e.collector.error(
         "unknown-variable",
-        f"no state variable `{entity.name}.{term.field.name}`",
+        f"unknown state variable `{entity.name}.{term.field.name}`",
         term.span,
         help=(
             f"did you mean {listing([f'{entity.name}.{c}' for c in close], 'or')}?"
@@ -257,14 +302,14 @@ def _field(
         subject_text = shortened(term.subject.span)
         e.collector.error(
             "unmatched-field",
-            f"not every form of `{type_.name}` has `{name}`",
+            f"not every variant of `{type_.name}` has the field `{name}`",
             term.span,
             notes=(
                 f"{listing([f.name for f in having])} {'has' if len(having) == 1 else 'have'} "
-                f"it, {listing([f.name for f in lacking][:4])} "
-                f"{'has' if len(lacking) == 1 else 'have'} not",
+                f"it, but {listing([f.name for f in lacking][:4])} "
+                f"{'does' if len(lacking) == 1 else 'do'} not",
             ),
-            help=(f"match the form first: `{subject_text} is {having[0].name} and ...`",),
+            help=(f"match the variant first: `{subject_text} is {having[0].name} and ...`",),
         )
         return e.wrong(term.span)
     if not possible and len({f.type for form in having for f in form.fields if f.name == name}) > 1:
@@ -279,9 +324,11 @@ def _field(
             if joined is None:
                 e.collector.error(
                     "field-types-differ",
-                    f"`{name}` has different types in the forms of `{type_.name}`",
+                    f"the field `{name}` has different types in the variants of `{type_.name}`",
                     term.span,
-                    help=("match one form: `... is Form(x, _)` binds its part to `x`",),
+                    help=(
+                        "match one variant: `... is Variant(x, _)` binds its first field to `x`",
+                    ),
                 )
                 return e.wrong(term.span)
             result = joined
@@ -305,8 +352,8 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
             "field-of-option",
             f"{describe(type_)} has no field `{name}`",
             term.span,
-            notes=("it may be `none`",),
-            help=(f"match it first: `{shortened(term.subject.span)} is some(x) and x.{name}`",),
+            notes=("the value may be `none`",),
+            help=(f"unwrap it first: `{shortened(term.subject.span)} is some(x) and x.{name}`",),
         )
         return
     if is_number(type_) and type_.declared is not None:
@@ -324,9 +371,15 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
     elif names:
         help_ = f"it has {listing(list(dict.fromkeys(names))[:8])}"
     else:
-        help_ = "fields belong to records and forms, variables to groups and their members"
+        help_ = (
+            "only records and variants have fields, and only groups and their members have "
+            "variables"
+        )
     e.collector.error(
-        "unknown-field", f"{describe(type_)} has no `{name}`", term.field.span, help=(help_,)
+        "unknown-field",
+        f"{describe(type_)} has no field or variable `{name}`",
+        term.field.span,
+        help=(help_,),
     )
 
 
@@ -335,10 +388,12 @@ def _of_another(e: ElaborationContext, type_: str, variable: Variable, span: Spa
     owner = variable.owner.name
     e.collector.error(
         "unknown-field",
-        f"a `{type_}` has no `{variable.name}`",
+        f"`{type_}` has no variable `{variable.name}`",
         span,
         notes=(f"`{variable.name}` is a variable of each `{owner}`",),
-        help=(f"say which `{owner}` is meant: `let its(x: {type_}): {owner} = x`",),
+        help=(
+            f"convert the value to `{owner}` with a function: `let its(x: {type_}): {owner} = x`",
+        ),
     )
 
 
@@ -346,32 +401,41 @@ def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Ter
     """Elaborate a primed expression `x'`, the value after the step in a `step` property."""
     if scope.site.word == PRIMED:
         e.collector.error(
-            "second-prime",
-            "`'` inside a term that has one already",
+            "double-prime",
+            "`'` inside an expression that is already primed",
             term.span,
-            notes=("`'` applies to the whole term before it: `f(x)'` is all of it after the step",),
-            help=("write it once, behind the whole term or behind each part that is meant",),
+            notes=(
+                "`'` applies to the whole expression before it: `f(x)'` evaluates all of `f(x)` "
+                "after the step",
+            ),
+            help=("prime either the whole expression or individual variables in it, not both",),
         )
         return e.wrong(term.span)
     if not scope.site.next:
         e.collector.error(
-            "next-outside-step",
-            f"`'` in {scope.site.word}",
+            "prime-outside-step",
+            "`'` can only be used in a `step` property",
             term.span,
-            notes=("`x'` is the value after the step; it means something in `step` properties",),
-            help=("state it as a `step` property",),
+            notes=("`x'` is the value of `x` after the step",),
+            help=(
+                "to compare two states, declare a `step` property; to assign in an action, use "
+                "`:=`",
+            ),
         )
         return e.wrong(term.span)
     subject = bare(term.subject)
     if isinstance(subject, tree.Name) and subject.name in scope.names:
         name = subject.name
         e.collector.error(
-            "rigid-prime",
-            f"`{name}` is the same before and after the step",
+            "primed-local-name",
+            f"priming `{name}` has no effect",
             term.span,
-            labels=(Label(scope.names[name].span, "bound here"),),
-            notes=("what a bound name stands for does not change; its variables may",),
-            help=(f"put `'` behind what may change: `{name}.x'`, `{name}.x[k]'`",),
+            labels=(Label(scope.names[name].span, "first bound here"),),
+            notes=(
+                "a local name has the same value before and after the step; only state "
+                "variables change",
+            ),
+            help=(f"put `'` after the variable: `{name}.x'`, `{name}.x[k]'`",),
         )
         return e.wrong(term.span)
     site = evolve(scope.site, next=False, word=PRIMED)

@@ -80,9 +80,9 @@ class Elaborator(ElaborationContext):
                 if not isinstance(elaborated.type, Bool | Nothing):
                     self.collector.error(
                         "not-a-condition",
-                        f"{describe(elaborated.type)} where a condition is wanted",
+                        f"expected a condition, found {describe(elaborated.type)}",
                         term.span,
-                        help=("compare it: `x == y`, `x is Form`, `x in S`",),
+                        help=("write an explicit test: `x == y`, `x is Variant`, `x in S`",),
                     )
                     elaborated = self.wrong(term.span)
                 return Condition(elaborated)
@@ -117,11 +117,15 @@ class Elaborator(ElaborationContext):
             case tree.TupleTerm():
                 self.collector.error(
                     "tuple-outside-comparison",
-                    "a tuple that is not compared",
+                    "a tuple cannot be used as a value",
                     term.span,
-                    notes=("a tuple is compared, `(a, b) >= (c, d)`, or follows `by rank`",),
+                    notes=(
+                        "tuples are only allowed in comparisons, `(a, b) >= (c, d)`, and after "
+                        "`by rank`",
+                    ),
                     help=(
-                        "declare a record, `type Pair(a: A, b: B)`: `Pair(a, b)` compares alike",
+                        "declare a record, `type Pair(a: A, b: B)`; records are compared in the "
+                        "same way",
                     ),
                 )
                 return self.wrong(term.span)
@@ -222,9 +226,9 @@ class Elaborator(ElaborationContext):
             name, _, span = bound[0]
             self.collector.error(
                 "binding-under-not",
-                f"`{name}` is bound where the match has failed",
+                f"cannot bind `{name}` in a negated pattern",
                 span,
-                help=("write `_` for the parts of a form after `is not`",),
+                help=("after `is not`, write `_` for the fields of a variant",),
             )
         return Condition(
             core.Not(whole, span=term.span), (), condition.when_false, condition.when_true
@@ -255,13 +259,14 @@ class Elaborator(ElaborationContext):
         if joined is None:
             self.collector.error(
                 "branches-differ",
-                f"`then` gives {describe(then.type)}, `else` {describe(otherwise.type)}",
+                f"`if` branches have different types: {describe(then.type)} and "
+                f"{describe(otherwise.type)}",
                 Span(term.span.source, term.span.start, term.span.start + len("if")),
                 labels=(
                     Label(term.then.span, describe(then.type)),
                     Label(term.otherwise.span, describe(otherwise.type)),
                 ),
-                help=("give both branches one type",),
+                help=("give both branches the same type",),
             )
             return self.wrong(term.span)
         if isinstance(joined, Option):

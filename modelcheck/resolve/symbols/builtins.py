@@ -125,7 +125,7 @@ _SEQUENCE = "a sequence"
 _COLLECTION = "a set, a bag or a sequence"
 _NUMBERS = "a set of numbers, or two numbers"
 _VOTERS = "a set over a sort, an enum or a named range"
-_NAME_THE_RANGE = "choose the members from that type: `{d | d in Disk where ...}`"
+_NAME_THE_RANGE = "build the set from that type: `{d | d in Disk where ...}`"
 
 _KINDS: dict[str, Callable[[Type], bool]] = {
     _NUMBER: is_number,

@@ -337,7 +337,7 @@ class Declarer:
         if entity.name in BUILTINS and not isinstance(entity, GroupEntity):
             self.collector.error(
                 "builtin-name",
-                f"`{entity.name}` is a function of the language",
+                f"`{entity.name}` is the name of a built-in function",
                 entity.span,
                 help=("choose another name for it",),
             )
@@ -351,15 +351,15 @@ class Declarer:
     def twice(self, id: str, what: str, name: str, span: Span, first: Span) -> None:
         """Report a name that is declared twice, under the diagnostic `id`."""
         help_ = {
-            "duplicate-action": "rename one; a choice between them belongs in one action's header",
-            "duplicate-name": "rename one of the two: types, constructors, parameters and sorts "
-            "share one name space, groups, `let`s and effects another",
+            "duplicate-action": "rename one, or merge them into one action with a parameter",
+            "duplicate-name": "rename one of the two; types, variants, parameters and sorts "
+            "share one namespace, and groups, `let`s and effects share another",
         }[id]
         self.collector.error(
             id,
             f"the {what} `{name}` is declared twice",
             span,
-            label="again here",
+            label="declared again here",
             labels=(Label(first, "first declared here"),),
             help=(help_,),
         )

@@ -44,6 +44,7 @@ class Site:
     next    whether `x'` may be used
     result  the type of `result`; None where it is not available
     object  whether only an object's own variables may be read, even through a `let`
+    unnamed_member  in an initial value of `each K`, whose header does not name the member: `K`
     """
 
     word: str
@@ -52,6 +53,7 @@ class Site:
     next: bool = False
     result: Type | None = None
     object: bool = False
+    unnamed_member: str | None = None
 
 
 @frozen

@@ -172,9 +172,9 @@ class TypeTable:
         if isinstance(item, Option):
             self.collector.error(
                 "nested-option",
-                "an option of an option",
+                "optional types cannot be nested",
                 span,
-                notes=("`none` of the outer option and of the inner one would look alike",),
+                notes=("the outer `none` could not be told from the inner one",),
                 help=("declare a union: `type Answer = Unknown | Nobody | Somebody(n: Node)`",),
             )
             return item
@@ -203,10 +203,10 @@ class TypeTable:
         if value is not None and value < 0:
             self.collector.error(
                 "negative-capacity",
-                f"a capacity of {value}",
+                f"a capacity must not be negative, but is {value}",
                 term.span,
-                notes=("`up to` says how many elements fit at most",),
-                help=("give a number from 0 up",),
+                notes=("`up to` gives the maximum number of elements",),
+                help=("use a capacity of 0 or more",),
             )
             return None
         return value
@@ -217,17 +217,19 @@ class TypeTable:
         inner = next((e for e in types_in(found) if isinstance(e, Set | Bag | Seq | Map)), None)
         if inner is not None:
             self.collector.error(
-                "collection-inside",
-                f"{describe(inner)} inside the key of a map",
+                "collection-in-key",
+                f"a map key cannot contain {describe(inner)}",
                 ref.span,
-                notes=("a map has an entry for every key, and these would be very many",),
+                notes=(
+                    "a map stores an entry for every possible key, and there would be too many",
+                ),
                 help=("use a set of records, each with a key and its value",),
             )
             return NOTHING
         if self.closed and self.is_endless(found):
             self.collector.error(
                 "not-finite",
-                "a map with infinitely many keys",
+                "a map cannot have infinitely many keys",
                 ref.span,
                 help=("give the numbers in the key a range, such as `0..MAX`",),
             )
@@ -249,13 +251,13 @@ class TypeTable:
             case None:
                 self.collector.error(
                     "unknown-type",
-                    f"no type `{name}`",
+                    f"unknown type `{name}`",
                     span,
                     help=_near_types(name, module),
                 )
                 return NOTHING
             case FormEntity():
-                what = f"a constructor of `{entity.type.name}`"
+                what = f"a variant of `{entity.type.name}`"
                 help_ = f"write its type, `{entity.type.name}`"
             case ParameterEntity() | BoundValue():
                 what = "a parameter"
@@ -283,11 +285,14 @@ class TypeTable:
         if entity in self._open:
             self.collector.error(
                 "recursive-type",
-                f"`{entity.name}` contains itself",
+                f"the type `{entity.name}` is recursive",
                 span,
                 labels=(Label(entity.span, "declared here"),),
                 notes=("a type that contains itself has infinitely many values",),
-                help=("put the parts in a `seq of ... up to k`, or name them by a range",),
+                help=(
+                    "store the elements in a `seq of ... up to k`, or refer to them by an index "
+                    "from a range",
+                ),
             )
             return NOTHING
         self._open.append(entity)
@@ -297,10 +302,10 @@ class TypeTable:
         if parts > MOST_PARTS:
             self.collector.error(
                 "too-deep",
-                f"`{entity.name}` has more than {MOST_PARTS:,} parts",
+                f"`{entity.name}` has more than {MOST_PARTS:,} variants and fields",
                 entity.span,
-                notes=("counted are its forms and fields, and those of the fields' types",),
-                help=("leave out of a message what can be looked up elsewhere",),
+                notes=("the count includes the variants and fields of nested types",),
+                help=("remove fields whose values can be looked up elsewhere",),
             )
             parts = 1
             result = NOTHING
@@ -357,10 +362,10 @@ class TypeTable:
             if name in seen:
                 self.collector.error(
                     "duplicate-field",
-                    f"`{form.name.name}` has two fields `{name}`",
+                    f"duplicate field `{name}` in `{form.name.name}`",
                     each.name.span,
-                    labels=(Label(seen[name], "first here"),),
-                    help=("give each field of a form a name of its own",),
+                    labels=(Label(seen[name], "first declared here"),),
+                    help=("rename one of the fields",),
                 )
                 continue
             seen[name] = each.name.span
@@ -383,7 +388,7 @@ def _near_types(name: str, module: Module) -> tuple[str, ...]:
     if close:
         return (f"did you mean {listing(close, 'or')}?",)
     if candidates:
-        return (f"declared are {listing(candidates[:6])}",)
+        return (f"the declared types include {listing(candidates[:6])}",)
     return ("declare it: `type T = 0..3` or `sort T`",)
 
 
@@ -402,59 +407,52 @@ def fits(type_: Type, wanted: Type) -> bool:
 
 
 def describe(type_: Type) -> str:
-    """Describe a type in English for a message: "a number", "a set of `Node`"."""
+    """Name a type for a message, as a model writes it: "`set of Node`", "`Node?`".
+
+    Numbers and the types of empty literals have no single spelling, and are described in words.
+    """
     match type_:
-        case Bool():
-            return "a truth value"
         case Int() | Range():
             return "a number"
-        case Sort(name):
-            return f"a `{name}`"
-        case Union():
-            return f"a `{type_.name}`"
-        case Option(item):
-            return "`none`" if isinstance(item, Nothing) else f"an option of {_plural(item)}"
-        case Set(element):
-            return (
-                "the empty set" if isinstance(element, Nothing) else f"a set of {_plural(element)}"
-            )
-        case Bag(element):
-            return (
-                "an empty bag" if isinstance(element, Nothing) else f"a bag of {_plural(element)}"
-            )
-        case Seq(element):
-            if isinstance(element, Nothing):
-                return "the empty sequence"
-            return f"a sequence of {_plural(element)}"
-        case Map(key, value):
-            return f"a map from {_plural(key)} to {_plural(value)}"
+        case Option(Nothing()):
+            return "`none`"
+        case Set(Nothing()):
+            return "the empty set"
+        case Bag(Nothing()):
+            return "the empty bag"
+        case Seq(Nothing()):
+            return "the empty sequence"
         case Nothing():
-            return "a term with an error"
+            return "an invalid expression"
         case _:
-            assert_never(type_)
+            return f"`{_spelled(type_)}`"
 
 
-def _plural(type_: Type) -> str:
+def _spelled(type_: Type) -> str:
+    """Write a type in the syntax of the language, with `_` for an unknown element type.
+
+    Ranges are written `int` and capacities are left out, because neither causes a type error.
+    """
     match type_:
         case Bool():
-            return "truth values"
+            return "bool"
         case Int() | Range():
-            return "numbers"
-        case Sort(name):
-            return f"`{name}`"
-        case Union():
-            return f"`{type_.name}`"
+            return "int"
+        case Sort() | Union():
+            return type_.name
+        case Option(Set() | Bag() | Seq() | Map() as item):
+            return f"({_spelled(item)})?"
         case Option(item):
-            return f"options of {_plural(item)}"
+            return f"{_spelled(item)}?"
         case Set(element):
-            return f"sets of {_plural(element)}"
+            return f"set of {_spelled(element)}"
         case Bag(element):
-            return f"bags of {_plural(element)}"
+            return f"bag of {_spelled(element)}"
         case Seq(element):
-            return f"sequences of {_plural(element)}"
+            return f"seq of {_spelled(element)}"
         case Map(key, value):
-            return f"maps from {_plural(key)} to {_plural(value)}"
+            return f"map {_spelled(key)} to {_spelled(value)}"
         case Nothing():
-            return "nothing"
+            return "_"
         case _:
             assert_never(type_)

@@ -38,11 +38,15 @@ def ambiguous_member(collector: Collector, what: str, owners: Sequence[Owner], s
     """Report a number that could index several `each` groups; `what` names the operation on it."""
     collector.error(
         "ambiguous-member",
-        f"{what} of a number that may be a member of {listing([o.name for o in owners], 'or')}",
+        f"{what} is ambiguous: this number could be a member of "
+        f"{listing([o.name for o in owners], 'or')}",
         span,
-        labels=tuple(Label(o.span, "one of them") for o in owners if o.span is not None),
-        notes=("a computed number, and one from a range without a name, belongs to no type",),
-        help=(f"take it from a type: {listing([f'x in {o.name}' for o in owners], 'or')}",),
+        labels=tuple(Label(o.span, "one candidate") for o in owners if o.span is not None),
+        notes=("a computed number, or one from an unnamed range, does not identify a group",),
+        help=(
+            "take the number from a named type: "
+            f"{listing([f'x in {o.name}' for o in owners], 'or')}",
+        ),
     )
 
 

@@ -67,7 +67,7 @@ def test_a_tie_is_undefined() -> None:
         ("when all(x == n for x in Node)", "forall"),
         ("s.role := any", "action a(x in S)"),
         ("when true\nliveness L\n  always s.role == Boss", "invariant Name"),
-        ("s.votes += Vote(ballot = 1, value = 2)", "in their order"),
+        ("s.votes += Vote(ballot = 1, value = 2)", "in order, without names"),
         ("s.nodes.add(n)", "s.nodes += n"),
         ("when |s.nodes| > 1", "size(S)"),
         ("s.log[1]++", "+= 1"),

@@ -100,4 +100,4 @@ def test_shared_fairness_is_needed_as_a_whole() -> None:
 
 def test_shared_arguments_have_one_type() -> None:
     other = "action other(n in bool)\n  s.even := n\nfair per n one of left, other"
-    assert "other types" in refusal(TURNS.format(fairness=other, guard="", expected="holds"))
+    assert "of different types" in refusal(TURNS.format(fairness=other, guard="", expected="holds"))

@@ -43,7 +43,7 @@ def test_each_use_has_its_own_state_rules_and_properties() -> None:
 
 @pytest.mark.parametrize(
     ("more", "error"),
-    [("  let n = 0", "duplicate-name"), ("    c\n      m: bool = true", "second-block")],
+    [("  let n = 0", "duplicate-name"), ("    c\n      m: bool = true", "duplicate-block")],
 )
 def test_what_goes_by_its_name_differs(more: str, error: str) -> None:
     assert refusal(COUNTERS.format(more=more)).startswith(error)

@@ -147,13 +147,13 @@ def test_a_rename_changes_exactly_these_lines(tmp_path: Path, at: str, lines: li
 @pytest.mark.parametrize(
     ("at", "new", "reason"),
     [
-        ("Tell(^x)", "k", "already has a meaning"),
+        ("Tell(^x)", "k", "is already defined"),
         ("^late", "early", "already has a meaning"),  # no error: `without early` would take both
         ("^OTHER", "SPARE", "already has a meaning"),  # nor here: it would set the abstract one
         ("Done(^m", "n", "already has a meaning"),
         ("^reset", "lose", "in p.model"),
-        ("^zero", "size", "a function of the language"),
-        ("^Off", "Out", "mapped to"),
+        ("^zero", "size", "a built-in function"),
+        ("^Off", "Out", "a different type of the same name"),
         ("^zero", "Zero", "lower-case"),
         ("^zero", "forall", "cannot be a name"),
         ("^zero", "a b", "cannot be a name"),
@@ -176,7 +176,7 @@ def test_a_rename_that_only_a_setting_makes_wrong_is_refused(tmp_path: Path) -> 
         "protocol P\nparam S: set of 0..2\nlet z = 1\nstate\n  v\n    n: 0..2 = z\n"
         "check c\n  S = {x | x in 0..1}\n  expect holds\n"
     )
-    with pytest.raises(NotRenamed, match="already has a meaning"):
+    with pytest.raises(NotRenamed, match="is already defined"):
         renamed(tmp_path, "{^x", "z", text)
 
 

@@ -224,7 +224,9 @@ def test_references_and_rename_reach_files_that_are_not_open(
         library.as_uri(): 1,
         user.as_uri(): 2,
     }
-    with pytest.raises(JsonRpcException, match=r"in user\.model: `store` is imported and declared"):
+    with pytest.raises(
+        JsonRpcException, match=r"in user\.model: `store` is both imported and declared"
+    ):
         editor.ask("rename", library, "^double", new_name="store")
 
 

@@ -140,12 +140,12 @@ def test_a_refused_file_is_an_error_with_its_diagnostic(typo: pytest.Pytester) -
     run.stdout.fnmatch_lines(
         [
             "*ERROR collecting typo.model*",
-            "error[[]unknown-variable]: no state variable `lamp.onn`",
+            "error[[]unknown-variable]: unknown state variable `lamp.onn`",
             "  --> typo.model:19:7",
             "19 |   not lamp.onn",
             "   |       ^^^^^^^^",
             "   = help: *",
-            "ERROR typo.model - error[[]unknown-variable]: no state variable `lamp.onn`*",
+            "ERROR typo.model - error[[]unknown-variable]: unknown state variable `lamp.onn`*",
         ]
     )
     no_python(run)

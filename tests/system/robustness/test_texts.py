@@ -137,24 +137,24 @@ WIDE = {
     "an overflow": (model(claim=f"store.value * {HUGE} * {HUGE} >= 0"), {"number-too-large"}),
     "initial values": (
         model(state=f"\n    w: 0..{HUGE} in 0..{HUGE}"),
-        {"domain-too-wide"},
+        {"domain-too-large"},
     ),
-    "a quantifier": (model(claim=f"forall x in 0..{HUGE}: x >= 0"), {"domain-too-wide"}),
-    "a count": (model(claim=f"(count x in 0..{HUGE}: true) > 0"), {"domain-too-wide"}),
-    "a sum": (model(claim=f"(sum x in 0..{HUGE}: 0) == 0"), {"domain-too-wide"}),
-    "a comprehension": (model(claim=f"size({{x | x in 0..{HUGE}}}) > 0"), {"domain-too-wide"}),
-    "a header": (model(header=f"(x in 0..{HUGE})"), {"domain-too-wide"}),
+    "a quantifier": (model(claim=f"forall x in 0..{HUGE}: x >= 0"), {"domain-too-large"}),
+    "a count": (model(claim=f"(count x in 0..{HUGE}: true) > 0"), {"domain-too-large"}),
+    "a sum": (model(claim=f"(sum x in 0..{HUGE}: 0) == 0"), {"domain-too-large"}),
+    "a comprehension": (model(claim=f"size({{x | x in 0..{HUGE}}}) > 0"), {"domain-too-large"}),
+    "a header": (model(header=f"(x in 0..{HUGE})"), {"domain-too-large"}),
     "a loop": (
         model(update=f"for x in 0..{HUGE}\n    store.value := 0"),
-        {"domain-too-wide"},
+        {"domain-too-large"},
     ),
     "a type that is gone through": (
         model(key=f"0..{HUGE}", claim="forall k in Key: k >= 0"),
-        {"domain-too-wide"},
+        {"domain-too-large"},
     ),
     "subsets": (
         model(key=f"0..{HUGE}", claim="forall q in subset of Key: true"),
-        {"domain-too-wide", "too-many-subsets"},
+        {"domain-too-large", "too-many-subsets"},
     ),
     "a set": (constant(f"set of 0..{HUGE}", "{}"), {"holds"}),
     "a set of records": (
@@ -207,9 +207,9 @@ COLLECTIONS = [
 @pytest.mark.parametrize("type_", COLLECTIONS)
 def test_a_type_with_more_values_than_memory_has_bits_is_never_listed(type_: str) -> None:
     more = f"\ntype Q = {type_}\n"
-    assert answer(model(more=more, claim="forall q in Q: true")) == {"domain-too-wide"}
-    assert answer(model(more=more, header="(q in Q)")) == {"domain-too-wide"}
-    assert answer(model(more=more, claim="size(Q) > 0")) <= {"holds", "domain-too-wide"}
+    assert answer(model(more=more, claim="forall q in Q: true")) == {"domain-too-large"}
+    assert answer(model(more=more, header="(q in Q)")) == {"domain-too-large"}
+    assert answer(model(more=more, claim="size(Q) > 0")) <= {"holds", "domain-too-large"}
     assert answer(constant("bag of Q up to 2", "{}", more=more))
 
 

@@ -270,7 +270,7 @@ def test_callers_from_two_ranges_are_not_one(claim: str, engine: str) -> None:
 @pytest.mark.parametrize(
     ("caller", "refusal"),
     [
-        ("(if a.works then a else none)", "option-unopened"),
+        ("(if a.works then a else none)", "optional-not-unwrapped"),
         ("{a}", "type-mismatch"),
         ("[a]", "type-mismatch"),
     ],

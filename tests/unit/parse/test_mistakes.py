@@ -97,8 +97,8 @@ def test_errors_come_in_the_order_of_their_places() -> None:
         ("P broken in 3 steps", "unknown-verdict", "did you mean `fails`?"),
         ("Q holds, P ok", "unknown-verdict", "did you mean `holds`?"),
         ("P stuck", "unknown-verdict", "did you mean `blocks`?"),
-        ("violated", "missing-name", "say which property fails: `P fails`"),
-        ("livelocks", "missing-name", "say which property livelocks: `P livelocks`"),
+        ("violated", "missing-name", "name the property: `P fails`"),
+        ("livelocks", "missing-name", "name the property: `P livelocks`"),
     ],
 )
 def test_a_verdict_in_other_words_is_understood(written: str, id: str, help: str) -> None:

@@ -265,7 +265,7 @@ def test_two_writes_that_may_collide_are_judged_when_the_step_is_taken() -> None
         ("lose n", ["nothing-to-lose"]),
         ("lose service", ["nothing-to-lose"]),
         ("lose nobody", ["unknown-name"]),
-        ("lose n.up", ["lose-what"]),
+        ("lose n.up", ["invalid-lose-target"]),
     ],
 )
 def test_lose_needs_something_volatile(body: str, expected: list[str]) -> None:

@@ -30,5 +30,5 @@ def test_the_language_page_has_a_row_for_each() -> None:
 def test_the_result_of_any_of_them_must_fit_64_bits(monkeypatch: pytest.MonkeyPatch) -> None:
     wide = evolve(BUILTINS["max"], build=lambda span, a, b: evolve(a, type=Range(0, 1 << 63)))
     monkeypatch.setitem(BUILTINS, "max", wide)
-    with pytest.raises(SpecError, match="more than 64 bits"):
+    with pytest.raises(SpecError, match="may overflow 64 bits"):
         api.load_source(api.decode("a.model", b"let big = max(1, 2)\n"))

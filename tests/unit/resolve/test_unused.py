@@ -76,12 +76,12 @@ def told(text: str, path: str | Path = "example.model") -> list[str]:
     ],
 )
 def test_a_name_that_nothing_uses_is_warned_of(added: str, expected: str) -> None:
-    assert told(f"{BASE}{READS_A}\n{added}\n") == [f"nothing uses the {expected}"]
+    assert told(f"{BASE}{READS_A}\n{added}\n") == [f"unused {expected}"]
 
 
 def test_to_be_set_by_a_check_is_no_use() -> None:
     text = BASE.replace("Node = 2", "Node = 2, K = 4") + READS_A + "\nparam K: int\n"
-    assert told(text) == ["nothing uses the parameter `K`"]
+    assert told(text) == ["unused parameter `K`"]
 
 
 @pytest.mark.parametrize(
@@ -114,9 +114,7 @@ def test_imported_names_are_used_too(tmp_path: Path) -> None:
     head, rest = BASE.split("\n", 1)
     text = f'{head}\n\nimport "votes.model" (Colour, is_red, two)\n{rest}{READS_A}'
     path = tmp_path / "example.model"
-    assert told(text, path) == [
-        f"nothing uses the imported `{name}`" for name in ("Colour", "is_red", "two")
-    ]
+    assert told(text, path) == [f"unused import `{name}`" for name in ("Colour", "is_red", "two")]
     assert told(text + "\nstops when is_red(Red) and two == 2\n", path) == []
 
 
@@ -132,14 +130,14 @@ def test_what_an_abstract_protocol_takes_over_is_used(tmp_path: Path) -> None:
     path = tmp_path / "example.model"
     assert told(text + refines.format(""), path) == []
     assert told(text + refines.format("MAX = 9, Disk = Node, "), path) == [
-        "nothing uses the parameter `MAX`",
-        "nothing uses the sort `Disk`",
+        "unused parameter `MAX`",
+        "unused sort `Disk`",
     ]
 
 
 # --- variables -----------------------------------------------------------------------
 
-NEVER = ["nothing reads `box.a`"]
+NEVER = ["`box.a` is never read"]
 
 
 @pytest.mark.parametrize(
@@ -182,9 +180,9 @@ def test_a_variable_that_something_else_depends_on_is_not(added: str) -> None:
 
 
 def test_a_variable_read_by_a_function_that_nothing_uses_is_read() -> None:
-    assert told(f"{BASE}\nlet f = box.a\n") == ["nothing uses the `let` `f`"]
+    assert told(f"{BASE}\nlet f = box.a\n") == ["unused `let` `f`"]
     effect = "effect e()\n  if box.a == 1\n    box.vote := Yes\n"
-    assert told(f"{BASE}\n{effect}") == ["nothing uses the effect `e`"]
+    assert told(f"{BASE}\n{effect}") == ["unused effect `e`"]
 
 
 def test_variables_of_members_ghosts_and_channels_are_warned_of_alike() -> None:
@@ -194,7 +192,7 @@ def test_variables_of_members_ghosts_and_channels_are_warned_of_alike() -> None:
     )
     text = text.replace("  n.up := true", "  n.up := true\n  n.seen := true")
     text += READS_A + "\naction send(v in Vote)\n  network.votes += v\n"
-    assert told(text) == ["nothing reads `n.seen`", "nothing reads `network.votes`"]
+    assert told(text) == ["`n.seen` is never read", "`network.votes` is never read"]
 
 
 # --- files ---------------------------------------------------------------------------

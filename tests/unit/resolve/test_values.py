@@ -56,7 +56,7 @@ def test_a_value_is_accepted_where_an_option_is_wanted(update: str) -> None:
 
 def test_an_option_is_not_accepted_where_a_value_is_wanted() -> None:
     text = "\naction go(n in Node)\n  network.votes += Vote(service.holder, 0)\n"
-    assert ids(ELECTION + text) == ["option-unopened"]
+    assert ids(ELECTION + text) == ["optional-not-unwrapped"]
 
 
 def test_an_absent_value_equals_only_an_absent_value() -> None:

@@ -189,19 +189,19 @@ def test_axioms_hold_in_checks_too() -> None:
 @pytest.mark.always_in("ci")
 def test_what_only_a_proof_rejects_leaves_the_file_usable() -> None:
     assert ids(QUORUMS) == []
-    assert ids(QUORUMS.replace("Low by k-induction 2", "Few by induction")) == ["open-count"]
+    assert ids(QUORUMS.replace("Low by k-induction 2", "Few by induction")) == ["for-any-sum"]
     assert ids(QUORUMS.replace("  with LIMIT = 2\n", "")) == ["unset-in-proof"]
     without = QUORUMS.replace("WRITERS, HOME\n", "WRITERS, HOME, LIMIT\n")
-    assert ids(without.replace("  with LIMIT = 2\n", "")) == ["open-bound"]
+    assert ids(without.replace("  with LIMIT = 2\n", "")) == ["for-any-fault-bound"]
 
 
 def test_volatile_values_and_types_do_not_depend_on_sets_left_open() -> None:
     begins = QUORUMS.replace("seen: set of Node = {}", "seen: set of Node = READERS")
     assert ids(begins) == []
-    assert ids(begins.replace("seen: set", "volatile seen: set")) == ["open-initial"]
+    assert ids(begins.replace("seen: set", "volatile seen: set")) == ["for-any-initial-value"]
     typed = QUORUMS.replace("fixed: 0..LIMIT", "fixed: 0..min({2, LIMIT})")
     assert ids(typed) == []
-    assert ids(typed.replace("{2, LIMIT}", "{2, size(READERS)}")) == ["open-in-type"]
+    assert ids(typed.replace("{2, LIMIT}", "{2, size(READERS)}")) == ["for-any-in-type"]
 
 
 @pytest.mark.parametrize(
@@ -217,7 +217,7 @@ def test_volatile_values_and_types_do_not_depend_on_sets_left_open() -> None:
 )
 def test_a_sum_over_something_of_any_size_is_refused(counting: str, refused: bool) -> None:
     text = QUORUMS.replace("service.granted <= MAX\n", f"{counting}\n", 1)
-    assert ids(text) == (["open-count"] if refused else [])
+    assert ids(text) == (["for-any-sum"] if refused else [])
 
 
 def test_a_lemma_that_is_the_goal_under_another_name_is_refused() -> None:

@@ -135,8 +135,11 @@ proof Any
     ("text", "error"),
     [
         (CHECKED + "constraint forall n in Node: n.x < 5\n", "proof-under-constraint"),
-        (CHECKED.replace("forall n in Node: n.x <= MAX", "(sum n in Node: n.x) < 9"), "open-count"),
-        (CHECKED + "fault reset(n in Node) at most MAX\n  n.x := 0\n", "open-bound"),
+        (
+            CHECKED.replace("forall n in Node: n.x <= MAX", "(sum n in Node: n.x) < 9"),
+            "for-any-sum",
+        ),
+        (CHECKED + "fault reset(n in Node) at most MAX\n  n.x := 0\n", "for-any-fault-bound"),
         (CHECKED.replace("any Node, MAX", "any Node"), "unset-in-proof"),
     ],
     ids=lambda each: "" if "\n" in each else each,
