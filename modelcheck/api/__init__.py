@@ -396,11 +396,16 @@ def decode(path: str, data: bytes) -> Source:
 
 
 def format_source(source: Source) -> str:
-    """Return a source text in canonical layout. Raises SpecError if it does not parse."""
+    """Return a source text in canonical layout. Raises SpecError if it does not parse.
+
+    All lines end as the first line of the source does: with LF or with CRLF.
+    """
     from modelcheck.parse.formatter import format_text
 
     allow_deep_recursion()
-    return format_text(source)
+    first_line, line_feed, _ = source.text.partition("\n")
+    ending = "\r\n" if line_feed and first_line.endswith("\r") else "\n"
+    return format_text(source).replace("\n", ending)
 
 
 def check(

@@ -7,6 +7,7 @@ import os
 import shutil
 import sys
 import tempfile
+from codecs import BOM_UTF8
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -44,9 +45,17 @@ def _report_error(error: SpecError) -> int:
     return INVALID_INPUT
 
 
+def _formatted(path: str, data: bytes) -> str:
+    """Return the formatted text of a file's bytes. Raises SpecError."""
+    # An editor hides a byte order mark from the language server and writes it back on saving.
+    # If this command removed it, a file formatted in the editor would never pass `--check`.
+    mark = "\ufeff" if data.startswith(BOM_UTF8) else ""
+    return mark + api.format_source(api.decode(path, data))
+
+
 def _format_input(only_check: bool) -> int:
     data = sys.stdin.buffer.read()
-    text = api.format_source(api.decode("<stdin>", data))
+    text = _formatted("<stdin>", data)
     if only_check:
         return AS_EXPECTED if text.encode() == data else NOT_AS_EXPECTED
     if isinstance(sys.stdout, io.TextIOWrapper):  # it is a file, whatever the system prefers
@@ -59,7 +68,7 @@ def _format_file(path: Path, only_check: bool) -> int:
     """Format one file. A file that is wrong does not keep the others from being formatted."""
     try:
         data = shipped.read(path)
-        formatted = api.format_source(api.decode(path.as_posix(), data)).encode()
+        formatted = _formatted(path.as_posix(), data).encode()
         if formatted == data:
             return AS_EXPECTED
         if not only_check:

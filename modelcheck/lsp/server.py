@@ -365,7 +365,7 @@ def _completion(ls: Server, params: lsp.CompletionParams) -> list[lsp.Completion
 def _format(ls: Server, params: lsp.DocumentFormattingParams) -> list[lsp.TextEdit]:
     source = ls.files.source(_path(params.text_document.uri))
     try:
-        text = api.format_source(source).replace("\n", "\r\n" if "\r\n" in source.text else "\n")
+        text = api.format_source(source)
     except SpecError:
         return []  # its diagnostics say why
     whole = ls.range(Span(source, 0, len(source.text)))
