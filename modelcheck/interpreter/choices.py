@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.analysis.members import is_unordered
-from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, undefined
-from modelcheck.model.error_text import not_unique_message
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of
+from modelcheck.model.error_text import not_unique_failure
 from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll, polling
 from modelcheck.model.terms import (
@@ -231,13 +231,12 @@ def _sum(walk: Choices, body: Evaluator) -> Evaluator:
 def _the(term: The, walk: Choices, body: Evaluator) -> Evaluator:
     name = term.binder.name
     type_ = term.binder.type
-    span = term.span
 
     def the(frame: Frame) -> Any:
         fitting = [frame.names[name] for _ in walk(frame) if body(frame)]
         if len(fitting) == 1:
             return fitting[0]
         shown = tuple(show(type_, value) for value in fitting[:2])
-        raise undefined(not_unique_message(len(fitting), shown), span)
+        raise Failed(not_unique_failure(term, len(fitting), shown))
 
     return the

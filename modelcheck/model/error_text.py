@@ -6,6 +6,7 @@ All engines share this wording. An engine supplies only the place and the values
 from __future__ import annotations
 
 from modelcheck.model.failure import Failure, Overflow
+from modelcheck.model.terms import The
 from modelcheck.model.types import Bag, Range, Seq, Set, Type
 from modelcheck.model.values import Value, show
 from modelcheck.source import Span
@@ -63,15 +64,32 @@ def division_message(operator: str, divisor: int) -> str:
     return f"`{operator}` by {divisor}"
 
 
-def not_unique_message(count: int, shown: tuple[str, ...]) -> str:
-    """Return the error message for a `the` expression that matches no value or several.
+def not_unique_failure(term: The, count: int, shown: tuple[str, ...] = ()) -> Failure:
+    """Build the runtime error for a `the`, `max ... by` or `min ... by` without a unique value.
 
+    count  how many values match: none, or more than one
     shown  the first two matching values, as text
     """
-    if not count:
-        return "`the` has no value that fits"
-    more = ", …" if count > len(shown) else ""
-    return f"`the` has {count} values that fit: {', '.join(shown)}{more}"
+    name = term.binder.name
+    values = ", ".join(shown) + (", …" if count > len(shown) else "")
+    if term.extreme is None and not count:
+        message = "`the` matches no value"
+        help = "test with `exists` first that a value matches"
+    elif term.extreme is None:
+        message = f"`the` matches {count} values: {values}"
+        help = f"to allow any of them, make `{name}` a parameter of the action"
+    elif not count:
+        message = f"`{term.extreme} ... by` has no value to choose from"
+        help = "test with `exists` first that there is a value"
+    else:
+        better = "greater" if term.extreme == "max" else "smaller"
+        message = f"`{term.extreme} ... by` has a tie between {count} values: {values}"
+        help = (
+            f"to allow any of them, make `{name}` a parameter of the action, with a guard that "
+            f"no other key is {better}; if you only need the key, take `{term.extreme}` of the "
+            "set of keys"
+        )
+    return Failure("undefined", message, term.span, help=help)
 
 
 def empty_message(word: str, noun: str) -> str:

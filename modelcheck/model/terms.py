@@ -528,10 +528,14 @@ class Sum(Typed):
 
 @frozen
 class The(Typed):
-    """The `the` expression: the unique value that satisfies the body, otherwise undefined."""
+    """The `the` expression: the unique value that satisfies the body, otherwise undefined.
+
+    extreme  the keyword, if the file says `max ... by` or `min ... by`; only messages use it
+    """
 
     binder: Binder
     body: Term
+    extreme: str | None = None
 
 
 Term: TypeAlias = (

@@ -14,8 +14,9 @@ from attrs import evolve
 from modelcheck.analysis.members import is_unordered
 from modelcheck.model.error_text import (
     division_message,
-    not_unique_message,
+    not_unique_failure,
 )
+from modelcheck.model.failure import Failure
 from modelcheck.model.terms import (
     Absent,
     And,
@@ -481,16 +482,17 @@ def _the(c: Context, term: The, scope: Scope) -> Value:
     each_choice(c, [binder], scope, one, c.weights.of(term.body))
     number = f.load(count)
     if not kept:
-        fail_here(c, scope, "undefined", lambda _: not_unique_message(0, ()), term.span)
+        fail_here(c, scope, "undefined", lambda _: not_unique_failure(term, 0), term.span)
         return placeholder(c, binder.type)
     # If no value matches, the cells are uninitialised and must not be shown.
     none = f.icmp("eq", number, 0)
-    undefined_if(c, none, scope, lambda _: not_unique_message(0, ()), term.span)
+    undefined_if(c, none, scope, lambda _: not_unique_failure(term, 0), term.span)
     shown = [Word(INT, number), *(cell.get() for cell in kept)]
     type_ = shown[1].type
 
-    def describe(values: Sequence[Any]) -> str:
-        return not_unique_message(values[0], tuple(show(type_, value) for value in values[1:]))
+    def describe(values: Sequence[Any]) -> Failure:
+        first_two = tuple(show(type_, value) for value in values[1:])
+        return not_unique_failure(term, values[0], first_two)
 
     undefined_if(c, f.icmp("ugt", number, 1), scope, describe, term.span, shown)
     return kept[0].get()

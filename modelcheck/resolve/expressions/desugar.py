@@ -70,7 +70,9 @@ def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Ter
         keys += numbers
     other, its = _apart((binder, tuple(keys)), inner.names.keys() - scope.names.keys())
     beats = core.Compare(">=" if term.which == "max" else "<=", tuple(keys), its)
-    return core.The(binder, core.Forall((other,), beats), type=binder.type, span=term.span)
+    return core.The(
+        binder, core.Forall((other,), beats), term.which, type=binder.type, span=term.span
+    )
 
 
 def seq_comprehension(

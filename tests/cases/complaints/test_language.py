@@ -71,10 +71,10 @@ def test_c21_the_needs_exactly_one_and_names_those_that_fit(engine: str) -> None
     )
     found = outcome(text, engine=engine)["undefined"]
     assert found.failure is not None
-    assert found.failure.reason == "`the` has no value that fits"
+    assert found.failure.reason == "`the` matches no value"
     twice = outcome(text.replace("vote == 1).vote == 1", "vote < 2).vote == 1"), engine=engine)
     failure = twice["undefined"].failure
-    assert failure is not None and failure.reason == "`the` has 2 values that fit: n1, n2"
+    assert failure is not None and failure.reason == "`the` matches 2 values: n1, n2"
 
 
 def test_c21_a_choice_in_the_header_is_a_branch_for_each() -> None:
