@@ -490,6 +490,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     from modelcheck.diagnose.empty_check import nothing_to_check
     from modelcheck.diagnose.fair_loop import with_loop_fairness
     from modelcheck.diagnose.limit_notes import with_edge
+    from modelcheck.diagnose.removed_rules import with_removed_rules
     from modelcheck.driver.engines import search
 
     def annotate(outcome: Outcome) -> Outcome:
@@ -499,7 +500,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     nothing = nothing_to_check(outcome)
     if nothing is not None:
         raise SpecError([nothing])
-    return with_possible_causes(outcome)
+    return with_removed_rules(with_possible_causes(outcome))
 
 
 @_rejecting_long_chains()

@@ -13,6 +13,7 @@ from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
+from modelcheck.model.removed_rules import RemovedRule
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import Binder, Domain, Term
 from modelcheck.model.types import Type
@@ -434,6 +435,7 @@ class Check(Documented):
     sizes    gives the sorts, parameters and budgets to lower for a smaller instance, with their
              values; with `ranges=True` also the parameters at which a type of numbers ends
     growth   gives the sizes to raise for a larger instance
+    removed  the places where `without` replaces a named rule by something else
     """
 
     name: str
@@ -444,3 +446,4 @@ class Check(Documented):
     )
     sizes: Callable[..., dict[str, int]] = field(default=lambda **_: {}, eq=False, repr=False)
     growth: Callable[[], Growth] = field(default=lambda: Growth({}), eq=False, repr=False)
+    removed: tuple[RemovedRule, ...] = field(default=(), eq=False, repr=False)

@@ -141,6 +141,7 @@ class _Instance:
             self.declared.name.name,
             model,
             self.file.table.expectations(self.declared),
+            removed=tuple(self.terms.removed.values()),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )

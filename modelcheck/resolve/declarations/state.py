@@ -253,7 +253,11 @@ class StateBlock:
         """Return true if a variable is volatile in this check, or in any if none is chosen yet."""
         if declared.rule is not None and not self.terms.closed:
             return True
-        return (declared.modifier == "volatile") != self.terms.leaves_out(declared, self.module)
+        is_volatile = declared.modifier == "volatile"
+        if not self.terms.leaves_out(declared, self.module):
+            return is_volatile
+        self.terms.record_removed(declared, "durable" if is_volatile else "volatile")
+        return not is_volatile
 
     def _open_start(
         self, declared: tree.Variable, variable: Variable, first: Initial

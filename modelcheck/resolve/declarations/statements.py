@@ -74,6 +74,8 @@ class Statements:
         done: list[stmt.Statement] = []
         for statement in statements:
             if self.terms.leaves_out(statement, scope.module):
+                if isinstance(statement, tree.IfStatement):
+                    self.terms.record_removed(statement, "skipped")
                 continue
             more, after = self.statement(statement, scope, written, condition_ghost)
             if statement.rule is None:

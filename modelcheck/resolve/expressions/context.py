@@ -22,6 +22,7 @@ from modelcheck.analysis.equations import variables_read
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
+from modelcheck.model.removed_rules import RemovedRule, Replacement
 from modelcheck.model.subtypes import agree, covers, join
 from modelcheck.model.types import (
     NOTHING,
@@ -84,6 +85,8 @@ class ElaborationContext(ABC):
     """The position at which each name was last bound, even if it is now out of scope."""
     without: dict[Module, tuple[str, ...]] = Factory(dict)
     """The names of the rules that the check removes, by the symbol table they belong to."""
+    removed: dict[Span, RemovedRule] = Factory(dict)
+    """The places where `without` has replaced a named rule by something else."""
     is_for_check: bool = False
     """True when building the model of a check, which never updates `proof` variables."""
 
@@ -116,6 +119,11 @@ class ElaborationContext(ABC):
         while module is not None and module not in self.without:
             module = module.parent
         return module is not None and part.rule.name in self.without[module]
+
+    def record_removed(self, part: tree.Node, becomes: Replacement) -> None:
+        """Remember what a named rule that the check removes turns into, for the report."""
+        assert isinstance(part, tree.MayBeRule) and part.rule is not None
+        self.removed[part.span] = RemovedRule(part.rule.name, part.span, becomes)
 
     def constant(self, term: tree.Term, module: Module) -> int | None:
         """Evaluate a constant number expression; None if a parameter is unset or after an error."""

@@ -56,6 +56,7 @@ class Elaborator(ElaborationContext):
             case tree.Parenthesized(inner, rule=None):
                 return self.condition(inner, scope)
             case tree.Parenthesized() if self.leaves_out(term, scope.module):
+                self.record_removed(term, "true")
                 return Condition(core.Truth(True, span=term.span))
             case tree.Parenthesized(inner):
                 # A check may remove a named rule, so it binds no names.
@@ -183,6 +184,7 @@ class Elaborator(ElaborationContext):
 
     def _alternative(self, term: tree.Term, scope: Scope) -> Condition:
         if self.leaves_out(bare(term), scope.module):
+            self.record_removed(bare(term), "false")
             return Condition(core.Truth(False, span=term.span))
         return self.condition(term, scope)
 

@@ -31,7 +31,7 @@ from .documents import (
 )
 
 IDS = sorted(page.stem for page in PAGES.glob("*.md"))
-ONLY_NOTES = ("after-error", "at-limit", "maybe-not-shortest", "within-constraint")
+ONLY_NOTES = ("after-error", "at-limit", "maybe-not-shortest", "removed-rule", "within-constraint")
 """Ids of warnings that are printed only as notes below a result, where no id is shown."""
 
 

@@ -1,0 +1,68 @@
+"""Shows what `without` did to the model when a check does not find the failure that it expects.
+
+A removed condition counts as true. If it is the test that detects a problem, the protocol then
+always detects the problem, which is the opposite of what the author meant by `without`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from attrs import evolve
+
+from modelcheck.model.model import ExpectError, ExpectProperty
+from modelcheck.model.removed_rules import RemovedRule
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.source import Span
+
+
+def with_removed_rules(outcome: Outcome) -> Outcome:
+    """Add a note on each replaced named rule, if an expected failure did not occur."""
+    removed = outcome.check.removed
+    if not removed or not _misses_a_failure(outcome):
+        return outcome
+    in_order = sorted(removed, key=lambda each: (each.span.source.path, each.span.start))
+    texts = dict.fromkeys(_described(each, in_order) for each in in_order)
+    notes = (note("removed-rule", text) for text in texts)
+    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+
+
+def _misses_a_failure(outcome: Outcome) -> bool:
+    holding = {each.name for each in outcome.results if each.verdict is Verdict.HOLDS}
+    return any(
+        (isinstance(each, ExpectProperty) and each.verdict != "holds" and each.name in holding)
+        or (isinstance(each, ExpectError) and each.kind in holding)
+        for each in outcome.check.expectations
+    )
+
+
+def _described(rule: RemovedRule, removed: Sequence[RemovedRule]) -> str:
+    without = f"without `{rule.name}`"
+    line = rule.span.line
+    match rule.becomes:
+        case "true" | "false":
+            return f"{without}, line {line} reads `{_rewritten(rule.span, removed)}`"
+        case "skipped":
+            return f"{without}, the whole `if` in line {line} is removed, with all its branches"
+        case "durable" | "volatile":
+            return f"{without}, the variable in line {line} is {rule.becomes}"
+
+
+def _rewritten(span: Span, removed: Sequence[RemovedRule]) -> str:
+    """Return the source lines of a span as one line, with every removed condition replaced.
+
+    removed  in source order
+    """
+    source = span.source
+    at = source.line_start(span.line)
+    text = ""
+    for each in removed:
+        if each.becomes not in ("true", "false") or each.span.source != source:
+            continue
+        if each.span.end > at and "\n" not in source.text[at : each.span.start]:
+            text += source.text[at : each.span.start] + each.becomes
+            at = each.span.end
+    text += re.split(r"[#\n]", source.text[at:], maxsplit=1)[0]
+    return " ".join(text.split())
