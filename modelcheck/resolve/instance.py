@@ -21,6 +21,7 @@ from modelcheck.resolve.declarations.protocol import Budgets, Protocol
 from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.file import ResolvedFile
+from modelcheck.resolve.inferred_ranges import with_inferred_ranges
 from modelcheck.resolve.instantiate import SETTING, Closing
 from modelcheck.resolve.sizes import growth_of, sizes_of
 from modelcheck.resolve.symbols.names import Module
@@ -56,24 +57,26 @@ def instantiate(
     """
     overrides = overrides or Overrides()
     declared = file.table.checks[name]
-    collector = Collector()
-    known = [e for e in overrides.settings if file.table.validate_setting_name(e.name, collector)]
-    settings = changed(file.table.settings(declared), known)
-    closing = Closing(file.module, declared, settings, collector)
-    closing.terms.types.uses = file.uses.of_check(name)
-    closing.terms.is_for_check = True
     used = {} if capacities is None else capacities
-    closing.terms.types.capacities = used
+    closing = _closing(file, declared, overrides, used)
     try:
-        made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
-        collector.raise_if_errors()
+        made = _built(file, declared, overrides, closing)
     except SpecError as error:
         if enlarge_for_constant(error.diagnostics[0], used):
             return instantiate(file, name, overrides, used)
         if capacities is None and used:
             # The generous default bounds may give too many values to enumerate: try the smallest.
             return instantiate(file, name, overrides, {e: SIZES[e.kind][0] for e in used})
-        raise SpecError(closing.with_settings(each) for each in error.diagnostics) from None
+
+        def errors_with(sizes: dict[Inferred, int]) -> Sequence[Diagnostic]:
+            try:
+                _built(file, declared, overrides, _closing(file, declared, overrides, sizes))
+            except SpecError as other:
+                return other.diagnostics
+            return ()
+
+        explained = (with_inferred_ranges(each, used, errors_with) for each in error.diagnostics)
+        raise SpecError(closing.with_settings(each) for each in explained) from None
     return evolve(
         made,
         model=evolve(made.model, inferred=tuple(used)),
@@ -81,6 +84,29 @@ def instantiate(
         sizes=lambda **how: dict(sizes_of(made.model, closing, **how)),
         growth=lambda: growth_of(made.model, closing, file.table.restrictions(declared)),
     )
+
+
+def _closing(
+    file: ResolvedFile, declared: tree.Check, overrides: Overrides, capacities: dict[Inferred, int]
+) -> Closing:
+    """Combine a check's settings with the overrides and the sizes of inferred bounds."""
+    collector = Collector()
+    known = [e for e in overrides.settings if file.table.validate_setting_name(e.name, collector)]
+    settings = changed(file.table.settings(declared), known)
+    closing = Closing(file.module, declared, settings, collector)
+    closing.terms.types.uses = file.uses.of_check(declared.name.name)
+    closing.terms.is_for_check = True
+    closing.terms.types.capacities = capacities
+    return closing
+
+
+def _built(
+    file: ResolvedFile, declared: tree.Check, overrides: Overrides, closing: Closing
+) -> Check:
+    """Build a check with the given sizes of inferred bounds. Raises SpecError."""
+    made = _Instance(file, declared, overrides.faults, closing).check(overrides.shown)
+    closing.collector.raise_if_errors()
+    return made
 
 
 def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
