@@ -93,7 +93,7 @@ def _diagnostics() -> str:
 
 
 def _models() -> str:
-    parts = ["# Models", "These models are bundled with modelcheck, so you can check them by name."]
+    parts = ["# Models", "These models are shipped with modelcheck, so you can check them by name."]
     parts.append("For example, run `modelcheck check commit/two_phase`.")
     paths = [*sorted((ROOT / "protocols").rglob("*.model")), *sorted(ROOT.glob("specs/*.model"))]
     for folder, inside in groupby(paths, lambda path: path.parent):
@@ -137,7 +137,7 @@ def _gallery() -> str:
     parts = [
         "---\nhide: [toc]\n---",
         "# A gallery of counterexamples",
-        "Each picture shows a run that modelcheck found in one of the bundled models "
+        "Each picture shows a run that modelcheck found in one of the shipped models "
         "([how to read one](../docs/how-to/pictures.md)). "
         "[The full list](README.md) has many more.",
     ]
