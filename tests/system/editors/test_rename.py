@@ -148,9 +148,9 @@ def test_a_rename_changes_exactly_these_lines(tmp_path: Path, at: str, lines: li
     ("at", "new", "reason"),
     [
         ("Tell(^x)", "k", "is already defined"),
-        ("^late", "early", "already has a meaning"),  # no error: `without early` would take both
-        ("^OTHER", "SPARE", "already has a meaning"),  # nor here: it would set the abstract one
-        ("Done(^m", "n", "already has a meaning"),
+        ("^late", "early", "is already defined"),  # no error: `without early` would take both
+        ("^OTHER", "SPARE", "is already defined"),  # nor here: it would set the abstract one
+        ("Done(^m", "n", "is already defined"),
         ("^reset", "lose", "in p.model"),
         ("^zero", "size", "a built-in function"),
         ("^Off", "Out", "a different type of the same name"),
