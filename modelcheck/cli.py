@@ -587,13 +587,16 @@ def format_(files: tuple[str, ...], only_check: bool) -> int:
 
 
 @program.command()
-@click.argument("words", nargs=-1, metavar="[TOPIC | ID]")
+@click.argument("words", nargs=-1, metavar="[TOPIC | ID | all]")
 @click.option("--list", "list_", is_flag=True, help="List the ids of all diagnostics too.")
 def explain(words: tuple[str, ...], list_: bool) -> int:
     """Explain how to model something, or a diagnostic.
 
     A TOPIC is a word such as timeout, crash or quorum; without one, all are listed. An ID appears
     in brackets in the first line of a diagnostic: two-writes.
+
+    `all` prints the whole language, the library, the patterns and the check-fix loop as one
+    Markdown file, to give to a coding agent.
     """
     from modelcheck.commands.explain import contents, explanation, no_page
 

@@ -13,6 +13,8 @@ from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.structure.files import File, Files
 from mkdocs.structure.pages import Page
 
+from modelcheck.commands.explain import handbook_text
+
 _CODE_OR_LINK = re.compile(
     r"^ *(?P<fence>`{3,})(?s:.*?)^ *(?P=fence)$|`[^`\n]*`|(?<=\]\()(?P<path>[^)#:\s]+)(?=[)#])",
     re.MULTILINE,
@@ -26,6 +28,7 @@ def on_config(config: MkDocsConfig) -> None:
 
 
 def on_files(files: Files, config: MkDocsConfig) -> None:
+    files.append(File.generated(config, "llms.txt", content=f"{handbook_text()}\n"))
     made = generated.pages()
     todo = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", *made]
     todo += [path.relative_to(ROOT).as_posix() for path in (ROOT / "docs").rglob("*.md")]

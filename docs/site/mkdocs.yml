@@ -17,6 +17,7 @@ nav:
       - Install: docs/how-to/install.md
       - Set up an editor: docs/how-to/editors.md
       - Model common mechanisms: docs/how-to/patterns.md
+      - Use a coding agent: docs/how-to/agents.md
       - Check on every save: docs/how-to/watch.md
       - Draw a trace: docs/how-to/pictures.md
       - Ask why an action is disabled: docs/how-to/why-not.md
@@ -32,6 +33,7 @@ nav:
       - Run in CI: docs/how-to/ci.md
       - Skip unchanged checks: docs/how-to/cache.md
   - Reference:
+      - Syntax sheet: docs/reference/syntax.md
       - The language: docs/reference/language.md
       - Property templates: docs/reference/templates.md
       - Library modules: docs/reference/modules.md
@@ -43,6 +45,7 @@ nav:
       - Diagnostics: reference/diagnostics.md
       - JSON: docs/reference/json.md
       - Python API: docs/reference/api.md
+      - Glossary: docs/reference/glossary.md
       - Changelog: CHANGELOG.md
   - Explanation:
       - What a verdict means: docs/explanation/guarantees.md

@@ -5,12 +5,17 @@ from __future__ import annotations
 from modelcheck import shipped
 from modelcheck.commands.terminal import terminal_width
 from modelcheck.diagnostics import did_you_mean
-from modelcheck.report import explanations, topics
+from modelcheck.report import explanations, handbook, topics
 from modelcheck.text import WIDTH
 
 
 def explanation(phrase: str) -> str | None:
-    """Return the help page for a diagnostic id or a topic; None if there is neither."""
+    """Return the help page for a diagnostic id or a topic, or the handbook for `all`.
+
+    Returns None if the phrase is none of these.
+    """
+    if phrase.lower() == "all":
+        return handbook_text()
     if page := explanations.page("-".join(phrase.lower().split())):
         return page
     topic = topics.find(phrase)
@@ -20,10 +25,17 @@ def explanation(phrase: str) -> str | None:
     return topics.section(topic, text, min(terminal_width(), WIDTH))
 
 
+def handbook_text() -> str:
+    """Return the language, library, patterns and check-fix loop as one Markdown text."""
+    pages = {name: shipped.document(name).read_text("utf-8") for name in handbook.PAGES}
+    return handbook.handbook(pages)
+
+
 def contents(with_ids: bool) -> str:
     """Return the list of help topics, followed by all diagnostic ids if `with_ids` is true."""
     ids = "A diagnostic has its id in brackets: `modelcheck explain two-writes`. --list shows all."
-    return f"{topics.overview()}\n\n{explanations.overview() if with_ids else ids}"
+    everything = "`modelcheck explain all` prints the whole language, for coding agents."
+    return f"{topics.overview()}\n\n{everything}\n\n{explanations.overview() if with_ids else ids}"
 
 
 def no_page(phrase: str) -> str:

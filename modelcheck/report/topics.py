@@ -9,6 +9,7 @@ from functools import partial
 from typing import Final
 
 from modelcheck.lazy_attrs import frozen
+from modelcheck.report.markdown_source import FENCED, LINK, anchor
 
 
 @frozen
@@ -79,9 +80,6 @@ TOPICS: Final = (
     Topic("jenkins", "Jenkins", "jenkinsfile", "how-to/ci.md"),
 )
 
-_FENCED: Final = re.compile(r"(^```.*?^```$)", re.MULTILINE | re.DOTALL)
-_LINK: Final = re.compile(r"\[([^\]]+)\]\(([^)#\s]*)#?([^)\s]*)\)")
-
 
 def find(phrase: str) -> Topic | None:
     """Look up the help topic for a phrase by its name or a synonym; None if there is none.
@@ -116,7 +114,7 @@ def section(topic: Topic, page: str, width: int) -> str:
     """
     blocks = [
         block
-        for part in _FENCED.split(page)
+        for part in FENCED.split(page)
         for block in ([part] if part.startswith("```") else part.strip("\n").split("\n\n"))
         if block
     ]
@@ -128,16 +126,16 @@ def section(topic: Topic, page: str, width: int) -> str:
         if block.startswith("```"):
             shown.append(block)
             continue
-        text = _LINK.sub(partial(_link, topic.page), block).replace("**", "")
+        text = LINK.sub(partial(_link, topic.page), block).replace("**", "")
         shown.append(_table(text, width) if text.startswith("|") else _prose(text, width))
     return "\n\n".join(shown)
 
 
 def _link(page: str, link: re.Match[str]) -> str:
     """Rewrite a Markdown link as text, with the command to type or the file to open."""
-    text, file, anchor = link.groups()
+    text, file, fragment = link.groups()
     for each in TOPICS:
-        if anchor == re.sub(r"[^\w\- ]", "", each.heading).lower().replace(" ", "-"):
+        if fragment == anchor(each.heading):
             return f"{text} (`modelcheck explain {each.name}`)"
     if "://" in file:
         return f"{text} ({file})"

@@ -11,6 +11,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 import pytest
+from click.testing import CliRunner
 
 from modelcheck.cli import program
 from modelcheck.report import explanations
@@ -63,6 +64,12 @@ def test_the_reference_has_every_option_and_diagnostic(site: Path) -> None:
         assert section and all(word in section for each in options for word in each.opts), name
     for id in explanations.ids():
         assert (site / "modelcheck" / "report" / "explain" / f"{id}.html").exists()
+
+
+def test_llms_txt_is_what_explain_all_prints(site: Path) -> None:
+    printed = CliRunner().invoke(program, ["explain", "all"]).output
+    assert "\n# Language reference\n" in printed
+    assert (site / "llms.txt").read_text("utf-8") == printed
 
 
 def test_every_model_is_coloured(site: Path) -> None:

@@ -98,7 +98,7 @@ def test_whatever_names_a_page_names_one_that_exists() -> None:
     files = [*(ROOT / "modelcheck").rglob("*.py"), *(ROOT / "modelcheck").rglob("*.md")]
     text = "".join(each.read_text("utf-8") for each in [*files, *(ROOT / "docs").rglob("*.md")])
     named = set(re.findall(r"`modelcheck explain ([a-z-]+)`", text))
-    assert named and [each for each in named - set(explanations.ids()) if not find(each)] == []
+    assert named and [e for e in named - {"all", *explanations.ids()} if not find(e)] == []
 
 
 @pytest.mark.parametrize(
