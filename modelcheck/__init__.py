@@ -24,6 +24,9 @@ if TYPE_CHECKING:
         state_as_dict,
         walk,
     )
+    from modelcheck.conformance.logs.checker import LogProgress, conform
+    from modelcheck.conformance.logs.report import describe_logs
+    from modelcheck.conformance.logs.result import LogResult
     from modelcheck.diagnostics import Diagnostic, SpecError
     from modelcheck.model.limits import Limits, Stop, StopReason
     from modelcheck.model.model import Check, Model
@@ -40,6 +43,8 @@ __all__ = [
     "Diagnostic",
     "File",
     "Limits",
+    "LogProgress",
+    "LogResult",
     "Model",
     "Outcome",
     "Plain",
@@ -58,7 +63,9 @@ __all__ = [
     "Verdict",
     "arguments_as_dict",
     "check",
+    "conform",
     "describe",
+    "describe_logs",
     "describe_trace",
     "load",
     "reason_text",
@@ -94,6 +101,10 @@ _HOME = {
     "describe": "modelcheck.api.readable",
     "describe_trace": "modelcheck.api.readable",
     "state_as_dict": "modelcheck.api.readable",
+    "conform": "modelcheck.conformance.logs.checker",
+    "LogProgress": "modelcheck.conformance.logs.checker",
+    "LogResult": "modelcheck.conformance.logs.result",
+    "describe_logs": "modelcheck.conformance.logs.report",
     "walk": "modelcheck.api.readable",
 }
 

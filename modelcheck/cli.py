@@ -401,6 +401,40 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
         simulate(options, out, each, check or _only(each), **how)
 
 
+# --- conform ---------------------------------------------------------------------------
+
+
+@program.command()
+@click.argument("file")
+@click.argument("check")
+@click.argument("logs", nargs=-1, required=True, metavar="LOG...")
+@click.option(
+    "--unlogged", multiple=True, metavar="ACTIONS",
+    help="Let these actions happen without a line in the logs, as in `suspect,crash` or `all`.",
+)  # fmt: skip
+@click.option(
+    "--opaque", multiple=True, metavar="TYPES",
+    help="Compare the numbers of these types only by their order, because the system picks them.",
+)  # fmt: skip
+@click.option(
+    "--states", type=click.IntRange(min=1), metavar="N",
+    help="Give up if more than N states must be kept in memory at once.  [default: 100,000]",
+)  # fmt: skip
+@reports
+@shared("-D", "--without", "--faults", "--seconds", "--color")
+def conform(options: Options, out: Console, file: str, check: str, **given: Any) -> None:
+    """Check the logs of a real system against a model.
+
+    Each LOG has one JSON object per line, such as {"step": "acquire", "args": {"n": "web-3"}}; `-`
+    is the standard input. The exit code is 0 if a run of the model explains the logs, 1 if none
+    does, 2 if a log is invalid, and 3 if the search was incomplete. See `modelcheck explain logs`.
+    """
+    from modelcheck.commands.conform import check_logs
+
+    for each in _single(out, file, "`conform` takes a single model file"):
+        check_logs(options, out, each, check, **given)
+
+
 # --- why-not ---------------------------------------------------------------------------
 
 

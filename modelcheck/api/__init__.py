@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from math import prod
 from pathlib import Path
@@ -35,6 +35,7 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
 if TYPE_CHECKING:
+    from modelcheck.model.capacities import Inferred
     from modelcheck.native.cluster.exchange import Exchange
     from modelcheck.native.simulation.simulate import Settings
     from modelcheck.parse import tree
@@ -340,6 +341,27 @@ def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
             setting_text(left, right), " ".join(option_words(left, right))
         )
     )
+
+
+@_rejecting_long_chains()
+def interpreted_instance(
+    file: File,
+    name: str,
+    settings: Sequence[tuple[str, str]],
+    faults: str | None,
+    capacities: Mapping[Inferred, int],
+) -> Check:
+    """Instantiate a check for the interpreter alone, without the native engine's size limits.
+
+    capacities  the sizes of inferred bounds; those that are missing get a default
+    """
+    from modelcheck.parse.fragments import parse_budgets
+    from modelcheck.resolve.instance import Overrides, instantiate
+
+    file._info(name)
+    budgets = None if faults is None else parse_budgets(faults, f"--faults {faults}")
+    overrides = Overrides(_settings(settings), budgets, interpreted=True)
+    return instantiate(file.resolved, name, overrides, dict(capacities))
 
 
 def load(path: str | os.PathLike[str]) -> File:

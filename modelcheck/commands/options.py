@@ -235,7 +235,7 @@ def _name(option: Callable[[Any], Any]) -> str:
 
 def _reject_same_files(given: dict[str, Any]) -> None:
     """Raise click.UsageError if an output file is also an input or another output."""
-    read = filter(None, (given.get("file"), *given.get("arguments", ())))
+    read = filter(None, (given.get("file"), *given.get("arguments", ()), *given.get("logs", ())))
     named = {os.path.realpath(each): "FILE" for each in read if os.path.isfile(each)}
     for name in filter(given.get, (*_REPORTS, "svg", "html")):
         option = f"`--{name}`"

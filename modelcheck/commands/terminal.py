@@ -247,6 +247,30 @@ def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]
 
 
 @contextmanager
+def counting_events(label: str) -> Iterator[Callable[[tuple[str, int, int | None]], bool]]:
+    """Provide a progress callback for logs, which shows the stage and the events done of all.
+
+    The callback returns true when the process is interrupted.
+    """
+    if not sys.stderr.isatty():
+        yield lambda _: interruption.came
+        return
+    from tqdm import tqdm
+
+    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
+    with tqdm(desc=label, bar_format="{desc} [{elapsed}]", **how) as bar:
+
+        def advance(so_far: tuple[str, int, int | None]) -> bool:
+            stage, done, total = so_far
+            events = f"{done:,}" if total is None else f"{done:,} of {total:,}"
+            bar.set_description_str(f"{label}: {stage}, {events} events", refresh=False)
+            bar.update()
+            return interruption.came
+
+        yield advance
+
+
+@contextmanager
 def asking(label: str) -> Iterator[Callable[[str], None]]:
     """Provide a progress callback for the solver, which shows a status text; "" clears it.
 

@@ -234,6 +234,10 @@ class Semantics:
         """Return the `limit` guards that disable a step in this state that `when` would allow."""
         return {limit for steps in self._actions for limit in steps.limits_at(state)}
 
+    def limits_of(self, action: str, state: State, select: Selector | None = None) -> set[str]:
+        """Return the `limit` guards that disable the named action, as `limits_at` would."""
+        return set(self._by_name[action].limits_at(state, select))
+
     def events(self, state: State, step: Step) -> list[Event]:
         """Return the operation calls and returns that one step of a trace performs, in order."""
         for steps in self._actions:
@@ -326,11 +330,11 @@ class _Steps:
             if failure is None:
                 yield Frame(state, dict(frame.names))
 
-    def limits_at(self, state: State) -> Iterator[str]:
+    def limits_at(self, state: State, select: Selector | None = None) -> Iterator[str]:
         """Yield, for each choice of arguments, the first false guard if that is a `limit`."""
         if not any(self.limits) or self._is_spent(state):
             return
-        for _, failure in self._choose(frame := Frame(state, {}), 0):
+        for _, failure in self._choose(frame := Frame(state, {}), 0, select):
             try:
                 false = self._first_false(frame) if failure is None else None
             except Failed:

@@ -35,11 +35,14 @@ class Overrides:
     settings  values of parameters, sorts and named rules
     faults    budgets that replace the file's; empty for `none`, None if not given
     shown     extra expressions to show in traces, each with its source text
+    interpreted  if true, the model is only for the interpreter, and may exceed the sizes of sorts,
+              numbers and domains that the native engine supports
     """
 
     settings: tuple[tree.Setting, ...] = ()
     faults: tuple[tree.Budget, ...] | None = None
     shown: tuple[tuple[str, tree.Term], ...] = ()
+    interpreted: bool = False
 
 
 def instantiate(
@@ -96,6 +99,7 @@ def _closing(
     closing = Closing(file.module, declared, settings, collector)
     closing.terms.types.uses = file.uses.of_check(declared.name.name)
     closing.terms.is_for_check = True
+    closing.terms.types.interpreted = overrides.interpreted
     closing.terms.types.capacities = capacities
     return closing
 
@@ -153,7 +157,8 @@ class _Instance:
         protocol.restrict(self.file.table.restrictions(self.declared))
         self.collector.raise_if_errors()
         validate_axioms(protocol.axioms, self.collector)
-        validate_choices(protocol.properties, self.collector)
+        if not self.terms.types.interpreted:
+            validate_choices(protocol.properties, self.collector)
         self.collector.raise_if_errors()
         settings = [(name, each.value.span.text) for name, each in self.closing.settings.items()]
         if shown:

@@ -151,7 +151,7 @@ class Closing:
         return NOTHING if size is None else self._sized(entity, size, setting.value.span)
 
     def _sized(self, entity: SortEntity, size: int, span: Span) -> Type:
-        if 1 <= size <= 64:
+        if size >= 1 and (size <= 64 or self.terms.types.interpreted):
             return Sort(entity.name, size, self.stems.get(entity.name, entity.name.lower()))
         self.collector.error(
             "sort-size",

@@ -371,7 +371,7 @@ class StateBlock:
         match type_:
             case Set(element, bound):
                 count = cardinality(element) if is_finite(element) else 0
-                if bound is None and count > WIDEST_BIT_SET:
+                if bound is None and count > WIDEST_BIT_SET and not self.terms.types.interpreted:
                     shown = f"{count:,}" if count < 10**15 else f"2^{count.bit_length() - 1}"
                     self.collector.error(
                         "set-needs-capacity",

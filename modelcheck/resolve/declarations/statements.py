@@ -281,7 +281,7 @@ class Statements:
                 value = terms.fit(value, element, update.value.span)
             case _ if is_number(type_):
                 value = terms.number(update.value, reading)
-                if not fits_64_bits(changed(type_, value.type)):
+                if not (terms.types.interpreted or fits_64_bits(changed(type_, value.type))):
                     self.collector.error(
                         "number-too-large",
                         "the sum of these changes may overflow 64 bits",

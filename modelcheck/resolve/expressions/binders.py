@@ -18,7 +18,13 @@ from modelcheck.model.types import (
     Type,
 )
 from modelcheck.parse import tree
-from modelcheck.resolve.expressions.constructors import LARGEST_DOMAIN, big, too_wide, universe
+from modelcheck.resolve.expressions.constructors import (
+    LARGEST_DOMAIN,
+    big,
+    may_be_wide,
+    too_wide,
+    universe,
+)
 from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.builtins import element_type, number_of_values, size_interval
@@ -78,7 +84,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             lowest, highest = e.number(low, scope), e.number(high, scope)
             return (
                 core.Interval(lowest, highest, span=domain.span),
-                _interval_type(e, lowest.type, highest.type, domain.span),
+                _interval_type(e, lowest.type, highest.type, domain.span, may_be_wide(e, scope)),
             )
         case tree.InSubsets():
             return _subsets(e, domain, scope)
@@ -99,10 +105,10 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             assert_never(domain)
 
 
-def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span) -> Type:
+def _interval_type(e: ElaborationContext, low: Type, high: Type, span: Span, wide: bool) -> Type:
     if not isinstance(low, Range) or not isinstance(high, Range):
         return INT
-    if e.closed and high.high - low.low >= LARGEST_DOMAIN:
+    if e.closed and not wide and high.high - low.low >= LARGEST_DOMAIN:
         too_wide(e, span, f"range too large: up to {big(high.high - low.low + 1)} values")
         return NOTHING
     return Range(low.low, high.high)

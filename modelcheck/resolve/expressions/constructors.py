@@ -57,14 +57,16 @@ def upper_word(
         case FormEntity():
             return _make_form(e, _union_meant(e, entity, hint, span), name, (), span, scope)
         case SortEntity() | BoundType():
-            return universe(e, e.types.named(name, span, scope.module), span)
+            return universe(
+                e, e.types.named(name, span, scope.module), span, wide=may_be_wide(e, scope)
+            )
         case TypeEntity():
             type_ = e.types.declared(entity, span)
             if isinstance(type_, Union) and entity.name in [f.name for f in type_.forms]:
                 index = type_.form_index(entity.name)
                 if index is not None and not type_.forms[index].fields:
                     return core.Make(index, (), type=type_, span=span)
-            return universe(e, type_, span)
+            return universe(e, type_, span, wide=may_be_wide(e, scope))
         case TemplateEntity() | ObjectEntity() | ProtocolEntity():
             e.collector.error(
                 "not-a-value",
@@ -97,7 +99,15 @@ def unknown_upper(e: ElaborationContext, name: str, span: Span, scope: Scope) ->
     )
 
 
-def universe(e: ElaborationContext, type_: Type, span: Span) -> core.Term:
+def may_be_wide(e: ElaborationContext, scope: Scope) -> bool:
+    """Return true if a domain in this scope may have any number of values.
+
+    The interpreter enumerates a domain only when a step needs it. A constant is evaluated at once.
+    """
+    return e.types.interpreted and scope.site.state
+
+
+def universe(e: ElaborationContext, type_: Type, span: Span, *, wide: bool = False) -> core.Term:
     """Build the set of all values of a type; report an error if it is infinite or too large."""
     if isinstance(type_, Nothing):
         return e.wrong(span)
@@ -111,7 +121,7 @@ def universe(e: ElaborationContext, type_: Type, span: Span) -> core.Term:
             )
             return e.wrong(span)
         count = number_of_values(type_)
-        if count is not None and count > LARGEST_DOMAIN:
+        if count is not None and count > LARGEST_DOMAIN and not wide:
             too_wide(e, span, f"too many values to enumerate: {big(count)}")
             return e.wrong(span)
     return core.Universe(type_, type=Set(type_), span=span)

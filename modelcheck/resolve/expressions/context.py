@@ -342,7 +342,7 @@ class ElaborationContext(ABC):
 
     def within_64_bits(self, term: core.Term, span: Span) -> core.Term:
         """Return a number expression if its range fits 64 bits; otherwise report an error."""
-        if intervals.fits_64_bits(term.type):
+        if self.types.interpreted or intervals.fits_64_bits(term.type):
             return term
         self.collector.error(
             "number-too-large",

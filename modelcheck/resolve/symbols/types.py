@@ -95,6 +95,8 @@ class TypeTable:
     first_sizes: Mapping[str, int] = AMPLE
     """The size with which a new inferred bound starts, by kind."""
     uses: Uses = UNWANTED
+    interpreted: bool = False
+    """True if only the interpreter will take steps: the native engine's sizes do not apply."""
 
     def of(self, ref: tree.TypeRef, module: Module) -> Type:
         """Resolve type syntax to a model type; return `NOTHING` after an error."""
@@ -148,7 +150,9 @@ class TypeTable:
                 return Map(key, self.sized(value, owner, name))
             case Set(element, bound) | Bag(element, bound) | Seq(element, bound):
                 inner = self.sized(element, owner, name)
-                few = is_finite(inner) and cardinality(inner) <= WIDEST_BIT_SET
+                few = self.interpreted or (
+                    is_finite(inner) and cardinality(inner) <= WIDEST_BIT_SET
+                )
                 if bound is not None or (isinstance(type_, Set) and few):
                     return type(type_)(inner, bound)
                 elements = Inferred("capacity", owner, name)

@@ -1,0 +1,169 @@
+"""Reads files with one JSON object on each line as a stream, and locates their errors."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import stat
+import sys
+import tempfile
+from collections.abc import Iterator
+from contextlib import nullcontext
+from typing import IO, Any, NamedTuple
+
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.model.stopping import poll
+from modelcheck.source import Source, Span
+
+LONGEST_LINE = 1 << 24
+"""The maximum length of a line, in bytes."""
+
+_decode = json.JSONDecoder().raw_decode
+_BLANK = " \t\r\n"
+
+
+class Line(NamedTuple):
+    """One line of a file of JSON lines.
+
+    number  counted from 1
+    offset  the position of its first byte in the file
+    text    without the line end
+    data    the decoded object
+    """
+
+    path: str
+    number: int
+    offset: int
+    text: str
+    data: dict[str, Any]
+
+    @property
+    def place(self) -> str:
+        """The file and the line number: `oak.jsonl:2`."""
+        return f"{self.path}:{self.number}"
+
+    def label(self, subject: object = None, within: str | None = None) -> Label:
+        """Build the label of a diagnostic about this line.
+
+        subject  the key or value to underline; the whole line if it is None or cannot be found
+        within   the key of the object after which the search for `subject` starts
+        """
+        start = 0 if within is None else max(0, self.text.find(json.dumps(within)))
+        for spelling in _spellings(subject):
+            found = self.text.find(spelling, start)
+            if found >= 0:
+                return Label(_span(self.path, self.number, self.text, found, found + len(spelling)))
+        if start:
+            end = start + len(json.dumps(within))
+            return Label(_span(self.path, self.number, self.text, start, end))
+        return Label(_span(self.path, self.number, self.text, 0, len(self.text)))
+
+
+class JsonLines:
+    """An open file of JSON lines that can be read more than once. Use it in a `with` statement.
+
+    The path `-` is the standard input. A pipe is first copied to a temporary file. All methods
+    raise SpecError for a file that cannot be read and for a line that is not a JSON object.
+    """
+
+    def __init__(self, path: str | os.PathLike[str]) -> None:
+        self.path = os.fspath(path)
+        try:
+            self._file = _open_seekable(self.path)
+        except (OSError, ValueError) as error:
+            raise self._unreadable(error) from None
+
+    def __enter__(self) -> JsonLines:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._file.close()
+
+    def __iter__(self) -> Iterator[Line]:
+        """Yield the lines from the start of the file, except blank ones. Can raise OutOfTime."""
+        number = offset = 0
+        while raw := self._read(offset):
+            poll()
+            number += 1
+            if not raw.isspace():
+                yield self._parse(raw, number, offset)
+            offset += len(raw)
+
+    def line_at(self, offset: int, number: int) -> Line:
+        """Read a line again, given the `offset` and the `number` that it had."""
+        return self._parse(self._read(offset), number, offset)
+
+    def _read(self, offset: int) -> bytes:
+        try:
+            self._file.seek(offset)
+            return self._file.readline(LONGEST_LINE + 1)
+        except OSError as error:
+            raise self._unreadable(error) from None
+
+    def _unreadable(self, error: Exception) -> SpecError:
+        reason = (getattr(error, "strerror", None) or str(error)).lower()
+        return SpecError([Diagnostic("unreadable-file", f"cannot read `{self.path}`: {reason}")])
+
+    def _parse(self, raw: bytes, number: int, offset: int) -> Line:
+        if len(raw) > LONGEST_LINE:
+            start = raw[:60].decode("utf-8", "replace")
+            raise self._invalid(f"the line is longer than {LONGEST_LINE:,} bytes", number, start, 0)
+        try:
+            text = raw.decode("utf-8").rstrip(_BLANK)
+        except UnicodeDecodeError as error:
+            raise self._not_utf8(raw, number, error.start) from None
+        if offset == 0:
+            text = text.removeprefix("\ufeff")
+        try:
+            data, end = _decode(text, len(text) - len(text.lstrip(_BLANK)))
+        except json.JSONDecodeError as error:
+            if error.pos >= len(text) or error.msg.startswith("Unterminated"):
+                headline = "the line ends before its JSON object does"
+                raise self._invalid(headline, number, text, len(text) - 1) from None
+            reason = error.msg[0].lower() + error.msg[1:].removesuffix(" at")
+            raise self._invalid(f"invalid JSON: {reason}", number, text, error.pos) from None
+        except (RecursionError, ValueError):
+            headline = "the line is nested too deeply, or has too long a number"
+            raise self._invalid(headline, number, text, 0) from None
+        if end < len(text):
+            raise self._invalid("the line continues after its JSON value", number, text, end)
+        if not isinstance(data, dict):
+            raise self._invalid("the line is not a JSON object", number, text, 0)
+        return Line(self.path, number, offset, text, data)
+
+    def _invalid(self, headline: str, number: int, text: str, column: int) -> SpecError:
+        column = max(0, column)
+        at = Label(_span(self.path, number, text, column, min(column + 1, len(text))))
+        advice = "write one complete JSON object on each line"
+        return SpecError([Diagnostic("invalid-json", headline, at, help=(advice,))])
+
+    def _not_utf8(self, raw: bytes, number: int, position: int) -> SpecError:
+        text = raw.decode("utf-8", "replace").rstrip(_BLANK)
+        column = len(raw[:position].decode("utf-8"))
+        at = Label(_span(self.path, number, text, column, column + 1), f"byte {raw[position]:#x}")
+        advice = "write the log as UTF-8, without compression"
+        return SpecError([Diagnostic("not-utf8", "the file is not UTF-8 text", at, help=(advice,))])
+
+
+def _open_seekable(path: str) -> IO[bytes]:
+    if path != "-" and stat.S_ISREG(os.stat(path).st_mode):
+        return open(path, "rb")
+    with nullcontext(sys.stdin.buffer) if path == "-" else open(path, "rb") as stream:
+        copy = tempfile.TemporaryFile()  # noqa: SIM115  (the caller closes it)
+        shutil.copyfileobj(stream, copy)
+    return copy
+
+
+def _span(path: str, number: int, text: str, start: int, end: int) -> Span:
+    """Build a span in a source that has only this line, preceded by empty ones."""
+    before = number - 1
+    return Span(Source(path, "\n" * before + text), before + start, before + end)
+
+
+def _spellings(subject: object) -> Iterator[str]:
+    """Yield the usual ways in which a value is written as JSON."""
+    if subject is not None:
+        for separators in ((", ", ": "), (",", ":")):
+            for ascii_only in (False, True):
+                yield json.dumps(subject, separators=separators, ensure_ascii=ascii_only)

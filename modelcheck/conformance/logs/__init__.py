@@ -1,0 +1,1 @@
+"""Checks whether some run of a model explains the logs of a real system: `modelcheck conform`."""

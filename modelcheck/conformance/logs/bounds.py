@@ -1,0 +1,227 @@
+"""Lifts the bounds that only keep a check finite, so that a model can follow a long log.
+
+A *bound* is an inferred capacity or range, or a number parameter that a `limit` or a type mentions.
+What happens to it depends on where else it has an effect (see `influence.py`):
+
+    REMOVABLE  nowhere else. It gets a value that no log reaches.
+    GROWING    also in a domain that is enumerated. It is doubled whenever the log needs more.
+    FIXED      also in a rule of the protocol, or the user has set it. Only `-D` changes it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from enum import Enum, auto
+from functools import cached_property
+from typing import NamedTuple, TypeAlias
+
+from attrs import evolve
+
+from modelcheck.api import File, interpreted_instance
+from modelcheck.conformance.logs.influence import Constants, Influence, Role
+from modelcheck.diagnostics import SpecError
+from modelcheck.model import terms, types
+from modelcheck.model.capacities import AMPLE, Inferred
+from modelcheck.model.model import Action, Check, ExpectProperty, Invariant, Model, StepProperty
+from modelcheck.model.statements import Bind, Guard
+from modelcheck.reference.semantics import without_budgets
+from modelcheck.results.expectations import matters
+
+UNBOUNDED = 1 << 62
+"""The value of a bound that has been removed. A literal of the language has at most 64 bits."""
+
+LARGEST_GROWTH = 4096
+"""A growing bound is not raised beyond this value, because each step enumerates it."""
+
+Bound: TypeAlias = str | Inferred
+"""The name of a parameter, or an inferred bound."""
+
+
+class Kind(Enum):
+    """What may be done with a bound; see the module's docstring."""
+
+    REMOVABLE = auto()
+    GROWING = auto()
+    FIXED = auto()
+
+
+class Request(NamedTuple):
+    """The check that the user has asked for.
+
+    settings  those of `-D` and `--without`
+    sorts     the sizes that follow from the names in the logs
+    """
+
+    file: File
+    check: str
+    settings: Sequence[tuple[str, str]] = ()
+    faults: str | None = None
+    sorts: Sequence[tuple[str, str]] = ()
+
+
+class Instance:
+    """A check with some of its bounds raised. Raises SpecError if it cannot be instantiated.
+
+    raised  the bounds that do not have the check's own value
+    """
+
+    def __init__(self, request: Request, raised: Mapping[Bound, int]) -> None:
+        self.request = request
+        self.raised = dict(raised)
+        numbers = {name: str(size) for name, size in raised.items() if isinstance(name, str)}
+        inferred = {each: size for each, size in raised.items() if isinstance(each, Inferred)}
+        settings = dict(request.sorts) | dict(request.settings) | numbers
+        self.check = interpreted_instance(
+            request.file, request.check, list(settings.items()), request.faults, inferred
+        )
+        self.checked = _checked_model(self.check)
+
+    def with_values(self, values: Mapping[Bound, int]) -> Instance | None:
+        """Return the instance with further bounds raised; None if the model does not allow it."""
+        try:
+            return Instance(self.request, self.raised | dict(values))
+        except SpecError:
+            return None
+
+    @cached_property
+    def values(self) -> dict[Bound, int]:
+        """The values of the parameters that may be bounds, and of the inferred bounds."""
+        sizes = self.check.sizes(ranges=True) | self.check.growth().sizes
+        sorts = {name for name, is_sort in self.request.file.resolved.unset.items() if is_sort}
+        values: dict[Bound, int] = {
+            name: size for name, size in sizes.items() if name[0].isupper() and name not in sorts
+        }
+        for each in self.check.model.inferred:
+            values[each] = AMPLE[each.kind]
+        return values | self.raised
+
+    @cached_property
+    def influences(self) -> dict[Bound, Influence]:
+        """The bounds that have not been removed, with their effects. One instantiation for each."""
+        constants = Constants(self.checked)
+        found = {}
+        for bound, value in self.values.items():
+            if value == UNBOUNDED:
+                continue
+            other = self.with_values({bound: value + 1}) or self.with_values({bound: value - 1})
+            if other is None:
+                # Nothing is known, so every limit must be kept.
+                roles = frozenset({Role.LIMIT, Role.RULE})
+                found[bound] = Influence(roles, frozenset(self.checked.limits), frozenset())
+                continue
+            influence = constants.influence(Constants(other.checked))
+            if influence.roles & {Role.LIMIT, Role.TYPE}:
+                found[bound] = influence
+        return found
+
+    def is_set_by_user(self, bound: Bound) -> bool:
+        """Return true if the bound was given with `-D`."""
+        return bound in dict(self.request.settings)
+
+    def kind(self, bound: Bound) -> Kind:
+        """Classify one of `influences`."""
+        roles = self.influences[bound].roles
+        if isinstance(bound, str):
+            if self.is_set_by_user(bound) or roles & {Role.RULE, Role.MEMBERS}:
+                return Kind.FIXED
+            # Without a `limit`, nothing says that the parameter is not part of the design.
+            if Role.LIMIT not in roles and roles != {Role.TYPE}:
+                return Kind.FIXED
+        return Kind.GROWING if roles & {Role.ENUMERATED, Role.MEMBERS} else Kind.REMOVABLE
+
+    def larger(self, bound: Bound, needed: int = 0) -> int:
+        """Return the next value to try for a bound that has to admit the number `needed`."""
+        return max(2 * self.values[bound], self.values[bound] + 1, needed)
+
+    def lifted(self, bound: Bound, needed: int = 0) -> Instance | None:
+        """Return the instance in which a bound is removed or has grown; None if impossible."""
+        kind = self.kind(bound)
+        if kind is Kind.FIXED:
+            return None
+        if kind is Kind.REMOVABLE and (removed := self.with_values({bound: UNBOUNDED})):
+            return removed
+        value = self.values[bound]
+        if max(value + 1, needed) > LARGEST_GROWTH:
+            return None
+        size = min(self.larger(bound, needed), LARGEST_GROWTH)
+        while size > value:  # the language limits some sizes, such as that of a comprehension
+            if grown := self.with_values({bound: size}):
+                return grown
+            size = (size + value) // 2
+        return None
+
+    def without_removable_limits(self) -> Instance:
+        """Return the instance without the removable bounds that are inferred or in a `limit`.
+
+        A parameter that only ends a type keeps its value until a log exceeds it, so that unknown
+        arguments of that type can still be enumerated.
+        """
+        removable: dict[Bound, int] = {
+            bound: UNBOUNDED
+            for bound, influence in self.influences.items()
+            if self.kind(bound) is Kind.REMOVABLE
+            and (isinstance(bound, Inferred) or Role.LIMIT in influence.roles)
+        }
+        if not removable:
+            return self
+        if all_at_once := self.with_values(removable):
+            return all_at_once
+        instance = self
+        for bound in removable:
+            instance = instance.with_values({bound: UNBOUNDED}) or instance
+        return instance
+
+    @cached_property
+    def model(self) -> Model:
+        """The model to search. It keeps only the `limit`s that depend on a remaining bound."""
+        kept = {text for each in self.influences.values() for text in each.limits}
+        actions = tuple(_prepared(action, kept) for action in self.checked.actions)
+        return without_budgets(evolve(self.checked, actions=actions))
+
+    @property
+    def switched_off(self) -> frozenset[str]:
+        """The faults with a budget of 0, which the check assumes not to happen."""
+        return frozenset(each.name for each in self.checked.actions if each.at_most == 0)
+
+
+def _checked_model(check: Check) -> Model:
+    """Return the check's model with only the safety properties that the check expects to hold."""
+    failing = {
+        each.name
+        for each in check.expectations
+        if isinstance(each, ExpectProperty) and each.verdict != "holds"
+    }
+    properties = tuple(
+        each
+        for each in check.model.properties
+        if isinstance(each, StepProperty) or (isinstance(each, Invariant) and not each.lemma)
+        if matters(check, each.name) and each.name not in failing
+    )
+    return evolve(check.model, properties=properties, history=None, constraint=None, stops=None)
+
+
+def _prepared(action: Action, kept: set[str]) -> Action:
+    """Return an action without the limits that are not in `kept`, and with cheap domains."""
+    # A limit with a pattern binds names, which the statements after it need.
+    binding = {each.span for each in action.body if isinstance(each, Bind)}
+    body = tuple(
+        each
+        for each in action.body
+        if not (isinstance(each, Guard) and each.limit)
+        or each.limit in kept
+        or each.span in binding
+    )
+    return evolve(action, body=body, binders=tuple(map(_with_interval, action.binders)))
+
+
+def _with_interval(binder: terms.Binder) -> terms.Binder:
+    """Replace a domain that lists a whole range or sort by an interval, which is not stored."""
+    match binder.domain:
+        case terms.Values(terms.Universe(types.Range(low, high))):
+            pass
+        case terms.Values(terms.Universe(types.Sort(_, int(size)))):
+            low, high = 0, size - 1
+        case _:
+            return binder
+    ends = (terms.Number(each, type=binder.type) for each in (low, high))
+    return evolve(binder, domain=terms.Interval(*ends, span=binder.domain.span))

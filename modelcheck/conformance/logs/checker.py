@@ -1,0 +1,459 @@
+"""Checks logs from start to end: survey, lifting of bounds, search, and the verdict."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import ExitStack, suppress
+from typing import Literal, NamedTuple, TypeAlias
+
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.conformance.broken_checks import BrokenCheck, checks_allowing
+from modelcheck.conformance.json_lines import JsonLines
+from modelcheck.conformance.logs.bounds import UNBOUNDED, Bound, Instance, Kind, Request
+from modelcheck.conformance.logs.closest import dead_end
+from modelcheck.conformance.logs.events import EventBeyondBounds, EventParser, invalid_event
+from modelcheck.conformance.logs.influence import Role, parts_of
+from modelcheck.conformance.logs.opaque import OpaqueNumbers
+from modelcheck.conformance.logs.result import (
+    BeyondType,
+    DeadEnd,
+    LimitReached,
+    LogResult,
+    LogVerdict,
+    NeedsSettings,
+    Obstacle,
+    RuntimeFailure,
+    Violation,
+)
+from modelcheck.conformance.logs.search import Problem, Search
+from modelcheck.conformance.logs.survey import RunIndex, Survey
+from modelcheck.conformance.logs.transitions import Transitions, numbers_in
+from modelcheck.conformance.logs.window import Window
+from modelcheck.conformance.patterns import Patterns
+from modelcheck.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.model.stopping import OutOfTime, stopping_when
+from modelcheck.model.types import Range, Type
+
+MOST_STATES = 100_000
+"""The default for the number of states that a search may hold in memory."""
+
+_LOOKAHEAD = 100
+"""A broken check allows a run if it also explains this many events after the rejected one."""
+
+LogPath: TypeAlias = str | os.PathLike[str]
+
+
+class LogProgress(NamedTuple):
+    """How far `conform` has got.
+
+    stage   "reading" in the first pass, then "checking", and "diagnosing" after a rejection
+    events  the number of events read or explained
+    total   the number of all events; None while reading
+    """
+
+    stage: Literal["reading", "checking", "diagnosing"]
+    events: int
+    total: int | None
+
+
+def conform(
+    file: api.File | LogPath,
+    check: str,
+    logs: LogPath | Iterable[LogPath],
+    *,
+    unlogged: Iterable[str] = (),
+    opaque: Iterable[str] = (),
+    settings: Sequence[tuple[str, str]] = (),
+    faults: str | None = None,
+    limits: Limits | None = None,
+    progress: Callable[[LogProgress], object] | None = None,
+) -> LogResult:
+    """Check whether a run of a model explains the logs of a real system.
+
+    file      a loaded file, a path, or the name of a shipped protocol
+    check     the check that gives the parameters; its bounds are lifted
+    logs      files of JSON lines, each in the order in which its events took effect
+    unlogged  the actions that may happen without a line; "all" stands for every action
+    opaque    the number types whose values the system picks, so that only their order is compared
+    settings  parameters and sorts, as for `File.instance`; these are not lifted
+    faults    budgets, as for `File.instance`; only whether a budget is 0 matters
+    limits    `seconds` for the whole call, and `states` held in memory at once (default 100,000)
+    progress  is called many times a second; if it returns true, the verdict is "undecided"
+
+    Raises SpecError if the file, an option or a line of a log is invalid, or if the logs have no
+    events. The logs are read twice. Time is linear in their length if the model's state stays small
+    and few runs fit them; memory is about 16 bytes for each event, plus the states.
+
+    >>> conform("fencing/fenced_leader", "fenced", "docs/examples/logs/store.jsonl").verdict
+    'explained'
+    """
+    loaded = file if isinstance(file, api.File) else api.load(os.fspath(file))
+    paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
+    request = Request(loaded, check, tuple(settings), faults)
+    with ExitStack() as stack:
+        opened = [stack.enter_context(JsonLines(path)) for path in paths]
+        checker = _Checker(request, list(unlogged), list(opaque), limits or Limits(), progress)
+        return checker.run(opened)
+
+
+class _Failure(NamedTuple):
+    """A run of the logs that was not explained. It is rejected if there are no obstacles."""
+
+    run: RunIndex | None
+    dead_end: DeadEnd | None = None
+    violation: Violation | None = None
+    obstacles: tuple[Obstacle, ...] = ()
+    allowed_by: tuple[BrokenCheck, ...] = ()
+
+
+class _Attempt(NamedTuple):
+    """The searches of one run in one instance: the one that got furthest, and what they met."""
+
+    search: Search
+    obstacles: tuple[Obstacle, ...]
+
+
+class _Checker:
+    """The state of one call of `conform`. It is kept up to date, so that a stop can be reported."""
+
+    def __init__(
+        self,
+        request: Request,
+        unlogged: list[str],
+        opaque: list[str],
+        limits: Limits,
+        progress: Callable[[LogProgress], object] | None,
+    ) -> None:
+        self._started = time.monotonic()
+        self._limits = limits
+        self._deadline = Deadline(limits.seconds)
+        self._callback = progress
+        self._progress = LogProgress("reading", 0, None)
+        self._interrupted = False
+        self._instance = Instance(request, {})
+        self._unlogged = _unlogged_actions(self._instance, unlogged)
+        self._opaque = _opaque_types(self._instance, opaque)
+        self._survey = Survey(self._instance.checked, opaque)
+        self._prepared: tuple[Instance, Transitions, EventParser] | None = None
+        self._failure: _Failure | None = None
+        self._finished = 0  # events of the runs that are done
+        self._current = 0  # explained events of the present run
+        self._unlogged_steps = 0
+        self._states = 0
+
+    def run(self, logs: Sequence[JsonLines]) -> LogResult:
+        """Check the logs, and return the result even if time runs out or the user interrupts."""
+        try:
+            with stopping_when(self._must_stop):
+                if self._read(logs):
+                    self._check_runs()
+        except OutOfTime:
+            if self._failure is None or self._failure.obstacles:
+                timeout = Stop(StopReason.SECONDS, self._limits.seconds)
+                self._failure = _Failure(
+                    None, obstacles=(INTERRUPTION if self._interrupted else timeout,)
+                )
+        return self._result()
+
+    def _must_stop(self) -> bool:
+        if self._callback is not None and self._callback(self._progress):
+            self._interrupted = True
+        return self._interrupted or self._deadline.has_expired
+
+    def _advance(self, progress: LogProgress) -> None:
+        self._progress = progress
+        if self._must_stop():
+            raise OutOfTime
+
+    # --- the first pass ---
+
+    def _read(self, logs: Sequence[JsonLines]) -> bool:
+        """Survey the logs and build the first instance. Return false if a bound prevents that."""
+        while True:
+            self._survey = Survey(self._instance.checked, self._opaque)
+            try:
+                self._survey.read(logs, lambda n: self._advance(LogProgress("reading", n, None)))
+                break
+            except EventBeyondBounds as beyond:
+                obstacle = BeyondType(beyond.cause.key, beyond.cause.number)
+                if not (bounds := self._bounds_behind([obstacle])):
+                    raise invalid_event(beyond.line, beyond.cause) from None
+                if not self._lift(bounds):
+                    self._failure = _Failure(None, obstacles=(obstacle, *self._advice(bounds)))
+                    return False
+        request = self._with_sorts(self._instance)
+        if request.sorts:
+            self._instance = Instance(request, self._instance.raised)
+        self._instance = self._instance.without_removable_limits()
+        return True
+
+    def _with_sorts(self, instance: Instance) -> Request:
+        """Return the instance's request with sorts that are large enough for the logs' names.
+
+        A sort never shrinks: a member that has logged nothing still counts for a quorum.
+        """
+        sizes = instance.check.sizes()
+        sorts = []
+        for sort, names in self._survey.names.by_sort().items():
+            if len(names) <= sizes.get(sort, 0):
+                continue
+            if instance.is_set_by_user(sort):
+                headline = (
+                    f"the logs name {len(names)} members of `{sort}`, but it has {sizes[sort]}"
+                )
+                note = f"the names include {', '.join(names[: sizes[sort] + 1][-5:])}"
+                advice = f"correct the names, or leave out `-D {sort}={sizes[sort]}`"
+                raise SpecError([Diagnostic("log-option", headline, notes=(note,), help=(advice,))])
+            sorts.append((sort, str(len(names))))
+        return instance.request._replace(sorts=tuple(sorts))
+
+    # --- the verdict ---
+
+    def _check_runs(self) -> None:
+        """Check the run of each key. A rejection ends the check; an undecided run does not."""
+        for run in self._survey.runs.values():
+            failure = self._check(run)
+            self._finished += self._current
+            self._current = 0
+            if failure is not None and not failure.obstacles:
+                self._failure = failure
+                self._failure = failure._replace(allowed_by=self._broken_checks(run, failure))
+                return
+            self._failure = self._failure or failure
+
+    def _check(self, run: RunIndex) -> _Failure | None:
+        """Search one run, and again with larger bounds as long as a bound is in the way."""
+        while True:
+            search, obstacles = self._attempt(self._instance, run, len(run), main=True)
+            self._current = max(0, search.depth)
+            if search.found is not None:
+                self._unlogged_steps += search.found.unlogged
+                return None
+            end = dead_end(search)
+            for event in () if end is None else (end.event, *end.others):
+                obstacles += tuple(search.problem.transitions.beyond_types(event))
+            obstacles = tuple(
+                each for each in dict.fromkeys(obstacles) if not self._is_wrong_number(each)
+            )
+            if obstacles:
+                bounds = self._bounds_behind(obstacles)
+            else:
+                bounds = self._bounds_that_help(run, end)
+            if not self._lift(bounds):
+                advice = self._advice(bounds, in_rule=not obstacles)
+                return _Failure(run, end, search.violation, (*obstacles, *advice))
+
+    def _attempt(
+        self,
+        instance: Instance,
+        run: RunIndex,
+        goal: int,
+        *,
+        main: bool = False,
+        properties: bool = True,
+    ) -> _Attempt:
+        """Search deepest first, and level by level too if that was inconclusive."""
+        if self._prepared is None or self._prepared[0] is not instance:
+            patterns = Patterns(instance.model, self._survey.names, self._opaque)
+            self._prepared = instance, Transitions(instance), EventParser(instance.model, patterns)
+        _, transitions, parser = self._prepared
+        transitions.obstacles.clear()
+        problem = Problem(
+            transitions,
+            OpaqueNumbers(run.numbers or {}),
+            [name for name in transitions.fillers if name in self._unlogged],
+            goal,
+            self._limits.states or MOST_STATES,
+            properties,
+        )
+
+        def advance(depth: int) -> None:
+            if main:
+                self._current = max(self._current, depth)
+            stage: Literal["checking", "diagnosing"] = "checking" if main else "diagnosing"
+            self._advance(LogProgress(stage, self._finished + depth, self._survey.events))
+
+        def searched(*, by_level: bool) -> Search:
+            search = Search(problem, [Window(f, parser) for f in run.files], by_level=by_level)
+            try:
+                search.run(advance)
+            finally:
+                self._states += search.visited
+                if main:
+                    self._current = max(self._current, search.depth)
+            return search
+
+        best = last = searched(by_level=False)
+        if best.found is None and best.forgot:
+            last = searched(by_level=True)
+            best = last if last.depth >= best.depth else best
+        obstacles = list(transitions.obstacles.values())
+        if last.overflow:
+            obstacles.append(Stop(StopReason.STATES, problem.most_states))
+        return _Attempt(best, tuple(obstacles))
+
+    # --- bounds ---
+
+    def _bounds_behind(self, obstacles: Iterable[Obstacle]) -> dict[Bound, int]:
+        """Return the bounds that may cause the obstacles, each with a number it has to admit."""
+        found: dict[Bound, int] = {}
+        for obstacle in obstacles:
+            for bound, influence in self._instance.influences.items():
+                needed = 0
+                match obstacle:
+                    case LimitReached(text):
+                        causes = text in influence.limits
+                    case BeyondType(exceeded, number):
+                        needed = abs(number)
+                        causes = exceeded in influence.types and _may_admit(exceeded, number)
+                    case RuntimeFailure(failure) if failure.overflow is not None:
+                        needed = abs(failure.overflow.number)
+                        exceeded_type = failure.overflow.type
+                        causes = exceeded_type in influence.types and (
+                            isinstance(bound, str) or bound == failure.overflow.inferred
+                        )
+                    case RuntimeFailure(failure):  # perhaps the key of a map is out of range
+                        is_growing = self._instance.kind(bound) is Kind.GROWING
+                        causes = is_growing and failure.kind == "undefined"
+                    case _:
+                        causes = False
+                if causes:
+                    found[bound] = max(found.get(bound, 0), needed)
+        return found
+
+    def _is_wrong_number(self, obstacle: Obstacle) -> bool:
+        """Return true for a logged number outside a type that no bound could extend to it."""
+        if not isinstance(obstacle, BeyondType):
+            return False
+        return abs(obstacle.number) < UNBOUNDED and not self._bounds_behind([obstacle])
+
+    def _bounds_that_help(self, run: RunIndex, end: DeadEnd | None) -> dict[Bound, int]:
+        """Return the bounds with whose increase the model explains more than the closest run.
+
+        A bound can stop a step without being reached: in a `when`, or as the end of a domain.
+        """
+        if end is None or isinstance(end.mismatch, Violation):
+            return {}
+        instance = self._instance
+        events = (end.event, *end.others)
+        patterns = [(*e.arguments.values(), *(fact.pattern for fact in e.facts)) for e in events]
+        needed = max(numbers_in(tuple(patterns)), default=0)
+        suspects = [
+            bound
+            for bound, influence in instance.influences.items()
+            if isinstance(bound, str) and not instance.is_set_by_user(bound)
+            if Role.MEMBERS not in influence.roles
+        ]
+        groups = [[bound] for bound in suspects] + ([suspects] if len(suspects) > 1 else [])
+        for group in groups:
+            sizes: dict[Bound, int] = {}
+            for bound in group:
+                is_enumerated = Role.ENUMERATED in instance.influences[bound].roles
+                sizes[bound] = instance.larger(bound, min(needed, 256) if is_enumerated else needed)
+            larger = instance.with_values(sizes)
+            if larger and self._attempt(larger, run, end.explained + 1).search.found:
+                return sizes
+        return {}
+
+    def _lift(self, bounds: dict[Bound, int]) -> bool:
+        """Lift those of the bounds that can be lifted; return false if none can."""
+        before = self._instance
+        for bound, needed in bounds.items():
+            if bound in self._instance.influences:
+                self._instance = self._instance.lifted(bound, needed) or self._instance
+        return self._instance is not before
+
+    def _advice(self, bounds: dict[Bound, int], *, in_rule: bool = False) -> list[NeedsSettings]:
+        instance = self._instance
+        names = [bound for bound in bounds if isinstance(bound, str)]
+        larger = tuple((name, instance.larger(name, bounds[name])) for name in names)
+        current = tuple((name, instance.values[name]) for name in names)
+        return [NeedsSettings(larger, current, in_rule)] if names else []
+
+    # --- the report ---
+
+    def _broken_checks(self, run: RunIndex, failure: _Failure) -> tuple[BrokenCheck, ...]:
+        end = failure.dead_end
+        if end is None or isinstance(end.mismatch, Violation):
+            return ()
+        goal = min(len(run), end.explained + 1 + _LOOKAHEAD)
+        request = self._instance.request
+        raised = {b: size for b, size in self._instance.raised.items() if isinstance(b, str)}
+
+        def allows(name: str) -> bool:
+            with suppress(SpecError, EventBeyondBounds):  # its sizes do not fit the logs
+                own = Instance(request._replace(check=name, sorts=()), {})
+                # The other check may use a removed bound in another way, so it is analysed anew.
+                grown = {b: size for b, size in raised.items() if size != UNBOUNDED}
+                other = Instance(self._with_sorts(own), grown).without_removable_limits()
+                for bound in raised.keys() - grown.keys():
+                    if bound in other.influences and other.kind(bound) is Kind.REMOVABLE:
+                        other = other.lifted(bound) or other
+                return self._attempt(other, run, goal, properties=False).search.found is not None
+            return False
+
+        return tuple(checks_allowing(request.file, request.check, allows))
+
+    def _result(self) -> LogResult:
+        survey, raised = self._survey, self._instance.raised
+        verdict: LogVerdict = "explained"
+        if self._failure is not None:
+            verdict = "undecided" if self._failure.obstacles else "rejected"
+        result = LogResult(
+            verdict,
+            self._instance.check,
+            survey.events,
+            self._finished + self._current,
+            gaps=survey.gaps,
+            skipped=survey.skipped,
+            runs=len(survey.runs),
+            unlogged=self._unlogged_steps,
+            states=self._states,
+            seconds=time.monotonic() - self._started,
+            removed=tuple(b for b in raised if isinstance(b, str) and raised[b] == UNBOUNDED),
+            members=survey.names.by_sort(),
+        )
+        if self._failure is None:
+            return result
+        return evolve(
+            result,
+            key=None if self._failure.run is None else self._failure.run.key,
+            dead_end=self._failure.dead_end,
+            violation=self._failure.violation,
+            obstacles=self._failure.obstacles,
+            allowed_by=self._failure.allowed_by,
+        )
+
+
+def _may_admit(exceeded: Type, number: int) -> bool:
+    """Return false if no bound can help: a range that starts at 0 or above only grows upwards."""
+    return not (isinstance(exceeded, Range) and exceeded.low >= 0 and number < exceeded.low)
+
+
+def _unlogged_actions(instance: Instance, names: Sequence[str]) -> set[str]:
+    actions = [action.name for action in instance.checked.actions]
+    for name in names:
+        if name != "all" and name not in actions:
+            headline = f"`--unlogged` names `{name}`, which is not an action of the model"
+            raise SpecError([Diagnostic("log-option", headline, help=(hint(name, actions),))])
+    return set(actions) if "all" in names and "all" not in actions else set(names)
+
+
+def _opaque_types(instance: Instance, names: list[str]) -> list[str]:
+    model = instance.checked
+    used = [each.type for each in model.variables]
+    used += [binder.type for action in model.actions for binder in action.binders]
+    ranges = (part for each in used for part in parts_of(each) if isinstance(part, Range))
+    declared = sorted({each.declared.name for each in ranges if each.declared is not None})
+    for name in names:
+        if name not in declared:
+            headline = f"`--opaque` names `{name}`, which is not a number type of the model"
+            advice = hint(name, declared, "declare one, such as `type Token = 0..MAX_TOKEN`")
+            raise SpecError([Diagnostic("log-option", headline, help=(advice,))])
+    return names

@@ -1,0 +1,82 @@
+"""Picks the run that comes closest to explaining the next event, after a search has failed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from itertools import islice
+
+from attrs import evolve
+
+from modelcheck.conformance.logs.events import Event
+from modelcheck.conformance.logs.result import (
+    DeadEnd,
+    Differs,
+    Disabled,
+    Mismatch,
+    OutOfOrder,
+    RunStep,
+    Violation,
+)
+from modelcheck.conformance.logs.search import Node, Search
+from modelcheck.conformance.patterns import differing
+from modelcheck.diagnose.disabled import attempts
+from modelcheck.interpreter.frame import Failed
+
+_MOST_NODES = 200
+_MOST_ATTEMPTS = 1000
+
+
+def dead_end(search: Search) -> DeadEnd | None:
+    """Describe the best of the deepest runs of a failed search; None without an initial state.
+
+    The event that ends earliest is blamed. Among the runs, one that violates a property is closer
+    than one with a differing variable, which is closer than one with a false guard.
+    """
+    candidates = [
+        (node, event, mismatch)
+        for node in search.deepest()[:_MOST_NODES]
+        for _, event in search.next_events(node)
+        for mismatch in list(_mismatches(search, node, event)) or [None]
+    ]
+    if not candidates:
+        return None
+    node, event, mismatch = min(candidates, key=lambda each: (each[1].end, _distance(each[2])))
+    others = tuple(other for _, other in search.next_events(node) if other is not event)
+    return DeadEnd(event, node.depth, node.steps, node.state, mismatch, others)
+
+
+def _mismatches(search: Search, node: Node, event: Event) -> Iterator[Mismatch]:
+    transitions = search.problem.transitions
+    steps = transitions.steps_for(event, node.state)
+    for step in steps:
+        assert step.after is not None
+        taken = RunStep(step.action, step.arguments, event)
+        if facts := differing(event.facts, step.after):
+            yield Differs(taken, step.after, tuple(facts))
+        elif search.numbering_after(node, event, step) is None:
+            yield OutOfOrder(taken)
+        else:
+            with suppress(Failed):  # the search has recorded it as an obstacle
+                violation = transitions.violation_by(node.state, step)
+                if violation := violation or transitions.violation_in(step.after):
+                    yield evolve(violation, step=taken)
+    if not steps and event.action is not None and event.action not in transitions.switched_off:
+        action = transitions.actions[event.action]
+        select = transitions.selector(action.name, node.state, event)
+        tried = attempts(transitions.semantics, action, node.state, select)
+        yield Disabled(action, tuple(islice(tried, _MOST_ATTEMPTS)))
+
+
+def _distance(mismatch: Mismatch | None) -> tuple[int, int]:
+    match mismatch:
+        case Violation():
+            return 0, 0
+        case OutOfOrder():
+            return 1, 0
+        case Differs(facts=facts):
+            return 1, len(facts)
+        case Disabled(attempts=tried):
+            return 2, -max(each.passed for each in tried)
+        case None:
+            return 3, 0

@@ -1,0 +1,269 @@
+"""Formats the result of checking logs: the result line, and why the logs were not explained."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import assert_never
+
+from modelcheck.conformance.logs.events import Event
+from modelcheck.conformance.logs.result import (
+    BeyondType,
+    DeadEnd,
+    Differs,
+    Disabled,
+    FaultSwitchedOff,
+    LimitReached,
+    LogResult,
+    NeedsSettings,
+    Obstacle,
+    OutOfOrder,
+    RunStep,
+    RuntimeFailure,
+    TooManyChoices,
+    Violation,
+)
+from modelcheck.conformance.patterns import show_pattern
+from modelcheck.diagnose.blame import blame
+from modelcheck.diagnose.disabled import NothingToChoose, furthest
+from modelcheck.model.limits import Stop, StopReason
+from modelcheck.model.model import Model
+from modelcheck.model.settings import setting_text
+from modelcheck.model.types import Bag, Range, Seq, Set
+from modelcheck.model.values import State, naming_members, show, values_of
+from modelcheck.report.reasons import stopped_by
+from modelcheck.report.snippet import Mark, excerpt
+from modelcheck.report.status import Status, result_line
+from modelcheck.report.trace.cells import member_name
+from modelcheck.report.violation import explanation_of
+from modelcheck.report.why_not import reasons
+from modelcheck.source import one_line
+from modelcheck.text import WIDTH, clipped, plural, visible, wrap, wrap_values
+
+STATUS = {"explained": Status.PASS, "rejected": Status.FAIL, "undecided": Status.UNDECIDED}
+
+_LONGEST_VALUE = 400
+_MOST_VARIABLES = 60
+
+
+def describe_logs(result: LogResult, *, width: int = WIDTH) -> str:
+    """Format the result of `conform` as the command line does, without a final newline.
+
+    width  the number of columns in which to lay it out
+    """
+    return "\n\n".join([line(result, width), *details(result, width)])
+
+
+def line(result: LogResult, width: int | None = None) -> str:
+    """Format the result line. With a `width` it is wrapped."""
+    settings = ", ".join(
+        f"any {name}" if name in result.removed else setting_text(name, value)
+        for name, value in result.model.settings
+        if name not in ("faults", "constraint")
+    )
+    status = STATUS[result.verdict]
+    return result_line(status, result.check.name, verdict_text(result), settings, width=width)
+
+
+def verdict_text(result: LogResult) -> str:
+    """Describe the verdict in a phrase, such as `explained: 1,000 events, 3 unlogged steps`."""
+    if result.verdict == "explained":
+        counts = [plural(result.events, "event")]
+        counts += [plural(result.runs, "key")] if result.runs > 1 else []
+        counts += [plural(result.gaps, "gap")] if result.gaps else []
+        counts += [plural(result.unlogged, "unlogged step")] if result.unlogged else []
+        counts += [f"{plural(result.skipped, 'line')} skipped"] if result.skipped else []
+        return f"explained: {', '.join(counts)}"
+    end = result.dead_end
+    if result.verdict == "rejected":
+        if end is None and result.violation is not None:
+            return f"{result.violation.name} fails in the initial state"
+        if end is None:
+            return "the model has no initial state"
+        if isinstance(end.mismatch, Violation):
+            return f"{end.mismatch.name} fails at {end.event.place}"
+        return f"no run explains {end.event.place}"
+    stops = [each for each in result.obstacles if isinstance(each, Stop)]
+    if stops and end is None:
+        if not result.states:
+            return f"{stopped_by(stops)} after reading {plural(result.events, 'event')}"
+        return f"{stopped_by(stops)} after {result.explained:,} of {plural(result.events, 'event')}"
+    return "the search is incomplete" + ("" if end is None else f" at {end.event.place}")
+
+
+def details(result: LogResult, width: int = WIDTH) -> list[str]:
+    """Return the paragraphs that follow the result line; there are none for explained logs."""
+    with naming_members(result.members):
+        paragraphs = []
+        if result.dead_end is not None:
+            paragraphs += _dead_end(result, result.dead_end, width)
+        elif result.verdict == "rejected" and result.violation is not None:
+            paragraphs.append(_violation(result.violation, width))
+        footers = [
+            text
+            for kind, sentence in notes(result)
+            for text in wrap(f"{kind}: {visible(sentence)}", width, " " * len(f"{kind}: "))
+        ]
+    return [*paragraphs, "\n".join(each.rstrip() for each in footers)] if footers else paragraphs
+
+
+def _dead_end(result: LogResult, end: DeadEnd, width: int) -> Iterator[str]:
+    of_key = "" if result.key is None else f" with the key {result.key}"
+    start = f"after {plural(end.explained, 'event')}{of_key}"
+    if result.verdict == "rejected":
+        headline = f"{start}, no run can continue with {end.event.place}"
+    else:
+        headline = f"{start}, no run that was tried can continue with {end.event.place}"
+    yield f"{visible(headline)}\n{_indented(end.event.text.strip(), width)}"
+    if end.steps:
+        places = [_place(step) for step in end.steps]
+        column = max(map(len, places))
+        rows = (f"{p:{column}}  {_call(step)}" for p, step in zip(places, end.steps, strict=True))
+        yield "\n".join(["the closest run ends with", *(_indented(row, width) for row in rows)])
+    heading = "in the state" if end.steps else "in the initial state"
+    rows = (f"{name} = {value}" for name, value in state_texts(result.model, end.state))
+    shown = [_indented(row, width) for row in rows]
+    if len(shown) > _MOST_VARIABLES:
+        shown[_MOST_VARIABLES:] = [f"  and {len(shown) - _MOST_VARIABLES:,} more"]
+    yield "\n".join([heading, *shown])
+    if reason := mismatch_text(end, width):
+        yield reason
+
+
+def mismatch_text(end: DeadEnd, width: int = WIDTH) -> str:
+    """Explain why the closest run cannot take the event; "" if there is nothing to show."""
+    match end.mismatch:
+        case Disabled(action, attempts):
+            missing = _missing_argument(end.event, end.mismatch, width)
+            return missing or reasons(action, end.state, attempts, width)
+        case Differs(step, after, facts):
+            rows = (
+                f"{fact.name}: the model has {show(fact.type, fact.value(after))}, "
+                f"the log has {show_pattern(fact.type, fact.pattern)}"
+                for fact in facts
+            )
+            return "\n".join([f"after {_call(step)}", *(_indented(row, width) for row in rows)])
+        case OutOfOrder(step):
+            text = "an opaque number is not in the order that the model gives it"
+            return f"after {_call(step)}\n{_indented(text, width)}"
+        case Violation():
+            return _violation(end.mismatch, width)
+        case None:
+            return "no action is enabled" if end.event.action is None else ""
+        case _:
+            assert_never(end.mismatch)
+
+
+def _missing_argument(event: Event, disabled: Disabled, width: int) -> str:
+    """Explain that a logged argument is not in its parameter's domain; "" if that is not so."""
+    answer = furthest(list(disabled.attempts)).answer
+    if not isinstance(answer, NothingToChoose) or answer.binder.name not in event.arguments:
+        return ""
+    binder = answer.binder
+    value = show_pattern(binder.type, event.arguments[binder.name])
+    if answer.ruled_out:
+        span, text = binder.span, f"`where` excludes {value}"
+    else:
+        span, text = binder.domain.span, f"does not contain {value}"
+    marks = [] if span is None else [Mark(one_line(span), text)]
+    return excerpt(f"disabled: {disabled.action.name}", marks, width=width)
+
+
+def _violation(violation: Violation, width: int) -> str:
+    where = "in the initial state" if violation.step is None else f"at {_call(violation.step)}"
+    headline = f"{violation.name} fails {where}"
+    shown = explanation_of(
+        headline, blame(violation.condition, violation.frame), violation.condition.span
+    )
+    footers = [("note", note) for note in shown.all_notes]
+    return excerpt(headline, shown.marks, footers, at=shown.at, hanging=True, width=width)
+
+
+def notes(result: LogResult) -> Iterator[tuple[str, str]]:
+    """Yield the sentences below a report, each with its kind: "note" or "help"."""
+    end = result.dead_end
+    if end is not None and end.others:
+        places = ", ".join(event.place for event in end.others)
+        yield "note", f"the run cannot continue with {places} either"
+    violation = result.violation
+    if end is not None and violation is not None and not isinstance(end.mismatch, Violation):
+        event = None if violation.step is None else violation.step.event
+        at = "" if event is None else f" at {event.place}"
+        yield "note", f"another run was abandoned because {violation.name} fails{at}"
+    if end is not None:
+        sizes = result.check.sizes()
+        for sort, names in result.members.items():
+            if len(names) < sizes.get(sort, 0):
+                counts = f"the logs name {len(names)} of the {sizes[sort]} members of `{sort}`"
+                yield "note", f"{counts}; if there are no others, give `-D {sort}={len(names)}`"
+    for each in result.allowed_by:
+        yield "note", each.sentence()
+    for obstacle in result.obstacles:
+        yield from _obstacle(obstacle, result)
+
+
+def _obstacle(obstacle: Obstacle, result: LogResult) -> Iterator[tuple[str, str]]:
+    match obstacle:
+        case LimitReached(text):
+            yield "note", f"`limit {text}` has stopped a step, and could not be lifted"
+        case BeyondType(Range(low, high), number):
+            yield "note", f"the logs have the number {number}, outside the range {low}..{high}"
+        case BeyondType(type_, number):
+            assert isinstance(type_, Set | Bag | Seq)
+            yield "note", f"the logs have {number} elements where the capacity is {type_.bound}"
+        case RuntimeFailure(failure):
+            span = failure.span
+            at = "" if span is None else f" at {span.source.path}:{span.line}"
+            yield "note", f"the model has a runtime error{at}: {failure.reason}"
+        case TooManyChoices(action, parameter):
+            yield "note", f"`{parameter}` of `{action}` has too many values to try them all"
+            yield "help", f"log `{parameter}`, or bound its type with `-D`"
+        case FaultSwitchedOff(fault):
+            yield "note", f"the check assumes that the fault `{fault}` does not happen"
+            yield "help", f"to allow it, give `--faults {fault}=any`"
+        case NeedsSettings(larger, current, in_rule):
+            if in_rule:
+                yield "help", f"the model explains this event with `{_options(larger)}`"
+                yield "help", f"to reject the logs instead, confirm `{_options(current)}`"
+            else:
+                yield "help", f"give `{_options(larger)}`, or more"
+        case Stop(StopReason.STATES, amount):
+            yield "note", f"more than {plural(int(amount or 0), 'state')} fit the logs at one point"
+            yield "help", "log more steps, arguments or variables, or raise `--states`"
+        case Stop():
+            pass  # the result line names it
+        case _:
+            assert_never(obstacle)
+
+
+def _options(settings: tuple[tuple[str, int], ...]) -> str:
+    return " ".join(f"-D {name}={value}" for name, value in settings)
+
+
+def state_texts(model: Model, state: State) -> Iterator[tuple[str, str]]:
+    """Yield the name and the formatted value of each variable, group by group."""
+    for owner in model.owners:
+        variables = [each for each in model.visible_variables if each.owner == owner]
+        if owner.key is None:
+            for each in variables:
+                yield each.full_name, show(each.type, state[each.position])
+            continue
+        for slot, member in enumerate(values_of(owner.key)):
+            prefix = member_name(owner.name, owner.key, member)
+            for each in variables:
+                values = state[each.position]
+                assert isinstance(values, tuple)
+                yield f"{prefix}.{each.name}", show(each.type, values[slot])
+
+
+def _place(step: RunStep) -> str:
+    return "unlogged" if step.event is None else step.event.place
+
+
+def _call(step: RunStep) -> str:
+    is_guess = step.event is not None and step.event.action is None
+    return visible(step.action.call(step.arguments)) + (" (in the gap)" if is_guess else "")
+
+
+def _indented(text: str, width: int) -> str:
+    lines = wrap_values(clipped(visible(text), _LONGEST_VALUE), width - 2, "    ")
+    return "\n".join(f"  {each}".rstrip() for each in lines)

@@ -1,0 +1,277 @@
+"""Searches for a run of a model that explains the events of one or more files.
+
+A *node* is a state of the model together with the number of events consumed from each file. Its
+*depth* is the total of these. A step that explains an event leads one level deeper, and an unlogged
+step stays on the level. The logs are explained if the last level has a node.
+
+The same search runs in two orders, and both forget old levels, so that memory does not grow with
+the length of the logs:
+
+- Deepest first. An explained log costs little more than one step for each event. But the search may
+  forget a node that it has not expanded, and then a failure proves nothing.
+- Level by level. This expands every node, so a failure shows that no run explains the logs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from heapq import heapify, heappop, heappush
+from itertools import count
+from typing import NamedTuple, TypeAlias
+
+from attrs import evolve
+
+from modelcheck.conformance.logs.events import Event
+from modelcheck.conformance.logs.opaque import Numbering, OpaqueNumbers
+from modelcheck.conformance.logs.result import RunStep, Violation
+from modelcheck.conformance.logs.transitions import Transitions
+from modelcheck.conformance.logs.window import Window
+from modelcheck.conformance.patterns import Opaque, opaque_pairs
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.stopping import poll
+from modelcheck.model.values import State
+from modelcheck.reference.semantics import Instance
+
+LEVELS_KEPT = 1000
+"""The deepest-first search can go back at least this many events, if its states fit in memory."""
+
+STEPS_KEPT = 6
+"""The number of a run's last steps that a report can show."""
+
+_UNLOGGED_COST = 2
+"""Each unlogged step in a row ranks a node like one that is this many levels less deep."""
+
+_NODES_BETWEEN_REPORTS = 512
+
+_Key: TypeAlias = tuple[tuple[int, ...], State, Numbering]
+
+
+class Node(NamedTuple):
+    """The end of a run that explains a prefix of each file.
+
+    consumed  the length of each prefix; `depth` is their sum
+    steps     the last steps of the run
+    unlogged  the number of its unlogged steps, of which `in_a_row` came after the last event
+    """
+
+    consumed: tuple[int, ...]
+    state: State
+    numbering: Numbering
+    depth: int
+    steps: tuple[RunStep, ...]
+    unlogged: int
+    in_a_row: int
+
+
+class Problem(NamedTuple):
+    """What one search has to find.
+
+    unlogged     the actions that may happen without an event
+    goal         the number of events to explain
+    most_states  the search gives up if it cannot get by with this many nodes in memory
+    properties   whether a run has to satisfy the model's properties
+    """
+
+    transitions: Transitions
+    numbers: OpaqueNumbers
+    unlogged: Sequence[str]
+    goal: int
+    most_states: int
+    properties: bool = True
+
+
+class Search:
+    """One search in one order. Call `run`, then read the attributes.
+
+    found      the node at the goal; None if it was not reached
+    depth      the deepest level that has a node; -1 if there is no initial state
+    visited    the number of nodes
+    forgot     true if a node was forgotten before it was fully expanded
+    overflow   true if the search gave up because of `most_states`
+    violation  the deepest violation of a property, at which a run was abandoned
+    """
+
+    def __init__(self, problem: Problem, windows: Sequence[Window], *, by_level: bool) -> None:
+        self.problem = problem
+        self.found: Node | None = None
+        self.depth = -1
+        self.visited = 0
+        self.forgot = self.overflow = False
+        self.violation: Violation | None = None
+        self._violation_depth = -1
+        self._windows = windows
+        self._by_level = by_level
+        self._levels: dict[int, dict[_Key, Node]] = {}
+        self._oldest = 0
+        self._stored = 0
+        # The flag says which steps of the node are to be taken: unlogged ones, or those of events.
+        self._queue: list[tuple[int, int, bool, Node]] = []
+        self._order = count(0, 1 if by_level else -1)
+
+    def run(self, progress: Callable[[int], None]) -> None:
+        """Search until the goal is reached or no node is left. Can raise OutOfTime.
+
+        progress  is called now and then with the depth reached
+        """
+        problem = self.problem
+        nothing = (0,) * len(self._windows)
+        for state in problem.transitions.initial_states():
+            self._add(Node(nothing, state, problem.numbers.initial, 0, (), 0, 0), None, None)
+            if self._stored > problem.most_states:
+                self.overflow = True
+                break
+        for expanded in count(1):
+            if self.found is not None or not self._queue:
+                return
+            poll()
+            if expanded % _NODES_BETWEEN_REPORTS == 0:
+                progress(self.depth)
+            priority, _, unlogged, node = heappop(self._queue)
+            if unlogged:
+                self._take_unlogged(node)
+            else:
+                if problem.unlogged:  # these steps are computed only if their turn comes
+                    later = priority if self._by_level else priority + _UNLOGGED_COST
+                    heappush(self._queue, (later, next(self._order), True, node))
+                self._take_events(node)
+            if not self._make_room(node.depth):
+                self.overflow = True
+                return
+
+    def deepest(self) -> list[Node]:
+        """List the nodes of the deepest level, sorted by their recent unlogged steps."""
+        return sorted(self._levels.get(self.depth, {}).values(), key=lambda node: node.in_a_row)
+
+    def next_events(self, node: Node) -> list[tuple[int, Event]]:
+        """List the events that may come next, with their files, those that end earliest first.
+
+        The next event of a file may come unless that of another file ends before it begins.
+        """
+        heads = [
+            (file, window.event(position))
+            for file, (window, position) in enumerate(
+                zip(self._windows, node.consumed, strict=True)
+            )
+            if position < window.length
+        ]
+        if len(heads) < 2:
+            return heads
+        heads.sort(key=_end)
+        earliest_end = heads[0][1].end
+        return [head for head in heads if head[1].begin <= earliest_end]
+
+    def numbering_after(self, node: Node, event: Event, step: Instance) -> Numbering | None:
+        """Return the numbering after a step that fits an event; None if it is out of order."""
+        if not node.numbering:
+            return node.numbering
+        return self.problem.numbers.related(node.numbering, _opaque_pairs(event, step))
+
+    def _take_events(self, node: Node) -> None:
+        # The node that is added last is expanded first, so the likeliest comes last.
+        for file, event in reversed(self.next_events(node)):
+            consumed = (*node.consumed[:file], node.consumed[file] + 1, *node.consumed[file + 1 :])
+            depth = node.depth + 1
+            for step in reversed(self.problem.transitions.steps_for(event, node.state)):
+                after = step.after
+                assert after is not None
+                for fact in event.facts:
+                    if fact.pattern != fact.value(after):
+                        break
+                else:
+                    numbering = self.numbering_after(node, event, step)
+                    if numbering is not None:
+                        steps = _extended(node, step, event)
+                        new = Node(consumed, after, numbering, depth, steps, node.unlogged, 0)
+                        self._add(new, node.state, step)
+            if event.maybe:
+                self._add(node._replace(consumed=consumed, depth=depth, in_a_row=0), None, None)
+
+    def _take_unlogged(self, node: Node) -> None:
+        transitions = self.problem.transitions
+        for action in self.problem.unlogged:
+            for step in transitions.steps(action, node.state, None):
+                assert step.after is not None
+                new = node._replace(
+                    state=step.after,
+                    steps=_extended(node, step, None),
+                    unlogged=node.unlogged + 1,
+                    in_a_row=node.in_a_row + 1,
+                )
+                self._add(new, node.state, step)
+
+    def _add(self, node: Node, before: State | None, step: Instance | None) -> None:
+        """Store and enqueue a node, unless it is known or its run violates a property."""
+        key = node[:3]
+        level = self._levels.get(node.depth)
+        if level is not None and key in level:
+            return
+        if self.problem.properties and not self._is_safe(node, before, step):
+            return
+        if level is None:
+            level = self._levels[node.depth] = {}
+            self.depth = node.depth
+        level[key] = node
+        self._stored += 1
+        self.visited += 1
+        if node.depth == self.problem.goal:
+            self.found = node
+        priority = node.depth if self._by_level else _UNLOGGED_COST * node.in_a_row - node.depth
+        heappush(self._queue, (priority, next(self._order), False, node))
+
+    def _is_safe(self, node: Node, before: State | None, step: Instance | None) -> bool:
+        transitions = self.problem.transitions
+        try:
+            violation = None
+            if before is not None and step is not None:
+                violation = transitions.violation_by(before, step)
+            violation = violation or transitions.violation_in(node.state)
+        except Failed as failed:
+            transitions.note(failed)
+            return False
+        if violation is not None and node.depth > self._violation_depth:
+            self.violation = evolve(violation, step=None if step is None else node.steps[-1])
+            self._violation_depth = node.depth
+        return violation is None
+
+    def _make_room(self, current: int) -> bool:
+        """Forget old levels if that is due. Return false if too many nodes remain."""
+        most = self.problem.most_states
+        if self._by_level:
+            if current > self._oldest:
+                self._forget_before(current)
+        elif self.depth - self._oldest > 2 * LEVELS_KEPT:
+            self._forget_before(self.depth - LEVELS_KEPT)
+        elif self._stored > most:
+            while self._stored > most // 2 and self._oldest < self.depth:
+                self._forget_before((self._oldest + self.depth + 1) // 2)
+        return self._stored <= most
+
+    def _forget_before(self, depth: int) -> None:
+        for old in range(self._oldest, depth):
+            self._stored -= len(self._levels.pop(old))
+        self._oldest = depth
+        if not self._by_level:
+            kept = [entry for entry in self._queue if entry[3].depth >= depth]
+            self.forgot = self.forgot or len(kept) < len(self._queue)
+            heapify(kept)
+            self._queue = kept
+        # Every node that remains is on this level, or descends from one that is.
+        for file, window in enumerate(self._windows):
+            window.release(min(node.consumed[file] for node in self._levels[depth].values()))
+
+
+def _end(head: tuple[int, Event]) -> float:
+    return head[1].end
+
+
+def _extended(node: Node, step: Instance, event: Event | None) -> tuple[RunStep, ...]:
+    return (*node.steps[1 - STEPS_KEPT :], RunStep(step.action, step.arguments, event))
+
+
+def _opaque_pairs(event: Event, step: Instance) -> Iterator[tuple[Opaque, int]]:
+    assert step.after is not None
+    for binder, argument in zip(step.action.binders, step.arguments, strict=True):
+        if binder.name in event.arguments:
+            yield from opaque_pairs(event.arguments[binder.name], argument)
+    for fact in event.facts:
+        yield from opaque_pairs(fact.pattern, fact.value(step.after))

@@ -1,0 +1,140 @@
+"""The first pass over the logs, which validates every line and finds the names, keys and numbers.
+
+The search needs these in advance: the names set the sizes of the sorts. The survey keeps no events,
+only 16 bytes for the position of each.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+from array import array
+from collections.abc import Callable, Sequence
+
+from modelcheck.conformance.json_lines import JsonLines, Line
+from modelcheck.conformance.logs.events import Event, EventParser, invalid_event
+from modelcheck.conformance.patterns import BadValue, Opaque, Patterns, SystemNames
+from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.model.model import Model
+
+_LINES_BETWEEN_REPORTS = 1024
+
+
+class FileIndex:
+    """The positions of the events of one run in one file.
+
+    positions   for each event its byte offset and its line number
+    last_timed  the index of the last event with a `time`; -1 if there is none
+    latest      the latest begin of an event so far, which is on line `latest_line`
+    """
+
+    __slots__ = ("last_timed", "latest", "latest_line", "log", "positions")
+
+    def __init__(self, log: JsonLines) -> None:
+        self.log = log
+        self.positions = array("q")
+        self.last_timed = -1
+        self.latest = -math.inf
+        self.latest_line = 0
+
+    def __len__(self) -> int:
+        return len(self.positions) // 2
+
+    def line(self, index: int) -> Line:
+        """Read the line of an event again."""
+        return self.log.line_at(self.positions[2 * index], self.positions[2 * index + 1])
+
+    def add(self, line: Line, event: Event) -> None:
+        """Append an event. Raises SpecError if its time contradicts the order of the file."""
+        if event.end < self.latest:
+            headline = f"the event ends before the one on line {self.latest_line} begins"
+            note = f"this one ends at {event.end}, and that one begins at {self.latest}"
+            advice = "widen the intervals, or give each thread a file of its own"
+            at = line.label("time")
+            raise SpecError([Diagnostic("time-order", headline, at, notes=(note,), help=(advice,))])
+        if event.end < math.inf:
+            self.last_timed = len(self)
+        if event.begin > self.latest:
+            self.latest = event.begin
+            self.latest_line = line.number
+        self.positions.extend((line.offset, line.number))
+
+
+class RunIndex:
+    """The events that one run of the model must explain: all those with the same `key`.
+
+    key      as JSON text; None in logs without keys
+    numbers  for each opaque type, the numbers that the events mention; None if there are none
+    """
+
+    __slots__ = ("files", "key", "numbers")
+
+    def __init__(self, key: str | None) -> None:
+        self.key = key
+        self.files: list[FileIndex] = []
+        self.numbers: dict[str, set[int]] | None = None
+
+    def __len__(self) -> int:
+        return sum(map(len, self.files))
+
+
+class Survey:
+    """What the first pass found.
+
+    events   the number of lines with a `step`
+    gaps     the number of those that are gaps, or may not have happened
+    skipped  the number of lines without a `step`
+    """
+
+    def __init__(self, model: Model, opaque: Sequence[str]) -> None:
+        self.names = SystemNames()
+        self.runs: dict[str | None, RunIndex] = {}
+        self.events = self.gaps = self.skipped = 0
+        self._picked: list[Opaque] = []
+        self._parser = EventParser(model, Patterns(model, self.names, opaque, self._picked.append))
+
+    def read(self, logs: Sequence[JsonLines], progress: Callable[[int], None]) -> None:
+        """Read all logs. Raises SpecError, also if they have no events, and EventBeyondBounds."""
+        for log in logs:
+            for line in log:
+                if "step" in line.data:
+                    self._add(log, line)
+                    if self.events % _LINES_BETWEEN_REPORTS == 0:
+                        progress(self.events)
+                else:
+                    self.skipped += 1
+        if self.events == self.gaps:
+            headline = (
+                "the logs have only gaps" if self.gaps else "no line of the logs has a `step`"
+            )
+            advice = 'write a line such as {"step": "NAME"} for each step of the system'
+            raise SpecError([Diagnostic("no-events", headline, help=(advice,))])
+
+    def _add(self, log: JsonLines, line: Line) -> None:
+        event = self._parser.parse(line)
+        run = self._run(line)
+        if not run.files or run.files[-1].log is not log:
+            run.files.append(FileIndex(log))
+        run.files[-1].add(line, event)
+        self.events += 1
+        self.gaps += event.action is None or event.maybe
+        while self._picked:
+            number = self._picked.pop()
+            run.numbers = run.numbers or {}
+            run.numbers.setdefault(number.type_name, set()).add(number.number)
+
+    def _run(self, line: Line) -> RunIndex:
+        key = None
+        if "key" in line.data:
+            if type(line.data["key"]) not in (str, int):
+                error = BadValue("`key` is neither a string nor an integer", 'write "key": "tx-7"')
+                raise invalid_event(line, error, "key")
+            key = json.dumps(str(line.data["key"]), ensure_ascii=False)
+        run = self.runs.get(key)
+        if run is None:
+            # An event without a key could belong to any run, so no verdict would be reliable.
+            if self.runs and (key is None or None in self.runs):
+                error = BadValue("only some events have a `key`", "give all events a key, or none")
+                raise invalid_event(line, error, "key")
+            run = self.runs[key] = RunIndex(key)
+        return run

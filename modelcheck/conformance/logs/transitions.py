@@ -1,0 +1,196 @@
+"""The steps that a search of logs may take, and the properties that it checks on them.
+
+Whatever keeps a possible step from being followed is recorded as an obstacle. A search that has met
+an obstacle is incomplete, and must not reject a log.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+
+from modelcheck.conformance.logs.bounds import Instance
+from modelcheck.conformance.logs.events import Event
+from modelcheck.conformance.logs.result import (
+    BeyondType,
+    FaultSwitchedOff,
+    LimitReached,
+    Obstacle,
+    RuntimeFailure,
+    TooManyChoices,
+    Violation,
+)
+from modelcheck.conformance.patterns import UNKNOWN, Entries, Pattern
+from modelcheck.interpreter.choices import Selector
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame
+from modelcheck.model.failure import Failure
+from modelcheck.model.model import Invariant, StepProperty
+from modelcheck.model.statements import Guard
+from modelcheck.model.terms import Binder, Term
+from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
+from modelcheck.model.values import State, Value
+from modelcheck.reference import semantics
+
+MOST_CHOICES = 1 << 16
+"""An unknown argument with more possible values than this is guessed, not enumerated."""
+
+
+class Transitions:
+    """The steps of one instance, for the events of a log.
+
+    fillers    the actions that may fill a gap, faults last
+    obstacles  those met since the caller last cleared them, each under a key that identifies it
+    """
+
+    def __init__(self, instance: Instance) -> None:
+        self.model = model = instance.model
+        self.semantics = semantics.Semantics(model)
+        self.actions = {action.name: action for action in model.actions}
+        self.obstacles: dict[object, Obstacle] = {}
+        self.switched_off = instance.switched_off
+        ordered = sorted(model.actions, key=lambda action: action.fault)
+        self.fillers = [each.name for each in ordered if each.name not in self.switched_off]
+        self._limited = {
+            action.name
+            for action in model.actions
+            if any(isinstance(each, Guard) and each.limit for each in action.body)
+        }
+        evaluators = self.semantics.evaluators
+        self._invariants = [
+            (each.name, part, evaluators.of(part))
+            for each in model.properties
+            if isinstance(each, Invariant)
+            for part in each.parts
+        ]
+        self._step_properties = {name: list(self._properties_of(name)) for name in self.actions}
+
+    def _properties_of(
+        self, action: str
+    ) -> Iterator[tuple[StepProperty, tuple[str | None, ...], Term, Evaluator]]:
+        """Yield each line of a step property that applies, with the names of the arguments."""
+        for each in self.model.properties:
+            if isinstance(each, StepProperty):
+                matching = [event.names for event in each.events or () if event.action == action]
+                for names in [()] if each.events is None else matching:
+                    for part in each.parts:
+                        yield each, names, part, self.semantics.evaluators.of(part)
+
+    def initial_states(self) -> Iterator[State]:
+        """Yield the initial states of the model."""
+        for state, failure in self.semantics.initial_states():
+            if failure is None:
+                yield state
+            else:
+                self._note_failure(failure)
+
+    def steps_for(self, event: Event, state: State) -> list[semantics.Instance]:
+        """List the steps from a state that have the event's action and arguments."""
+        if event.action is None:
+            return [step for name in self.fillers for step in self.steps(name, state, event)]
+        if event.action in self.switched_off:
+            self.obstacles[event.action] = FaultSwitchedOff(event.action)
+            return []
+        return self.steps(event.action, state, event)
+
+    def steps(self, action: str, state: State, event: Event | None) -> list[semantics.Instance]:
+        """List the steps of an action that can be taken. Without an event, any arguments do."""
+        select = self.selector(action, state, event)
+        taken = []
+        for step in self.semantics.steps_of(action, state, select):
+            if step.failure is None:
+                taken.append(step)
+            else:
+                self._note_failure(step.failure)
+        if action in self._limited:
+            for text in sorted(self.semantics.limits_of(action, state, select)):
+                self.obstacles[LimitReached(text)] = LimitReached(text)
+        return taken
+
+    def selector(self, action: str, state: State, event: Event | None) -> Selector:
+        """Build the selector of the arguments that match an event."""
+        given: Mapping[str, Pattern] = {} if event is None else event.arguments
+
+        def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:
+            wanted = given.get(binder.name, UNKNOWN)
+            if not isinstance(values, range):
+                return values if wanted is UNKNOWN else (v for v in values if wanted == v)
+            if type(wanted) is int:
+                if wanted in values:
+                    return (wanted,)
+                numbers = binder.type
+                if isinstance(numbers, Range) and not numbers.low <= wanted <= numbers.high:
+                    self.obstacles[numbers, wanted > numbers.high] = BeyondType(numbers, wanted)
+                return ()
+            if values.stop - values.start <= MOST_CHOICES:
+                return values
+            self.obstacles[action, binder.name] = TooManyChoices(action, binder.name)
+            return _guesses(values, state, event)
+
+        return select
+
+    def beyond_types(self, event: Event) -> Iterator[BeyondType]:
+        """Yield the numbers and sizes in an event that exceed the types of their places."""
+        for binder in () if event.action is None else self.actions[event.action].binders:
+            yield from _beyond(binder.type, event.arguments.get(binder.name, UNKNOWN))
+        for fact in event.facts:
+            yield from _beyond(fact.type, fact.pattern)
+
+    def violation_by(self, before: State, step: semantics.Instance) -> Violation | None:
+        """Return the first step property that a step violates. Raises Failed."""
+        for each, names, part, holds in self._step_properties[step.action.name]:
+            if step.result or not each.reads_result:
+                bound = {n: value for n, value in zip(names, step.arguments, strict=False) if n}
+                frame = Frame(before, bound, step.after, step.result)
+                if not holds(frame):
+                    return Violation(each.name, part, frame)
+        return None
+
+    def violation_in(self, state: State) -> Violation | None:
+        """Return the first invariant that a state violates. Raises Failed."""
+        frame = Frame(state, {})
+        for name, part, holds in self._invariants:
+            if not holds(frame):
+                return Violation(name, part, frame)
+        return None
+
+    def note(self, failed: Failed) -> None:
+        """Record the runtime error of a property as an obstacle."""
+        self._note_failure(failed.failure)
+
+    def _note_failure(self, failure: Failure) -> None:
+        exceeded = None if failure.overflow is None else failure.overflow.type
+        self.obstacles.setdefault((failure.span, exceeded), RuntimeFailure(failure))
+
+
+def _beyond(type_: Type, pattern: Pattern) -> Iterator[BeyondType]:
+    match type_, pattern:
+        case Range(low, high), int() if not low <= pattern <= high:
+            yield BeyondType(type_, pattern)
+        case Union(_, forms), (int(index), *parts):
+            for field, part in zip(forms[index].fields, parts, strict=True):
+                yield from _beyond(field.type, part)
+        case Option(inner) | Set(inner) | Bag(inner) | Seq(inner), tuple():
+            capacity = None if isinstance(type_, Option) else type_.bound
+            if capacity is not None and len(pattern) > capacity:
+                yield BeyondType(type_, len(pattern))
+            for part in pattern:
+                yield from _beyond(inner, part)
+        case Map(_, inner), Entries():
+            for part in pattern.known.values():
+                yield from _beyond(inner, part)
+
+
+def _guesses(values: range, state: State, event: Event | None) -> list[int]:
+    """Pick likely values from a huge range: those near the numbers of the event and the state."""
+    facts = () if event is None else tuple(fact.pattern for fact in event.facts)
+    known = dict.fromkeys([*numbers_in(facts), *numbers_in(state), values.start])
+    near = dict.fromkeys(number + change for change in (0, 1, -1) for number in known)
+    return [number for number in near if number in values]
+
+
+def numbers_in(pattern: Pattern) -> Iterator[int]:
+    """Yield the integers in a pattern or a value, including the numbers of variants and members."""
+    if type(pattern) is int:
+        yield pattern
+    elif isinstance(pattern, tuple | Entries):
+        for part in pattern if isinstance(pattern, tuple) else pattern.known.values():
+            yield from numbers_in(part)

@@ -1,0 +1,59 @@
+"""The events of one file that the search can still need, read from disk on demand."""
+
+from __future__ import annotations
+
+import math
+from collections import deque
+from collections.abc import Iterator
+
+from modelcheck.conformance.logs.events import Event, EventParser
+from modelcheck.conformance.logs.survey import FileIndex
+from modelcheck.model.stopping import poll
+
+
+class Window:
+    """A sliding window over the events of one run in one file.
+
+    length  the number of all its events
+    """
+
+    def __init__(self, index: FileIndex, parser: EventParser) -> None:
+        self.length = len(index)
+        self._unread = _with_narrowed_times(index, parser)
+        self._first = 0
+        self._events: list[Event] = []
+
+    def event(self, position: int) -> Event:
+        """Return the event at a position, counted from 0, that has not been released."""
+        offset = position - self._first
+        while offset >= len(self._events):
+            self._events.append(next(self._unread))
+        return self._events[offset]
+
+    def release(self, position: int) -> None:
+        """Forget the events before a position."""
+        del self._events[: position - self._first]
+        self._first = position
+
+
+def _with_narrowed_times(index: FileIndex, parser: EventParser) -> Iterator[Event]:
+    """Yield the events, each with an interval that respects the order of the file.
+
+    An event takes effect after the earlier ones begin and before the later ones end. So an event is
+    held back until no later one can lower its end.
+    """
+    held: deque[Event] = deque()
+    latest = -math.inf
+    for position in range(len(index)):
+        poll()
+        event = parser.parse(index.line(position))
+        if event.begin < latest:
+            event = event._replace(begin=latest)
+        latest = event.begin
+        back = len(held) - 1
+        while back >= 0 and held[back].end > event.end:
+            held[back] = held[back]._replace(end=event.end)
+            back -= 1
+        held.append(event)
+        while held and (held[0].end <= latest or position >= index.last_timed):
+            yield held.popleft()
