@@ -188,6 +188,6 @@ def listing(names: Iterable[str], conjunction: str = "and") -> str:
 
 
 def there_are(names: Iterable[str]) -> str:
-    """Return a "there are ..." hint that lists at most eight of the known names."""
+    """Return a hint that lists at most eight of the known names, or says that there are none."""
     shown = list(names)[:8]
-    return f"there {'is' if len(shown) == 1 else 'are'} {listing(shown)}"
+    return f"available: {listing(shown)}" if shown else "none are declared"

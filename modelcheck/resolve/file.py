@@ -358,7 +358,7 @@ class _Loader:
                 declared.path_span,
                 notes=(
                     "the path is looked up relative to the importing file, and then in the "
-                    "bundled `specs/`",
+                    "shipped `specs/`",
                 ),
                 help=(
                     f"did you mean {listing([stems[each] for each in close], 'or')}?"

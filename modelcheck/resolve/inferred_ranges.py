@@ -13,7 +13,7 @@ from attrs import evolve
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.model.capacities import Inferred
 
-_COUNTING_ERRORS = ("too-many-subsets", "domain-too-wide")
+_COUNTING_ERRORS = ("too-many-subsets", "domain-too-large")
 
 
 def with_inferred_ranges(

@@ -50,7 +50,7 @@ LARGEST_KEY = 1 << 17
 """The maximum number of keys of a map or an `each` group."""
 
 INITIAL = Site("an initial value", state=False)
-CHOICE = Site("an initial choice", state=False)
+CHOICE = Site("a set of initial values", state=False)
 
 
 @define(eq=False)
@@ -446,7 +446,7 @@ class StateBlock:
         if outside is not None:
             self.collector.error(
                 "initial-range",
-                f"`{declared.name.name}` is initialized to {shown_misfit(*outside)}",
+                f"`{declared.name.name}` is initialised to {shown_misfit(*outside)}",
                 span,
                 labels=(Label(declared.type.span, "its type"),),
                 help=("choose an initial value within the type, or widen the type",),

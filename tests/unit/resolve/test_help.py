@@ -80,7 +80,7 @@ def bucket(type_: str, initial: str, rest: str = "") -> str:
         ("set of Writer", "[]", "{}"),
     ],
 )
-def test_a_map_is_initialized_with_the_value_of_all_keys(
+def test_a_map_is_initialised_with_the_value_of_all_keys(
     entry: str, wrong: str, right: str
 ) -> None:
     type_ = f"map 1..2 to {entry}"

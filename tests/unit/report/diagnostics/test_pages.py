@@ -106,7 +106,7 @@ def is_headed_by_its_id(id: str) -> None:
     assert first.startswith(f"# {id}: "), first
     assert not first.endswith(".")
     assert not second and third
-    assert all(len(line) <= 100 for line in page(id).prose[0].splitlines())
+    assert all(len(line) <= 80 for prose in page(id).prose for line in prose.splitlines())
 
 
 @pytest.mark.parametrize("id", IDS)
@@ -212,4 +212,4 @@ def test_no_two_ids_have_the_same_help() -> None:
 
 def _only_lists_names(text: str) -> bool:
     """`did you mean ...?` fits wherever a name is wrong."""
-    return len(re.sub(r"write|did you mean|there (is|are)|[^a-z ]", " ", text).split()) == 0
+    return len(re.sub(r"write|did you mean|available|[^a-z ]", " ", text).split()) == 0
