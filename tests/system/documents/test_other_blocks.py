@@ -60,7 +60,8 @@ def test_a_replay_that_differs_reads_so(tmp_path: Path, monkeypatch: pytest.Monk
     (tmp_path / name).write_text(changed, "utf-8")
     monkeypatch.chdir(tmp_path)
     record = ROOT / "counterexamples/fencing/tas_epoch/reads_unfenced.json"
-    assert output("replay", record).strip() == block("how-to/counterexamples.md", "").strip()
+    printed = re.sub(r"in [\d.]+ s$", "in 0.1 s", output("replay", record).strip())
+    assert printed == block("how-to/counterexamples.md", "").strip()
 
 
 def test_the_map_of_the_source_names_what_is_there() -> None:
