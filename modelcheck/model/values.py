@@ -291,8 +291,12 @@ def _member_name(sort: Sort, member: int) -> str:
     return f"{default}'" if default in names else default
 
 
-def show(type_: Type, value: Value) -> str:
-    """Format a value in the language's syntax: `Write(n1, 1, 2)`, `{n1, n2}`, `none`."""
+def show(type_: Type, value: Value, field_names: bool = False) -> str:
+    """Format a value in the language's syntax: `Write(n1, 1, 2)`, `{n1, n2}`, `none`.
+
+    field_names  whether variants with several fields name them: `Write(by=n1, token=1, value=2)`.
+                 That is for display only; the language has no such syntax.
+    """
     match type_:
         case Bool():
             return "true" if value else "false"
@@ -306,21 +310,26 @@ def show(type_: Type, value: Value) -> str:
             form = forms[value[0]]  # type: ignore[index]
             if not form.fields:
                 return form.name
-            shown = (show(f.type, v) for f, v in zip(form.fields, value[1:], strict=True))
+            named = field_names and len(form.fields) > 1
+            shown = (
+                (f"{f.name}=" if named else "") + show(f.type, v, field_names)
+                for f, v in zip(form.fields, value[1:], strict=True)
+            )
             return f"{form.name}({', '.join(shown)})"
         case Option(item):
             assert isinstance(value, tuple)
-            return show(item, value[0]) if value else "none"
+            return show(item, value[0], field_names) if value else "none"
         case Set(element) | Bag(element):
             assert isinstance(value, tuple)
-            return "{" + ", ".join(show(element, v) for v in value) + "}"
+            return "{" + ", ".join(show(element, v, field_names) for v in value) + "}"
         case Seq(element):
             assert isinstance(value, tuple)
-            return "[" + ", ".join(show(element, v) for v in value) + "]"
+            return "[" + ", ".join(show(element, v, field_names) for v in value) + "]"
         case Map(key, item):
             assert isinstance(value, tuple)
             pairs = zip(values_of(key), value, strict=True)
-            return "{" + ", ".join(f"{show(key, k)}: {show(item, v)}" for k, v in pairs) + "}"
+            entries = (f"{show(key, k)}: {show(item, v, field_names)}" for k, v in pairs)
+            return "{" + ", ".join(entries) + "}"
         case Nothing():
             return "?"
         case _:

@@ -40,10 +40,15 @@ Cell: TypeAlias = "tuple[str, ...]"
 
 @frozen
 class Slot:
-    """A variable in one column of a trace; `member` is the member's index in an `each` group."""
+    """A variable in one column of a trace.
+
+    member       the member's index in an `each` group
+    field_names  whether records are shown with their field names: `Write(by=n1, token=1)`
+    """
 
     variable: Variable
     member: int | None = None
+    field_names: bool = False
 
     def value(self, state: State) -> Value:
         """Return the value of this variable in a state; in an `each` group, the member's value."""
@@ -59,8 +64,8 @@ class Slot:
         type_ = self.variable.type
         new = self.value(after)
         if before is None:
-            return f"{name}={visible(show(type_, new))}"
-        return _changed(name, type_, self.value(before), new)
+            return f"{name}={visible(show(type_, new, self.field_names))}"
+        return _changed(name, type_, self.value(before), new, self.field_names)
 
 
 @frozen
@@ -95,6 +100,10 @@ class Lane:
     def unnamed(self) -> tuple[str, ...]:
         """The names of the variables whose values this column's cells show without a name."""
         return tuple(s.variable.name for s in self._rest if self._short and not self.channel)
+
+    def with_field_names(self) -> Lane:
+        """Return this column with its records shown by field name: `Write(by=n1, token=1)`."""
+        return evolve(self, slots=tuple(evolve(slot, field_names=True) for slot in self.slots))
 
     def is_up(self, state: State) -> bool:
         """Return true unless this column has an `up` variable that is false in the state."""
@@ -145,7 +154,8 @@ class Lane:
         if self._short and not down:
             if len(self._rest) == 1 and not rises_or_falls:
                 (slot,) = rest
-                return (_changed("", slot.variable.type, slot.value(before), slot.value(after)),)
+                old, new = slot.value(before), slot.value(after)
+                return (_changed("", slot.variable.type, old, new, slot.field_names),)
             return self._whole(after)
         if self._short:
             if rises_or_falls:
@@ -169,7 +179,7 @@ class Lane:
         prefix = f"{slot.variable.name} " if self._ambiguous(slot) else ""
         gone = "x" if fault else "-"
         return [
-            f"{sign} {prefix}{visible(show(type_.element, message))}"
+            f"{sign} {prefix}{visible(show(type_.element, message, slot.field_names))}"
             for sign, messages in ((gone, left), ("+", entered))
             for message in sorted(messages.elements())
         ]
@@ -203,29 +213,31 @@ def _is_collection(type_: Type) -> bool:
 
 
 def _value(slot: Slot, state: State) -> str:
-    return visible(show(slot.variable.type, slot.value(state)))
+    return visible(show(slot.variable.type, slot.value(state), slot.field_names))
 
 
 def _contents(slot: Slot, value: Value, named: bool) -> str:
-    shown = visible(show(slot.variable.type, value))
+    shown = visible(show(slot.variable.type, value, slot.field_names))
     return f"{slot.variable.name}: {shown}" if named or not _is_pile(slot) else shown
 
 
-def _changed(place: str, type_: Type, before: Value, after: Value) -> str:
+def _changed(place: str, type_: Type, before: Value, after: Value, field_names: bool) -> str:
     """Format a changed value: `term=3`, `log + 4`, or `votes[n2]=true`; `place` may be ""."""
     if isinstance(type_, Map):
         assert isinstance(before, tuple) and isinstance(after, tuple)
         return ", ".join(
-            _changed(f"{place}[{show(type_.key, key)}]", type_.value, old, new)
+            _changed(f"{place}[{show(type_.key, key)}]", type_.value, old, new, field_names)
             for key, old, new in zip(values_of(type_.key), before, after, strict=True)
             if old != new
         )
-    if isinstance(type_, Set | Bag | Seq) and (difference := _difference(type_, before, after)):
+    if isinstance(type_, Set | Bag | Seq) and (
+        difference := _difference(type_, before, after, field_names)
+    ):
         return visible(f"{place} {difference}".lstrip())
-    return visible(f"{place}={show(type_, after)}".removeprefix("="))
+    return visible(f"{place}={show(type_, after, field_names)}".removeprefix("="))
 
 
-def _difference(type_: Set | Bag | Seq, before: Value, after: Value) -> str:
+def _difference(type_: Set | Bag | Seq, before: Value, after: Value, field_names: bool) -> str:
     """Format a collection's change as `+` and `-` items; "" if the new value should be shown.
 
     That is the case if a sequence was not just appended to, or if the changes to a set or bag are
@@ -241,7 +253,7 @@ def _difference(type_: Set | Bag | Seq, before: Value, after: Value) -> str:
         signed += [("+", x) for x in (new - old).elements()]
         if len(signed) >= len(after):
             return ""
-    return " ".join(f"{sign} {show(type_.element, x)}" for sign, x in signed)
+    return " ".join(f"{sign} {show(type_.element, x, field_names)}" for sign, x in signed)
 
 
 # --- the lanes of a model ------------------------------------------------------------

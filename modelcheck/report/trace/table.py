@@ -9,15 +9,18 @@
 
 `!` marks a fault. A message is an arrow in the row that receives it, doubled if it is late. A table
 that is wider than the terminal wraps its cells; where that does not do, the steps are a list.
-Nothing is cut off.
+Nothing is cut off. The cells show records with their field names, `Write(by=n1, token=1, value=1)`,
+unless cells would wrap for it; then a legend below the table has the names.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Sequence
+from functools import partial
 from itertools import accumulate, zip_longest
 
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.report.trace.cells import Cell
 from modelcheck.report.trace.picture.build import picture_of
@@ -28,6 +31,7 @@ from modelcheck.text import WIDTH, plural, wrap, wrap_values
 LONGEST_TRACE = 200
 _NARROWEST = 14  # columns to which a lane may be squeezed
 _TALLEST = 1.5  # times the lines of the list, beyond which a squeezed table is not worth it
+_LONGEST_NAMED_LIST = 1.25  # times the lines of the list without field names
 _MOST_REMARKS = 6
 
 
@@ -48,7 +52,35 @@ def table(
     fairness  phrases that explain why its loop is fair
     The other options are those of `picture_of`.
     """
-    picture = picture_of(model, trace, abstract=abstract, full=full, only=only, most=LONGEST_TRACE)
+    build = partial(
+        picture_of, model, trace, abstract=abstract, full=full, only=only, most=LONGEST_TRACE
+    )
+    lay_out = partial(_laid_out, width=width, start=start, only=only, fairness=fairness)
+    picture = build()
+    best = lay_out(picture)
+    if picture.fields:
+        named = lay_out(build(field_names=True))
+        if best.is_table:
+            fits = named.is_table and len(named.lines) <= len(best.lines)
+        else:  # a list stays readable if a few more of its lines wrap
+            fits = len(named.lines) <= _LONGEST_NAMED_LIST * len(best.lines)
+        if fits:
+            best = named
+    return "\n".join(best.lines)
+
+
+@frozen
+class _Layout:
+    """The lines of a trace; `is_table` is false if the steps are a list."""
+
+    lines: list[str]
+    is_table: bool
+
+
+def _laid_out(
+    picture: Picture, *, width: int, start: str, only: Collection[str], fairness: Sequence[str]
+) -> _Layout:
+    """Lay out a trace as a table if it fits `width`, and otherwise as a list."""
     lanes = list(picture.lanes) if only or start != "init" else busy_lanes(picture)
     needed = 0, picture.loop, picture.last
     rows = [row for row in picture.rows if row.cells or not only or row.number in needed]
@@ -58,7 +90,8 @@ def table(
     listed = [
         _listed(*each, lanes, width - margin) for each in zip(rows, labels, arrows, strict=True)
     ]
-    head, *blocks = _tabled(rows, labels, arrows, lanes, width - margin, listed) or [[], *listed]
+    tabled = _tabled(rows, labels, arrows, lanes, width - margin, listed)
+    head, *blocks = tabled or [[], *listed]
     lines = [" " * margin + line for line in head]
     gaps = left_out(picture)
     for row, (first, *more) in zip(rows, blocks, strict=True):
@@ -68,7 +101,7 @@ def table(
         lines += [" " * margin + line for line in more]
     for note in footnotes(picture, lanes, fairness):
         lines += [" " * margin + line for line in wrap(note, width - margin, "  ")]
-    return "\n".join(line.rstrip() for line in lines)
+    return _Layout([line.rstrip() for line in lines], tabled is not None)
 
 
 def busy_lanes(picture: Picture) -> list[Column]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from attrs import evolve
 
 from modelcheck.model.model import Action, Model
@@ -39,9 +41,21 @@ def test_the_fenced_leader_prints_as_the_language_page_says() -> None:
     )
 
 
+def test_records_have_their_field_names_if_no_cell_wraps_for_it() -> None:
+    widest = max(map(len, table(MODEL, TRACE, width=200).splitlines()))
+    named = table(MODEL, TRACE, width=widest)
+    assert "+ Write(by=n1, token=1, value=1)" in named and "fields:" not in named
+    assert "accept(Write(n1, 1, 1))" in named  # a step stays as `why-not` reads it
+    narrower = table(MODEL, TRACE, width=widest - 1)
+    assert "by=" not in narrower and "fields: Leading(token, seen)" in narrower
+
+
 def test_full_prints_whole_states() -> None:
     rows = table(MODEL, evolve(TRACE, states=STATES[:3], steps=TRACE.steps[:2]), full=True)
-    assert rows.splitlines()[5] == " 2  take_over(n1)  1, n1     1, 0    Leading(1, 0)  Idle"
+    assert (
+        rows.splitlines()[5]
+        == " 2  take_over(n1)  1, n1     1, 0    Leading(token=1, seen=0)  Idle"
+    )
 
 
 def test_a_narrow_terminal_wraps_cells_and_loses_nothing() -> None:
@@ -49,7 +63,7 @@ def test_a_narrow_terminal_wraps_cells_and_loses_nothing() -> None:
         shown = table(MODEL, TRACE, width=width)
         assert all(len(line) <= width for line in shown.splitlines())
         words = shown.replace("\n", " ").split()
-        assert "Leading(1," in shown and "Write(n1," in words
+        assert re.search(r"Leading\(\s*(token=)?1,", shown) and "Write(n1," in words
         for number in range(11):
             assert str(number) in words or f"{number}!" in words
 
@@ -57,7 +71,11 @@ def test_a_narrow_terminal_wraps_cells_and_loses_nothing() -> None:
 def test_what_is_too_wide_for_a_table_is_a_list_with_names() -> None:
     lines = table(MODEL, TRACE, width=60).splitlines()
     at = lines.index("  8  accept(Write(n1, 1, 1))  n1 ==> store")
-    assert lines[at + 1] == "       store: value=1;  network: - Write(n1, 1, 1)"
+    assert lines[at + 1 : at + 3] == [
+        "       store: value=1",
+        "       network: - Write(by=n1, token=1, value=1)",
+    ]
+    assert "       store: fence=0, value=0;  n1: role=Idle" in lines
 
 
 def test_a_step_that_is_not_taken_is_marked() -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 
 from attrs import evolve
@@ -35,6 +35,7 @@ def picture_of(
     full: bool = False,
     only: Collection[str] = (),
     most: int = MOST_STEPS,
+    field_names: bool = False,
 ) -> Picture:
     """Build the `Picture` of a trace, without a verdict. Cost: at worst the square of `most`.
 
@@ -43,6 +44,8 @@ def picture_of(
     only      the lanes and variables to show, see `chosen`; all if empty
     most      if the trace has more steps, its middle is left out, and messages and reads are not
               analysed
+    field_names
+              whether the cells show records with their field names; the steps never do
     """
     model, trace = with_proof_variables(model, trace)
     shown = [(lane, trace.states) for lane in chosen(lanes(model), only)]
@@ -51,6 +54,8 @@ def picture_of(
         for lane in chosen(lanes(abstract, f"{abstract.name}:"), only):
             shown.append((lane, trace.mapped))
             columns.append(Column(lane.head, "abstract", lane.unnamed))
+    if field_names:
+        shown = [(lane.with_field_names(), states) for lane, states in shown]
     last = len(trace.steps)
     gap = range(most // 2, last - most // 2 + 1) if last > most else range(0)
     numbers = [*range(gap.start), *range(gap.stop, last + 1)]
@@ -64,7 +69,8 @@ def picture_of(
         columns.append(Column(name, "expression"))
         _add_term(rows, model, trace, name, term, full)
         initial[name] = rows[0].named[name]
-    picture = Picture(tuple(columns), tuple(rows), trace.loop, initial, _fields(model, rows))
+    legend = _fields(model, rows, field_names)
+    picture = Picture(tuple(columns), tuple(rows), trace.loop, initial, legend)
     return picture if gap else _with_causes(picture, Run(model, trace))
 
 
@@ -118,10 +124,11 @@ def _with_causes(picture: Picture, run: Run) -> Picture:
     return evolve(picture, rows=tuple(rows), epoch=run.epoch, messages=messages, zombies=zombies)
 
 
-def _fields(model: Model, rows: Sequence[Row]) -> tuple[str, ...]:
-    """List the variants with several fields that occur in the rows, with their field names."""
-    texts = (text for row in rows for text in (row.text, *row.named.values()))
-    occur = {name for text in texts for name in re.findall(r"\b(\w+)\(", text)}
+def _fields(model: Model, rows: Sequence[Row], named_in_cells: bool) -> tuple[str, ...]:
+    """List the variants with several fields that need a legend, with their field names."""
+    in_steps = _applied_names(row.text for row in rows)
+    in_cells = _applied_names(text for row in rows for text in row.named.values())
+    occur = in_steps - in_cells if named_in_cells else in_steps | in_cells
     types = [each.type for each in model.variables]
     types += [binder.type for action in model.actions for binder in action.binders]
     forms = (form for type_ in types for union in _unions(type_) for form in union.forms)
@@ -130,6 +137,11 @@ def _fields(model: Model, rows: Sequence[Row]) -> tuple[str, ...]:
         for form in {form.name: form for form in forms}.values()
         if form.name in occur and len(form.fields) > 1
     )
+
+
+def _applied_names(texts: Iterable[str]) -> set[str]:
+    """Return the names that are followed by a parenthesis in the texts."""
+    return {name for text in texts for name in re.findall(r"\b(\w+)\(", text)}
 
 
 def _unions(type_: Type) -> Iterator[Union]:
