@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from modelcheck import shipped
-from modelcheck.commands.terminal import terminal_width
+from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnostics import did_you_mean
 from modelcheck.report import explanations, handbook, topics
+from modelcheck.report.fit import reflow
 from modelcheck.text import WIDTH
 
 
@@ -17,7 +18,8 @@ def explanation(phrase: str) -> str | None:
     if phrase.lower() == "all":
         return handbook_text()
     if page := explanations.page("-".join(phrase.lower().split())):
-        return page
+        width = line_width()
+        return page if width is None else reflow(page, width)
     topic = topics.find(phrase)
     if topic is None:
         return None

@@ -293,7 +293,7 @@ def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Comman
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
             _reject_same_files(given)
             files = {name: path for name in _REPORTS if (path := given.pop(name, None))}
-            printer = Printer(color if format_ == "text" else "never")
+            printer = Printer(color if format_ == "text" else "never", verbatim=format_ != "text")
             out = Console(printer, format_, files, seconds=search.limits.seconds)
             out.start_item()
             try:

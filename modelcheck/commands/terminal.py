@@ -10,7 +10,6 @@ import sys
 import traceback
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
-from functools import partial
 from typing import IO, TYPE_CHECKING, Any
 
 from modelcheck.commands.interruption import interruption
@@ -61,9 +60,12 @@ def ensure_streams() -> None:
 
 
 class Printer:
-    """Writes reports to the standard output, each at once and whole."""
+    """Writes reports to the standard output, each at once and whole.
 
-    def __init__(self, color: Color = "auto") -> None:
+    verbatim  true for output that a program reads, such as JSON: its lines are never broken
+    """
+
+    def __init__(self, color: Color = "auto", *, verbatim: bool = False) -> None:
         from modelcheck.report.color import wants_color
 
         # What the terminal cannot show comes as an escape, never as an exception.
@@ -71,15 +73,30 @@ class Printer:
         if reconfigure is not None:
             reconfigure(errors="backslashreplace")
         self._color = wants_color(sys.stdout, color)
+        self._verbatim = verbatim
 
     def show(self, text: str) -> None:
-        """Print a report and a line end. Control characters in it are shown as escapes."""
+        """Print a report and a line end. Control characters in it are shown as escapes.
+
+        On a terminal, lines that are too wide are broken.
+        """
         text = _without_controls(text)
+        if not self._verbatim:
+            text = _fitted(text, sys.stdout)
         if self._color:
             from modelcheck.report.color import paint
 
             text = paint(text)
         write(text + "\n")
+
+
+def _fitted(text: str, stream: IO[Any]) -> str:
+    """Break the lines of a text that are too wide, if the stream is a terminal."""
+    if not stream.isatty():
+        return text
+    from modelcheck.report.fit import fit
+
+    return fit(text, terminal_width())
 
 
 def _without_controls(text: str) -> str:
@@ -146,15 +163,18 @@ def progress(label: str) -> Iterator[Progress]:
     how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
     with tqdm(bar_format="{desc} [{elapsed}{postfix}]", **how) as bar:
 
+        def above_bar(line: str) -> None:
+            bar.write(_fitted(_without_controls(line), sys.stderr), file=sys.stderr)
+
         def advance(so_far: Snapshot) -> bool:
             for line in _news(label, so_far, reported):
-                bar.write(line, file=sys.stderr)
+                above_bar(line)
             bar.set_postfix(_counts(so_far), refresh=False)
             bar.set_description_str(f"{label}: {_rounded(so_far.distinct)} states", refresh=False)
             bar.update()
             return interruption.came
 
-        with _logging_to(partial(bar.write, file=sys.stderr), label):
+        with _logging_to(above_bar, label):
             yield advance
 
 
@@ -306,7 +326,7 @@ def size_text(size: int) -> str:
 def complain(text: str) -> None:
     """Print a line on standard error, ignoring write errors."""
     with contextlib.suppress(OSError, ValueError):
-        print(_without_controls(text), file=_stderr(), flush=True)
+        print(_fitted(_without_controls(text), sys.stderr), file=_stderr(), flush=True)
 
 
 def _stderr() -> IO[Any]:

@@ -5,18 +5,19 @@
                true           holds               holds                 OneEffect fails, 7
 
 The number is that of the steps of the shortest trace. Where the columns do not fit side by side,
-each cell has a row of its own.
+each cell has a row of its own; where even that is too wide, the cells are a list.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any
 
 from modelcheck.report import json_output
-from modelcheck.report.words import beside, relevant_results
+from modelcheck.report.words import beside, relevant_results, settings
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.text import plural, visible
+from modelcheck.text import plural, visible, wrap_values
 
 _GAP = "  "
 
@@ -29,6 +30,8 @@ def table(matrix: Matrix, width: int) -> str:
         rows = [[axis.name for axis in matrix.axes] + ["verdict"]]
         axes = len(matrix.axes)
         rows += [[*cell.place, result_text(cell, outcome)] for cell, outcome in matrix.cells]
+    if _natural(rows) > width:
+        return "\n".join(_listed(matrix, width))
     return "\n".join(_lines(_thinned(rows, axes - 1)))
 
 
@@ -108,6 +111,13 @@ def _across(matrix: Matrix) -> list[list[str]]:
         [*place, *(texts.get(value, "") for value in across.values)]
         for place, texts in rows.items()
     ]
+
+
+def _listed(matrix: Matrix, width: int) -> Iterator[str]:
+    """Yield the axis values of each cell, and its verdict below them."""
+    for cell, outcome in matrix.cells:
+        yield from wrap_values(settings(at(matrix, cell)), width, _GAP)
+        yield f"    {result_text(cell, outcome)}"
 
 
 def _thinned(rows: list[list[str]], most: int) -> list[list[str]]:

@@ -12,7 +12,8 @@
 
 Carets mark the primary label, dashes the others. Lines of one file come in
 their order, with `...` where some are left out; each further file has a block
-of its own, headed `:::`.
+of its own, headed `:::`. A line that is too wide is cut around its marks. If the marks are too far
+apart for that, the line is shown in several pieces, each with its own marks.
 """
 
 from __future__ import annotations
@@ -22,10 +23,12 @@ from collections.abc import Iterable, Sequence
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import frozen
 from modelcheck.source import Source, Span
-from modelcheck.text import WIDTH, ShownLine, visible, visible_lines, wrap
+from modelcheck.text import WIDTH, ShownLine, visible, visible_lines, wrap, wrap_values
 
-LONGEST_LINE = 120
+_ELLIPSIS = "..."
 _CONTEXT = 20  # columns shown before the first mark of a line that is cut
+_LONGEST_WORD = 16  # columns that a cut gives up so as not to split a word
+_NARROWEST = 24  # columns of source text, or of a label that is wrapped
 _MOST_LINES = 4  # of a span; of a longer one the first and the last line are shown
 
 
@@ -48,8 +51,22 @@ class _Segment:
     text: str
 
 
+@frozen
+class _Layout:
+    """How the lines of an excerpt are laid out.
+
+    gutter   the width of the line numbers
+    width    the columns to the right of the gutter and its bar
+    hanging  whether every label stands below its mark
+    """
+
+    gutter: int
+    width: int
+    hanging: bool
+
+
 def diagnostic(item: Diagnostic, width: int = WIDTH) -> str:
-    """The diagnostic as text, without a line end; its notes are wrapped at `width`."""
+    """The diagnostic as text, without a line end; its excerpts and notes fit `width`."""
     marks = [] if item.primary is None else [Mark(item.primary.span, item.primary.text)]
     marks += [_secondary(label) for label in item.labels]
     footers = [("note", note) for note in item.notes] + [("help", help) for help in item.help]
@@ -84,7 +101,7 @@ def excerpt(
         arrow = "-->" if number == 0 else ":::"
         lines.append(f"{' ' * gutter}{arrow} {visible(source.path)}:{line}:{column}")
         lines.append(f"{' ' * gutter} |")
-        lines += _block(source, here, gutter, hanging)
+        lines += _block(source, here, _Layout(gutter, max(width - gutter - 3, _NARROWEST), hanging))
     shown = [_footer(kind, text, gutter, width) for kind, text in footers]
     if shown and marks:
         lines.append(f"{' ' * gutter} |")
@@ -107,7 +124,7 @@ def _footer(kind: str, text: str, gutter: int, width: int) -> list[str]:
     lines: list[str] = []
     for line in visible_lines(text):
         # An indented line is an example: its layout is part of what it says.
-        text_width = max(width - len(head), 40)
+        text_width = max(width - len(head), _NARROWEST)
         lines += [line] if line.startswith(" ") or kind == "reproduce" else wrap(line, text_width)
     first, *rest = lines
     return [head + first] + [" " * len(head) + line for line in rest]
@@ -116,7 +133,7 @@ def _footer(kind: str, text: str, gutter: int, width: int) -> list[str]:
 # --- the lines of one file -----------------------------------------------------------
 
 
-def _block(source: Source, marks: Sequence[Mark], gutter: int, hanging: bool) -> list[str]:
+def _block(source: Source, marks: Sequence[Mark], layout: _Layout) -> list[str]:
     segments: dict[int, list[_Segment]] = {}
     shown: dict[int, ShownLine] = {}
     for mark in marks:
@@ -130,10 +147,10 @@ def _block(source: Source, marks: Sequence[Mark], gutter: int, hanging: bool) ->
     for number in sorted(shown):
         if previous is not None and number == previous + 2:
             between = ShownLine.of(source.line(previous + 1))
-            lines += _marked(between, [], previous + 1, gutter, hanging)
+            lines += _marked(between, [], previous + 1, layout)
         elif previous is not None and number > previous + 2:
             lines.append("...")
-        lines += _marked(shown[number], segments[number], number, gutter, hanging)
+        lines += _marked(shown[number], segments[number], number, layout)
         previous = number
     return lines
 
@@ -164,39 +181,87 @@ def _segment(mark: Mark, number: int, source: Source, line: ShownLine) -> _Segme
     return _Segment(column, column + width, sign, visible(label))
 
 
-def _marked(
-    line: ShownLine, segments: list[_Segment], number: int, gutter: int, hanging: bool
-) -> list[str]:
-    text, segments = _cut(line, segments)
-    lines = [f"{number:>{gutter}} | {text}"]
-    if segments:
-        lines += [f"{' ' * gutter} | {row}" for row in _rows(segments, hanging)]
+def _marked(line: ShownLine, segments: list[_Segment], number: int, layout: _Layout) -> list[str]:
+    """Format a source line with its marks, in as many pieces as the width requires."""
+    lines = []
+    for low, high in _windows(line, segments, layout.width):
+        text, visible_segments = _cut(line, segments, low, high)
+        lines.append(f"{number:>{layout.gutter}} | {text}")
+        if visible_segments:
+            lines += [f"{' ' * layout.gutter} | {row}" for row in _rows(visible_segments, layout)]
     return lines
 
 
-def _cut(line: ShownLine, segments: list[_Segment]) -> tuple[str, list[_Segment]]:
-    """Cut a very long line down to the text around its first mark, and shift the marks to match."""
-    if line.width <= LONGEST_LINE:
-        return "".join(line.pieces), segments
-    low = max(0, min((s.start for s in segments), default=0) - _CONTEXT)
-    low = min(low, line.width - LONGEST_LINE)
-    high = low + LONGEST_LINE
+def _windows(line: ShownLine, segments: list[_Segment], width: int) -> list[tuple[int, int]]:
+    """Choose the column ranges of a line to show, so that every mark begins in one of them."""
+    end = max([line.width, *(s.end for s in segments)])  # a mark may lie just behind the line
+    if end <= width:
+        return [(0, end)]
+    size = width - 2 * len(_ELLIPSIS)
+    blanks = [line.columns[i] for i, piece in enumerate(line.pieces) if piece == " "]
+    if not segments:
+        return [(0, size)]
+    windows: list[tuple[int, int]] = []
+    high = 0
+    while remaining := [s for s in segments if s.start >= high]:
+        first, last = min(s.start for s in remaining), max(s.end for s in remaining)
+        context = min(_CONTEXT, max(size - (last - first), 0))
+        low = max(high, min(first - context, end - size))
+        if low <= len(_ELLIPSIS) and not windows:  # an ellipsis would hide less than it takes
+            low = 0
+        elif low > high:
+            low = next(
+                (at + 1 for at in blanks if low - 1 <= at < min(first, low + _LONGEST_WORD)), low
+            )
+        high = min(end, low + size + (0 if low else len(_ELLIPSIS)))
+        if high < end:
+            high = _break_before(high, first, remaining, blanks)
+        windows.append((low, high))
+    # A long mark whose end is still hidden is continued once, since its end often matters.
+    if (last := max(s.end for s in segments)) > high:
+        windows.append((max(high, last - size), min(end, max(high + size, last))))
+    return windows
+
+
+def _break_before(limit: int, first: int, segments: list[_Segment], blanks: list[int]) -> int:
+    """Return where to end a piece of a line: between marks if possible, else between words.
+
+    limit  the last possible column
+    first  the start of the piece's first mark, which must stay in the piece
+    """
+    # To keep a mark whole, the piece may end well before the limit.
+    split = [s.start for s in segments if first < s.start < limit < s.end]
+    earliest = max(first, min(split, default=limit) - _LONGEST_WORD)
+    between_words = [at for at in blanks if earliest < at <= limit]
+    between_marks = [at for at in between_words if not any(s.start < at < s.end for s in segments)]
+    return max(between_marks or between_words or [limit])
+
+
+def _cut(
+    line: ShownLine, segments: list[_Segment], low: int, high: int
+) -> tuple[str, list[_Segment]]:
+    """Cut a line down to the columns `low` to `high`, and move the marks to match.
+
+    A mark that is split keeps its label in the piece where it begins.
+    """
     text, start = line.window(low, high)
-    before = "..." if low > 0 else ""
-    after = "..." if high < line.width else ""
+    before = _ELLIPSIS if low > 0 else ""
+    after = _ELLIPSIS if high < line.width else ""
     shift = len(before) - start
-    moved = []
-    for s in segments:
-        from_ = max(s.start, start)
-        to = min(s.end, high)
-        if from_ >= high:  # a mark beyond the cut: its text is shown at the cut
-            from_ = high
-            to = high + 1
-        moved.append(_Segment(from_ + shift, max(to, from_ + 1) + shift, s.sign, s.text))
+    moved = [
+        _Segment(
+            max(s.start, start) + shift,
+            min(s.end, high) + shift,
+            s.sign,
+            s.text if s.start >= low else "",
+        )
+        for s in segments
+        if s.start < high and s.end > low
+    ]
     return before + text + after, moved
 
 
-def _rows(segments: list[_Segment], hanging: bool) -> list[str]:
+def _rows(segments: list[_Segment], layout: _Layout) -> list[str]:
     """Draw the underlines of one source line, and below them the labels that do not fit beside."""
     canvas = _Canvas()
     # Carets are drawn last: where marks overlap, the primary one is seen.
@@ -204,17 +269,29 @@ def _rows(segments: list[_Segment], hanging: bool) -> list[str]:
         canvas.put(0, segment.start, segment.sign * (segment.end - segment.start))
     with_text = sorted((s for s in segments if s.text), key=lambda s: (s.start, s.end))
     end = max(s.end for s in segments)
-    if with_text and not hanging and with_text[-1].end == end:
-        last = with_text.pop()
-        canvas.put(0, last.end + 1, last.text)
+    may_stand_beside = with_text and not layout.hanging and with_text[-1].end == end
+    if may_stand_beside and end + 1 + len(with_text[-1].text) <= layout.width:
+        canvas.put(0, end + 1, with_text.pop().text)
     for segment in reversed(with_text):
-        row = 1
-        while not canvas.free(row, segment.start, len(segment.text) + 2):
+        column, lines = _label(segment, layout.width)
+        # A label that does not begin below its mark needs a row for the line that connects them.
+        row = 1 if column == segment.start else 2
+        while not all(canvas.free(row + i, column, len(e) + 2) for i, e in enumerate(lines)):
             row += 1
         for above in range(1, row):
             canvas.put_if_free(above, segment.start, "|")
-        canvas.put(row, segment.start, segment.text)
+        for offset, text in enumerate(lines):
+            canvas.put(row + offset, column, text)
     return canvas.rows()
+
+
+def _label(segment: _Segment, width: int) -> tuple[int, list[str]]:
+    """Return the column and lines of a label below its mark; near the edge it moves left."""
+    available = width - segment.start
+    if available >= min(len(segment.text), _NARROWEST):
+        return segment.start, wrap_values(segment.text, available, " ")
+    lines = wrap_values(segment.text, width, " ")
+    return min(segment.start, width - max(map(len, lines))), lines
 
 
 class _Canvas:

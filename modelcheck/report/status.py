@@ -11,6 +11,7 @@ it says what was found.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from enum import Enum
 
@@ -68,7 +69,13 @@ def result_line(
     if width is None or len(whole) <= width:
         return whole
     hang = " " * len(head) if width - len(head) >= _NARROWEST_TEXT else INDENT
-    lines = wrap(head + verdict, width, hang)
+    first, *others = re.split(r"(?<=;) ", verdict)
+    lines = wrap(head + first, width, hang)
+    for clause in others:  # a clause begins a new line rather than being split
+        if len(f"{lines[-1]} {clause}") <= width:
+            lines[-1] += f" {clause}"
+        else:
+            lines += wrap(hang + clause, width, hang)
     if settings:
         lines += [hang + each for each in wrap_values(settings, width - len(hang))]
     return "\n".join(line.rstrip() for line in lines)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from itertools import pairwise
 from textwrap import dedent
 
 from modelcheck.diagnostics import Diagnostic, Label, Severity
@@ -182,8 +184,38 @@ def test_a_very_long_line_is_cut_around_the_mark() -> None:
     text = "a" * 200 + " here " + "b" * 200
     line = Source("a.model", text)
     source_row, caret_row = excerpt("e[x]: h", [Mark(place(line, "here"))]).splitlines()[-2:]
-    assert source_row == "1 | ..." + "a" * 19 + " here " + "b" * 95 + "..."
+    assert source_row == "1 | ..." + "a" * 19 + " here " + "b" * 65 + "..."
     assert source_row.index("here") == caret_row.index("^^^^")
+
+
+def test_marks_that_are_far_apart_are_shown_in_pieces_of_the_line() -> None:
+    line = Source("a.model", "first_operand + some_filler + more_filler == second_operand")
+    marks = [Mark(place(line, "first_operand"), "1"), Mark(place(line, "second_operand"), "2")]
+    assert excerpt("e[x]: h", marks, hanging=True, width=40).splitlines()[3:] == [
+        "1 | first_operand + some_filler +...",
+        "  | ^^^^^^^^^^^^^",
+        "  | 1",
+        "1 | ... more_filler == second_operand",
+        "  |                    ^^^^^^^^^^^^^^",
+        "  |                    2",
+    ]
+
+
+def test_at_every_width_all_labels_are_shown_and_carets_stay_below_their_text() -> None:
+    line = Source("a.model", "    " + " + ".join(f"operand_{name}" for name in "abcdefghij"))
+    labels = {"operand_b": "Alpha", "operand_f": "a label of many Words", "operand_j": "the Last"}
+    marks = [Mark(place(line, text), label) for text, label in labels.items()]
+    for width in range(40, 130):
+        for hanging in (False, True):
+            rows = excerpt("e[x]: h", marks, hanging=hanging, width=width).splitlines()
+            assert max(map(len, rows)) <= width
+            underlined = [
+                above[carets.start() : carets.end()]
+                for above, row in pairwise(rows)
+                for carets in re.finditer(r"\^+", row)
+            ]
+            assert underlined == list(labels)
+            assert all(word in "".join(rows) for word in " ".join(labels.values()).split())
 
 
 def test_a_place_at_the_end_of_the_file_has_one_caret() -> None:

@@ -1,0 +1,48 @@
+"""The reports of the shipped protocols, and the tour, fit a terminal of 80 columns."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck.commands.record import worth_keeping
+from modelcheck.commands.tour import Tour
+from modelcheck.report import summary, violation
+from modelcheck.report.fit import fit
+from modelcheck.text import command_line
+from tests import corpus
+from tests.terminal import on_terminal, too_wide
+
+from .mechanisms import load, outcome
+from .test_protocols import FILES
+
+pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
+
+
+def test_a_shipped_trace_fits() -> None:
+    code, shown = on_terminal("trace", "fencing/fenced_leader", "read_before_fence")
+    assert code == 0 and "violated[step]" in shown
+    assert too_wide(shown) == []
+
+
+@pytest.mark.always_in("full")
+@pytest.mark.parametrize("name", corpus.sweep_names(FILES))
+def test_every_result_line_and_counterexample_fits(name: str) -> None:
+    file = load(name)
+    columns = summary.columns_for(((e.name, e.expectations) for e in file.checks), file.reachable)
+    for check in file:
+        found = outcome(name, check)
+        texts = [summary.line(found, columns, 80), *summary.remarks(found)]
+        for each in worth_keeping(file, found):
+            command = command_line(["modelcheck", "trace", name, check, each.name])
+            texts.append(violation.report(found, each, command=command, width=80))
+        text = "\n".join(texts)
+        # Breaking a line of an excerpt would move its carets, so those must fit as they are.
+        assert [line for line in too_wide(text) if line.lstrip(" 0123456789")[0] == "|"] == []
+        assert too_wide(fit(text, 80)) == []
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("chapter", [each.number for each in Tour.read("en").chapters])
+def test_every_chapter_of_the_tour_fits(chapter: str) -> None:
+    code, shown = on_terminal("tour", chapter)
+    assert code == 0 and too_wide(shown) == []
