@@ -24,6 +24,14 @@ if TYPE_CHECKING:
         state_as_dict,
         walk,
     )
+    from modelcheck.conformance.drive.library import (
+        CoverageWarning,
+        Mismatch,
+        Undecided,
+        drive,
+        drive_async,
+    )
+    from modelcheck.conformance.drive.result import DriveResult
     from modelcheck.conformance.logs.checker import LogProgress, conform
     from modelcheck.conformance.logs.report import describe_logs
     from modelcheck.conformance.logs.result import LogResult
@@ -40,11 +48,14 @@ if TYPE_CHECKING:
 
 __all__ = [
     "Check",
+    "CoverageWarning",
     "Diagnostic",
+    "DriveResult",
     "File",
     "Limits",
     "LogProgress",
     "LogResult",
+    "Mismatch",
     "Model",
     "Outcome",
     "Plain",
@@ -60,6 +71,7 @@ __all__ = [
     "Stop",
     "StopReason",
     "Trace",
+    "Undecided",
     "Verdict",
     "arguments_as_dict",
     "check",
@@ -67,6 +79,8 @@ __all__ = [
     "describe",
     "describe_logs",
     "describe_trace",
+    "drive",
+    "drive_async",
     "load",
     "reason_text",
     "state_as_dict",
@@ -106,6 +120,12 @@ _HOME = {
     "LogResult": "modelcheck.conformance.logs.result",
     "describe_logs": "modelcheck.conformance.logs.report",
     "walk": "modelcheck.api.readable",
+    "CoverageWarning": "modelcheck.conformance.drive.library",
+    "Mismatch": "modelcheck.conformance.drive.library",
+    "Undecided": "modelcheck.conformance.drive.library",
+    "drive": "modelcheck.conformance.drive.library",
+    "drive_async": "modelcheck.conformance.drive.library",
+    "DriveResult": "modelcheck.conformance.drive.result",
 }
 
 

@@ -1,0 +1,254 @@
+"""Decides which runs to make, in which order, and when to stop.
+
+1. The counterexamples of the broken checks, since they are the runs that are known to be dangerous.
+2. The required goals. They are always finished, unless the user has set a budget.
+3. The optional goals and random walks, for as long as the budget lasts.
+
+Every run counts for all criteria. The choices depend only on the seed and on what the system does;
+the clock only decides where the optional part ends.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from random import Random
+
+from modelcheck.conformance.drive import criteria
+from modelcheck.conformance.drive.graph import Edge, Input, Node
+from modelcheck.conformance.drive.planner import Path, Planner
+from modelcheck.conformance.drive.run import Run, Session
+from modelcheck.conformance.drive.settings import DEFAULT_SECONDS, DEFAULT_STEPS, Settings
+from modelcheck.conformance.drive.walker import Walker
+from modelcheck.model.deadline import Deadline
+from modelcheck.results.trace import Trace
+
+_LONGEST_RUN = 80
+"""After this many steps a run takes on no more goals. Long runs are slow to shrink."""
+
+_TAIL_STEPS = 4
+"""The random steps at the end of a planned run, in which the effects of its last goal can show."""
+
+_WALK_STEPS = 20
+_IDLE_WALKS = 20
+"""The walks end when this many in a row have found no new combination of steps."""
+
+
+class RunFailed(Exception):
+    """Raised when a run has a deviation, which ends the campaign."""
+
+    def __init__(self, run: Run) -> None:
+        super().__init__()
+        self.run = run
+
+
+class Campaign:
+    """All runs of one test. The methods that make runs raise RunFailed and AdapterFailure.
+
+    required         the planners whose goals must be tried for the test to pass
+    counterexamples  the number of counterexamples that were replayed
+    cut_short        true if the budget ended before the required runs did
+    """
+
+    def __init__(self, session: Session, settings: Settings) -> None:
+        self.session = session
+        self.settings = settings
+        self.graph = graph = session.graph
+        self.counterexamples = 0
+        self.cut_short = False
+        self._random = Random(settings.seed)
+        self._walker = Walker(self._random)
+        self._has_budget = settings.steps is not None or settings.seconds is not None
+        self._most_steps = settings.steps if self._has_budget else DEFAULT_STEPS
+        self._deadline = Deadline(settings.seconds if self._has_budget else DEFAULT_SECONDS)
+        self._initial_of: dict[Node, Node] = {}
+
+        def planner(criterion: type[criteria.Criterion]) -> Planner:
+            return Planner(graph, criterion(graph))
+
+        inputs = graph.interface.inputs
+        faults = (inputs[a.name] for a in graph.model.actions if a.fault and a.name in inputs)
+        self.outcomes = planner(criteria.GuardOutcomes)
+        self._pairs = planner(criteria.Pairs)
+        self._transitions = planner(criteria.Transitions)
+        after = [Planner(graph, criteria.AfterFault(graph, name)) for name in dict.fromkeys(faults)]
+        self._details = [planner(criteria.Boundaries), planner(criteria.Repeats)]
+        self._members = planner(criteria.Arguments)
+        basic = [self.outcomes, *after]
+        self.planners = [*basic, *self._details, self._members, self._pairs, self._transitions]
+        self.required = {
+            "guards": basic,
+            "pairs": [*basic, *self._details, self._pairs],
+            "transitions": [*basic, self._transitions],
+            "random": [],
+        }[settings.cover]
+
+    def run_all(self, counterexamples: Iterable[Trace]) -> None:
+        """Make all runs. The counterexamples may come from other instances of the model."""
+        self._find_starts()
+        if self.settings.cover == "random":
+            self._random_runs()
+            self.outcomes.survey()
+            return
+        for trace in counterexamples:
+            if self._must_stop():
+                break
+            self._replay(trace)
+        for planner in (*self.required, *self._details):
+            if not planner.is_surveyed:
+                planner.survey()
+        for planner in self.required:
+            while (path := planner.next_path()) is not None and not self._must_stop():
+                self._planned_run(planner, path)
+        for planner in self._details:
+            while not self._is_spent() and (path := planner.next_path()) is not None:
+                self._planned_run(planner, path)
+        self._optional_runs()
+
+    # --- the budget ---
+
+    def _is_spent(self) -> bool:
+        most = self._most_steps
+        return (most is not None and self.session.steps >= most) or self._deadline.has_expired
+
+    def _must_stop(self) -> bool:
+        """Return true, and note it, if the user's budget forbids required work that is left."""
+        self.cut_short = self.cut_short or (self._has_budget and self._is_spent())
+        return self.cut_short
+
+    # --- kinds of run ---
+
+    def _find_starts(self) -> None:
+        graph = self.graph
+        if graph.interface.can_start_in:
+            for node in graph.initial:
+                self._initial_of.setdefault(graph.settled(node), node)
+                graph.learn_start(graph.settled(node))
+        with self._run(None):
+            pass
+
+    def _replay(self, trace: Trace) -> None:
+        """Give the system the inputs of a counterexample, as far as this model has them."""
+        graph = self.graph
+        names = graph.interface.inputs
+        start = next((n for n in graph.initial if graph.states[n] == trace.states[0]), None)
+        with self._run(start) as run:
+            for step in trace.steps:
+                if step.action.name in names:
+                    input_ = Input(names[step.action.name], step.arguments)
+                    if run.offers(input_):
+                        self._give(run, input_)
+        self.counterexamples += 1
+
+    def _planned_run(self, planner: Planner, path: Path) -> None:
+        """Follow a path, and then go on to the nearest open goals."""
+        with self._run(path.start) as run:
+            self._follow(run, planner, path)
+            while len(run.inputs) < _LONGEST_RUN and (near := self._near_goal(run, planner)):
+                self._follow(run, *near)
+            self._walk(run, _TAIL_STEPS, with_faults=False)
+
+    def _near_goal(self, run: Run, main: Planner) -> tuple[Planner, Path] | None:
+        if self._is_spent() and self._has_budget:
+            return None
+        planners = self.required if self._is_spent() else [main, *self.required, *self._details]
+        found = [
+            (p, path) for p in dict.fromkeys(planners) if (path := p.near_path(run.settled[0]))
+        ]
+        return min(found, key=lambda each: sum(e.cost for e in each[1].edges), default=None)
+
+    def _optional_runs(self) -> None:
+        """Take turns between the remaining criteria and random walks."""
+        planners = [self._members, self._pairs]
+        later = [self._transitions]
+        idle_walks = 0
+        while (planners or idle_walks < _IDLE_WALKS) and not self._is_spent():
+            if planners:
+                planner = planners.pop(0)
+                if (path := planner.next_path(self._random)) is not None:
+                    planners.append(planner)
+                    self._planned_run(planner, path)
+                elif not planners:
+                    planners, later = later, []
+            if idle_walks < _IDLE_WALKS and not self._is_spent():
+                discoveries = self._walker.discoveries
+                self._walking_run()
+                idle_walks = 0 if self._walker.discoveries > discoveries else idle_walks + 1
+
+    def _walking_run(self) -> None:
+        """Go to a random state, since a walk from the start rarely gets far, and walk on."""
+        path = self.outcomes.random_path(self._random)
+        with self._run(path and path.start) as run:
+            if path is not None:
+                self._follow(run, self.outcomes, path)
+            self._walk(run, _WALK_STEPS, with_faults=True)
+
+    def _random_runs(self) -> None:
+        """Take enabled steps, each with the same probability, as a simulator would."""
+        while not self._is_spent():
+            with self._run(self._random.choice(self.graph.starts)) as run:
+                while len(run.inputs) < _WALK_STEPS and not self._is_spent():
+                    if not (edges := [each for each in self._offered(run) if each.enabled]):
+                        break
+                    self._give(run, self._random.choice(edges).input)
+            if not run.inputs:
+                break
+
+    # --- steps ---
+
+    @contextmanager
+    def _run(self, start: Node | None) -> Iterator[Run]:
+        for planner in self.planners:
+            planner.begin_run()
+        self._walker.begin_run()
+        initial = None if start is None else self._initial_of.get(start, start)
+        if initial not in self.graph.initial:
+            initial = None
+        with self.session.run(initial) as run:
+            if run.deviation is not None:
+                raise RunFailed(run)
+            if not any(node in self.graph.starts for node in run.settled):
+                self.graph.learn_start(run.settled[0])
+            yield run
+
+    def _follow(self, run: Run, planner: Planner, path: Path) -> None:
+        """Give the inputs of a path, for as long as the system does what was planned."""
+        planner.attempt(path)
+        for edge in path.edges:
+            if edge.source not in run.settled or not run.offers(edge.input):
+                return
+            if self._has_budget and self._is_spent():
+                planner.withdraw(path)
+                return
+            self._give(run, edge.input)
+            if edge.enabled:
+                self._probe(run)
+
+    def _probe(self, run: Run) -> None:
+        """Try the inputs that must be refused now, and that have not yet followed the last step."""
+        for edge in self._offered(run):
+            if self._is_spent() or edge.source not in run.settled:
+                return
+            if self._walker.is_new_probe(edge) and run.offers(edge.input):
+                self._give(run, edge.input)
+
+    def _walk(self, run: Run, steps: int, *, with_faults: bool) -> None:
+        for _ in range(steps):
+            edges = [edge for edge in self._offered(run) if with_faults or not edge.fault]
+            if not edges or self._is_spent():
+                return
+            self._give(run, self._walker.choose(edges).input)
+
+    def _offered(self, run: Run) -> Sequence[Edge]:
+        edges = self.graph.edges(run.settled[0]).values()
+        return [edge for edge in edges if run.offers(edge.input)]
+
+    def _give(self, run: Run, input_: Input) -> None:
+        edges = run.give(input_)
+        if run.deviation is not None:
+            raise RunFailed(run)
+        for planner in self.planners:
+            planner.credit(edges)
+        self._walker.record(edges[0])
+        if edges[0].enabled and self.graph.target(edges[0]) not in run.settled:
+            self.graph.learn_target(edges[0], run.settled[0])

@@ -1,0 +1,94 @@
+"""A child process that answers each line on its standard input with a line on its output."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import threading
+import time
+from collections.abc import Sequence
+from contextlib import suppress
+from queue import Empty, SimpleQueue
+
+LONGEST_LINE = 1 << 24
+"""The most bytes that are read as one line, so that endless output cannot fill the memory."""
+
+_GRACE_SECONDS = 2.0
+_POLL_SECONDS = 0.05
+
+
+class Child:
+    """A running command in a process group of its own. Its standard error is inherited.
+
+    The constructor raises OSError if the command cannot be started. Always call `stop`.
+    """
+
+    def __init__(self, command: Sequence[str]) -> None:
+        self._process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
+        )
+        self._requests: SimpleQueue[bytes | None] = SimpleQueue()
+        self._replies: SimpleQueue[bytes] = SimpleQueue()
+        # Both writing and reading can block, so a thread does them, and the caller keeps the time.
+        self._thread = threading.Thread(target=self._exchange_lines, daemon=True)
+        self._thread.start()
+
+    def ask(self, line: bytes, seconds: float) -> bytes:
+        """Send a line, and return the reply; b"" if the output has ended. Raises TimeoutError."""
+        self._requests.put(line)
+        end = time.monotonic() + seconds
+        has_exited = False
+        while True:
+            with suppress(Empty):
+                return self._replies.get(timeout=_POLL_SECONDS)
+            # A grandchild can keep the pipe open, so the end of the output is not enough.
+            if has_exited and time.monotonic() >= end:
+                return b""
+            if not has_exited and self._process.poll() is not None:
+                has_exited = True
+                end = time.monotonic() + _GRACE_SECONDS
+            if not has_exited and time.monotonic() >= end:
+                raise TimeoutError
+
+    def exit_status(self, seconds: float = _GRACE_SECONDS) -> int | None:
+        """Wait for the child to exit. Return its exit code, minus its signal, or else None."""
+        with suppress(subprocess.TimeoutExpired):
+            return self._process.wait(seconds)
+        return None
+
+    def end_input(self) -> None:
+        """Close the child's standard input once it has answered, which asks it to exit."""
+        self._requests.put(None)
+
+    def stop(self) -> None:
+        """End the child and its process group: by SIGTERM, and after two seconds by SIGKILL."""
+        try:
+            self.end_input()
+            self._signal_group(forcibly=False)
+            self.exit_status()
+        finally:
+            self._signal_group(forcibly=True)
+            self._process.wait()
+        self._thread.join(_GRACE_SECONDS)
+
+    def _signal_group(self, *, forcibly: bool) -> None:
+        with suppress(ProcessLookupError, PermissionError):
+            if hasattr(os, "killpg"):
+                os.killpg(self._process.pid, signal.SIGKILL if forcibly else signal.SIGTERM)
+            else:
+                self._process.kill()
+
+    def _exchange_lines(self) -> None:
+        stdin, stdout = self._process.stdin, self._process.stdout
+        assert stdin is not None and stdout is not None
+        with stdout:
+            while (line := self._requests.get()) is not None:
+                with suppress(OSError):  # the child has exited; its last output says more
+                    stdin.write(line)
+                    stdin.flush()
+                self._replies.put(stdout.readline(LONGEST_LINE))
+            with suppress(OSError):
+                stdin.close()
+            while stdout.read(1 << 16):  # a closed pipe would kill a child that says goodbye
+                pass

@@ -1,0 +1,208 @@
+"""Tests a system through an adapter: makes all runs, and sums up what they covered."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.conformance.broken_checks import broken_checks
+from modelcheck.conformance.drive.adapter import Adapter, AdapterFailure
+from modelcheck.conformance.drive.campaign import Campaign, RunFailed
+from modelcheck.conformance.drive.diagnosis import diagnose
+from modelcheck.conformance.drive.graph import Graph
+from modelcheck.conformance.drive.report import full_text
+from modelcheck.conformance.drive.result import Coverage, DriveResult
+from modelcheck.conformance.drive.run import Session
+from modelcheck.conformance.drive.settings import Settings
+from modelcheck.diagnostics import Diagnostic, SpecError, listing
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.report.trace.cells import lanes
+from modelcheck.results.trace import Trace
+from modelcheck.text import plural
+
+MOST_EDGES = 60_000
+"""The inputs that planning explores: about five seconds of work for the interpreter."""
+
+MOST_EDGES_FOR_TRANSITIONS = 1_000_000
+
+_COUNTEREXAMPLE_STATES = 1_000_000
+
+
+@frozen
+class Subject:
+    """The check to drive, with the overrides that also apply to the file's broken checks."""
+
+    file: api.File
+    name: str
+    settings: Sequence[tuple[str, str]] = ()
+    faults: str | None = None
+
+    def check(self) -> Check:
+        """Instantiate the check. Raises SpecError."""
+        return self.file.instance(self.name, self.settings, self.faults)
+
+    def other(self, name: str, sizes: Sequence[tuple[str, str]] = ()) -> Check | None:
+        """Instantiate another check of the file; None if the overrides do not apply to it."""
+        settings = list((dict(sizes) | dict(self.settings)).items())
+        with suppress(SpecError):
+            return self.file.instance(name, settings, self.faults)
+        return None
+
+
+def drive_adapter(
+    subject: Subject,
+    adapter: Adapter,
+    settings: Settings,
+    *,
+    width: int,
+    on_step: Callable[[], None] = lambda: None,
+) -> DriveResult:
+    """Test a system, and return the result with its report in `width` columns.
+
+    on_step  is called before each run and each step; it may raise to interrupt the test
+
+    Raises SpecError if the check or the adapter is invalid, or the system cannot be started or
+    closed.
+    """
+    began = time.monotonic()
+    check = subject.check()
+    is_full = settings.cover == "transitions"
+    try:
+        interface = adapter.interface(check.model)
+        graph = Graph(check.model, interface, MOST_EDGES_FOR_TRANSITIONS if is_full else MOST_EDGES)
+        if not graph.initial:
+            headline = f"check `{check.name}` has no initial state, so there is nothing to drive"
+            raise SpecError([Diagnostic("no-initial-state", headline)])
+        session = Session(graph, adapter, settings.patience, on_step)
+        campaign = Campaign(session, settings)
+        not_found: list[str] = []
+        campaign.run_all(_counterexamples(subject, not_found))
+        result = _summary(check, campaign, not_found)
+    except AdapterFailure as failure:
+        raise SpecError([failure.diagnostic]) from failure.__cause__
+    except RunFailed as failed:
+        result = DriveResult(check, "fail", session.runs, session.steps, session.refusals, 0.0)
+        sorts = _sort_sizes(check)
+        failure_found = diagnose(
+            failed.run, subject.file, check.name, lambda name: subject.other(name, sorts), width
+        )
+        result = evolve(result, failure=failure_found)
+    result = evolve(result, seconds=time.monotonic() - began)
+    return evolve(result, text=full_text(result, width))
+
+
+def _sort_sizes(check: Check) -> list[tuple[str, str]]:
+    """Return the settings of a check that are sizes of sorts; parameters are in capitals."""
+    sizes = check.sizes()
+    return [(n, value) for n, value in check.model.settings if n in sizes and not n.isupper()]
+
+
+def _counterexamples(subject: Subject, not_found: list[str]) -> Iterator[Trace]:
+    """Search the broken checks one by one. Append the names of those without a trace to a list."""
+    for broken in broken_checks(subject.file):
+        traces = []
+        if (check := subject.other(broken.name)) is not None:
+            with suppress(SpecError):
+                outcome = api.check(check, Limits(states=_COUNTEREXAMPLE_STATES), threads=1)
+                traces = [trace for name in broken.properties if (trace := outcome[name].trace)]
+        if not traces:
+            not_found.append(broken.name)
+        yield from traces
+
+
+def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> DriveResult:
+    """Build the result of a campaign in which no run failed."""
+    session, graph = campaign.session, campaign.graph
+    interface = graph.interface
+    names = [action.name for action in graph.model.actions]
+    handled = [name for name in names if name in interface.inputs or name in interface.by_itself]
+    possible = _enabled_actions(graph)
+    untaken = [name for name in handled if name not in session.taken]
+    result = DriveResult(
+        check,
+        "pass",
+        session.runs,
+        session.steps,
+        session.refusals,
+        seconds=0.0,
+        counterexamples=campaign.counterexamples,
+        coverage=_coverage(campaign),
+        missed=tuple(goal for planner in campaign.required for goal in planner.missed()),
+        never_taken=tuple(name for name in untaken if name in possible),
+        never_enabled=tuple(name for name in untaken if name not in possible),
+        left_out=tuple(name for name in names if name not in handled),
+        unobserved=tuple(
+            f"{lane.head}.{slot.variable.name}"
+            for lane in lanes(graph.model)
+            for slot in lane.slots
+            if not slot.variable.ghost
+            and (slot.variable.position, slot.member) not in session.observed
+        ),
+        without_counterexample=tuple(without_trace),
+    )
+    result = evolve(result, warnings=tuple(_warnings(result, campaign)))
+    reason = _undecided_reason(campaign)
+    return evolve(result, status="undecided", reason=reason) if reason else result
+
+
+def _enabled_actions(graph: Graph) -> set[str]:
+    edges = list(graph.explored_edges())
+    names = {move.action.name for edge in edges if edge.enabled for move in edge.moves}
+    nodes = {graph.node(move.after) for edge in edges for move in edge.moves if move.after}
+    for node in (*nodes, *graph.initial):
+        names.update(move.action.name for move, _ in graph.own_steps(node))
+    return names
+
+
+def _coverage(campaign: Campaign) -> tuple[Coverage, ...]:
+    found: dict[str, Coverage] = {}
+    for planner in campaign.planners:
+        name = planner.criterion.name
+        before = found.get(name, Coverage(name, 0, 0, planner in campaign.required))
+        total = None
+        if planner.is_surveyed and before.total is not None:
+            total = before.total + len(planner.covered.union(planner.goals))
+        found[name] = evolve(before, covered=before.covered + len(planner.covered), total=total)
+    return tuple(each for each in found.values() if each.covered or each.total)
+
+
+def _undecided_reason(campaign: Campaign) -> str:
+    session = campaign.session
+    if not session.observed:
+        return "nothing was tested: `observe` reported no variable"
+    if campaign.cut_short:
+        return "the budget ended before the required goals were covered"
+    if not session.varied:
+        return "nothing was tested: no step changed a variable that `observe` reports"
+    if campaign.settings.cover == "transitions" and not campaign.outcomes.complete:
+        return "the model is too large to cover all transitions"
+    if not campaign.outcomes.covered:
+        return "no goal was confirmed: `observe` leaves open which steps the system took"
+    return ""
+
+
+def _warnings(result: DriveResult, campaign: Campaign) -> Iterator[str]:
+    graph = campaign.graph
+    if result.never_taken:
+        yield f"the system never took {listing(result.never_taken)}"
+    if result.missed and not campaign.cut_short:
+        yield (
+            f"{plural(len(result.missed), 'required goal')} could not be covered: the system took "
+            "other steps that the model allows, or `observe` left open which step it took"
+        )
+    if campaign.outcomes.is_surveyed and not campaign.outcomes.complete:
+        yield (
+            f"the goals come from only {plural(graph.explored, 'state')} of a larger model; "
+            "drive a smaller check to cover all of it"
+        )
+    if len(graph.starts) < len({graph.settled(node) for node in graph.initial}):
+        yield (
+            f"the runs started in {len(graph.starts):,} of {len(graph.initial):,} initial states; "
+            "an adapter with `start_in` is tested in all of them"
+        )

@@ -1,0 +1,303 @@
+"""The states of a model as one adapter sees them: the inputs of each state, and their outcomes.
+
+An *input* is a call of one of the adapter's methods with arguments. If none of the method's actions
+is enabled, the input must be *refused*: the state stays as it is. *Own steps* are those that the
+system takes by itself. The graph is built lazily, so the model may be too large to explore.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable, Iterable, Iterator
+from functools import cache
+from typing import Any, NamedTuple, TypeAlias
+
+from modelcheck.conformance.drive.adapter import Interface
+from modelcheck.conformance.drive.boundaries import BoundaryMeter
+from modelcheck.conformance.steps import Move, Stepper, guard_conjuncts
+from modelcheck.diagnose.blame import quoted
+from modelcheck.model import types
+from modelcheck.model.model import Model
+from modelcheck.model.stuttering import is_stuttering, without_ghosts
+from modelcheck.model.values import State, Value
+
+Node: TypeAlias = int
+"""The number of a state in `Graph.states`. Numbers are faster to hash than nested tuples."""
+
+_FAULT_COST = 4
+"""The cost of a fault in a path, in steps. A real crash takes much longer than a request."""
+
+
+class Input(NamedTuple):
+    """A call of an adapter's method, named after the first of the actions that share it."""
+
+    action: str
+    arguments: tuple[Value, ...]
+
+
+class Edge(NamedTuple):
+    """An input in one state.
+
+    moves       the enabled actions of the input; if it must be refused, the disabled ones
+    kind        a number for the actions, the truth of each conjunct of their guards and `if`s,
+                and the variables that change. For a refusal: that would change without the guard
+    boundaries  a number for the kind and the values of `BoundaryMeter`
+    decisive    false if the input is refused and no single condition is the reason
+    members     the members of sorts that occur in the arguments
+    expected    the state that follows if the system takes no own steps but the fair ones
+    """
+
+    source: Node
+    input: Input
+    moves: tuple[Move, ...]
+    enabled: bool
+    fault: bool
+    kind: int
+    boundaries: int
+    decisive: bool
+    members: frozenset[tuple[str, int]]
+    expected: Node
+    cost: int
+
+
+class Graph:
+    """The inputs and own steps of a model's states, and what the system was seen to do with them.
+
+    starts   the initial states from which runs are planned
+    version  changes whenever the system is seen to behave differently than was planned
+    """
+
+    def __init__(self, model: Model, interface: Interface, most_edges: int) -> None:
+        """Create a graph of which surveys explore about `most_edges` inputs."""
+        self.model = model
+        self.interface = interface
+        self.stepper = Stepper(model)
+        self.states: list[State] = []
+        self.version = 0
+        self._nodes: dict[State, Node] = {}
+        self._edges: dict[Node, dict[Input, Edge]] = {}
+        self._edges_left = most_edges
+        self._targets: dict[tuple[Node, Input], Node] = {}
+        self._numbers: dict[Hashable, int] = {}
+        self._meter = BoundaryMeter(self.stepper.semantics)
+        self._conjuncts = {action.name: guard_conjuncts(action) for action in model.actions}
+        self._own = [each.name for each in model.actions if each.name in interface.by_itself]
+        self._ordinary = [each.position for each in model.variables if not each.ghost]
+        self.own_steps = cache(self._own_steps)
+        self._fair_closure = cache(self._compute_fair_closure)
+        self.is_settled = cache(self._is_settled)
+        self.initial = [self.node(state) for state in self.stepper.initial]
+        self.starts: list[Node] = []
+
+    def node(self, state: State) -> Node:
+        """Return the number of a state."""
+        node = self._nodes.setdefault(state, len(self.states))
+        if node == len(self.states):
+            self.states.append(state)
+        return node
+
+    def without_ghosts(self, node: Node) -> int:
+        """Return a number that is equal for states that differ only in ghost variables."""
+        if len(self._ordinary) == len(self.model.variables):
+            return node
+        return self._number(tuple(without_ghosts(self.model, self.states[node])))
+
+    # --- inputs ---
+
+    @property
+    def explored(self) -> int:
+        """The number of states whose inputs have been computed."""
+        return len(self._edges)
+
+    def explored_edges(self) -> Iterator[Edge]:
+        """Yield the inputs of all explored states."""
+        for edges in self._edges.values():
+            yield from edges.values()
+
+    def may_expand(self, node: Node) -> bool:
+        """Return true if the inputs of a state are known, or planning may still compute them."""
+        return self._edges_left > 0 or node in self._edges
+
+    def edges(self, node: Node) -> dict[Input, Edge]:
+        """Return the inputs that can be given in a state. The model predicts what each one does.
+
+        Left out are a disabled fault, an input that a `limit` or a runtime error stops, arguments
+        that do not exist such as a message that was never sent, and all that `only_if_enabled` has.
+        """
+        edges = self._edges.get(node)
+        if edges is None:
+            state = self.states[node]
+            moves: dict[Input, list[Move]] = {}
+            if self.stepper.semantics.is_within_constraint(state):
+                for name, first in self.interface.inputs.items():
+                    for move in self.stepper.tried(name, state):
+                        moves.setdefault(Input(first, move.arguments), []).append(move)
+            edges = self._edges[node] = {
+                input_: self._edge(node, input_, each)
+                for input_, each in moves.items()
+                if self._is_predictable(each)
+            }
+            self._edges_left -= max(1, len(moves))
+        return edges
+
+    def target(self, edge: Edge) -> Node:
+        """Return the state to which an input is planned to lead."""
+        if not self._targets:
+            return edge.expected
+        return self._targets.get((edge.source, edge.input), edge.expected)
+
+    def learn_target(self, edge: Edge, node: Node) -> None:
+        """Record that an input led to another state than was planned, which the model allows."""
+        self._targets[edge.source, edge.input] = node
+        self.version += 1
+
+    def learn_start(self, node: Node) -> None:
+        """Record a state in which the system was seen to start."""
+        if node not in self.starts:
+            self.starts.append(node)
+            self.version += 1
+
+    def describe(self, edge: Edge) -> str:
+        """Describe an input for a report, with the conditions that are false if it is refused."""
+        move = min(edge.moves, key=lambda each: len(self.false_conditions(each)))
+        call = move.action.call(move.arguments)
+        if edge.enabled:
+            return call
+        return f"{call} refused by {' and '.join(self.false_conditions(move))}"
+
+    def false_conditions(self, move: Move) -> list[str]:
+        """Quote the conjuncts of a move's `when` guards that are false."""
+        return [
+            quoted(term.span) if term.span else "a guard"
+            for (guard, term), truth in self._truths(move)
+            if truth is False and not guard.limit
+        ]
+
+    def _truths(self, move: Move) -> Iterator[tuple[tuple[Any, Any], bool | None]]:
+        return zip(self._conjuncts[move.action.name], move.truths, strict=True)
+
+    def _when_truths(self, move: Move) -> tuple[bool | None, ...]:
+        return tuple([truth for (guard, _), truth in self._truths(move) if not guard.limit])
+
+    def _is_disabled(self, move: Move) -> bool:
+        """Return true if a `when` stops a move. A system knows nothing of the model's limits."""
+        first = next((truth for truth in move.truths if not truth), True)
+        return first is False and False in self._when_truths(move)
+
+    def _is_predictable(self, moves: list[Move]) -> bool:
+        stopped = [move for move in moves if move.after is None]
+        if not all(map(self._is_disabled, stopped)):
+            return False
+        if len(stopped) < len(moves):
+            return True
+        exempt = self.interface.only_if_enabled
+        return not any(move.action.fault or move.action.name in exempt for move in moves)
+
+    def _edge(self, node: Node, input_: Input, tried: list[Move]) -> Edge:
+        state = self.states[node]
+        moves = tuple([move for move in tried if move.after is not None] or tried)
+        after = moves[0].after
+        enabled = after is not None
+        kind: list[Hashable] = []
+        boundaries: list[Hashable] = []
+        for move in moves:
+            name, truths = move.action.name, self._when_truths(move)
+            changed = None
+            if truths.count(False) <= 1:
+                # A missing guard shows only in a state in which the step would change something.
+                changed = self._changed(
+                    state, move.after if enabled else self.stepper.forced(name, state, input_[1])
+                )
+                boundaries.append(
+                    self._meter.measure(move.action, move.arguments, state, enabled=enabled)
+                )
+            kind.append((name, truths, move.branches, changed))
+        fault = enabled and moves[0].action.fault
+        pairs = zip(moves[0].action.binders, input_.arguments, strict=True)
+        return Edge(
+            node,
+            input_,
+            moves,
+            enabled,
+            fault,
+            kind=self._number(tuple(kind)),
+            boundaries=self._number((*kind, *boundaries)),
+            decisive=bool(boundaries),
+            members=frozenset(m for binder, value in pairs for m in _members(binder.type, value)),
+            expected=node if after is None else self.settled(self.node(after)),
+            cost=_FAULT_COST if fault else 1,
+        )
+
+    def _changed(self, before: State, after: State | None) -> tuple[int, ...] | None:
+        if after is None:
+            return None
+        return tuple([n for n in self._ordinary if before[n] != after[n]])
+
+    def _number(self, key: Hashable) -> int:
+        return self._numbers.setdefault(key, len(self._numbers))
+
+    # --- own steps ---
+
+    def _own_steps(self, node: Node) -> list[tuple[Move, Node]]:
+        """Return the steps that the system may take by itself in a state, with their targets."""
+        state = self.states[node]
+        if not self._own or not self.stepper.semantics.is_within_constraint(state):
+            return []
+        moves = (move for name in self._own for move in self.stepper.taken(name, state, {}))
+        return [(m, self.node(m.after)) for m in moves if m.after is not None and m.after != state]
+
+    def fair_steps(self, node: Node) -> list[tuple[Move, Node]]:
+        """Return the own steps of a state that the system must take in the end."""
+        return [
+            (move, target)
+            for move, target in self.own_steps(node)
+            if move.action.fairness is not None
+            and not is_stuttering(self.model, self.states[node], self.states[target])
+        ]
+
+    def _compute_fair_closure(self, node: Node) -> dict[Node, None]:
+        """Return the states that fair own steps lead to, nearest first, as an ordered set."""
+        found = {node: None}
+        queue = [node]
+        for each in queue:
+            for _, target in self.fair_steps(each):
+                if target not in found:
+                    found[target] = None
+                    queue.append(target)
+        return found
+
+    def _is_settled(self, node: Node) -> bool:
+        """Return true if there is nothing to wait for in a state.
+
+        That is so without fair own steps, and also in a cycle of them that never ends, such as a
+        heartbeat: there the system can return to the state from wherever it goes.
+        """
+        return all(node in self._fair_closure(each) for each in self._fair_closure(node))
+
+    def settled(self, node: Node) -> Node:
+        """Return the nearest settled state to which fair own steps lead."""
+        if not self._own:
+            return node
+        return next(filter(self.is_settled, self._fair_closure(node)))
+
+    def limited_own_actions(self, nodes: Iterable[Node]) -> list[str]:
+        """Return the actions of own steps that only a `limit` stops in one of these states."""
+        names = (
+            name
+            for node in nodes
+            for name in self._own
+            for move in self.stepper.tried(name, self.states[node])
+            if False in move.truths and all(self._when_truths(move))
+        )
+        return list(dict.fromkeys(names))
+
+
+def _members(type_: types.Type, value: Any) -> Iterator[tuple[str, int]]:
+    """Yield the members of sorts that a value is, or has in its fields."""
+    match type_:
+        case types.Sort(name):
+            yield name, value
+        case types.Option(item) if value:
+            yield from _members(item, value[0])
+        case types.Union(_, forms):
+            for field, each in zip(forms[value[0]].fields, value[1:], strict=True):
+                yield from _members(field.type, each)

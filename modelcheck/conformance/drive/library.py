@@ -1,0 +1,173 @@
+"""`modelcheck.drive` and `modelcheck.drive_async`, and the exceptions that they raise."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import threading
+import warnings
+from collections.abc import Callable, Sequence
+from contextlib import closing, suppress
+from pathlib import Path
+from typing import TypedDict, Unpack
+
+from modelcheck import api
+from modelcheck.api.readable import describe
+from modelcheck.conformance.drive.calls import Caller
+from modelcheck.conformance.drive.driver import Subject, drive_adapter
+from modelcheck.conformance.drive.python_adapter import PythonAdapter
+from modelcheck.conformance.drive.report import picture
+from modelcheck.conformance.drive.result import DriveResult
+from modelcheck.conformance.drive.settings import Cover, Settings
+from modelcheck.diagnostics import SpecError
+
+_WIDTH = 76
+"""The width of reports: pytest puts four characters before each line of an exception."""
+
+
+class Mismatch(AssertionError):
+    """Raised by `drive` if the system does not follow the model. The message is the report.
+
+    result  the `DriveResult`, whose `failure` has the run
+    """
+
+    def __init__(self, result: DriveResult) -> None:
+        super().__init__(f"\n{result}")
+        self.result = result
+
+
+class Undecided(AssertionError):
+    """Raised by `drive` if it found no mismatch, but tested too little to pass.
+
+    result  the `DriveResult`, whose `reason` says why
+    """
+
+    def __init__(self, result: DriveResult) -> None:
+        super().__init__(f"\n{result}")
+        self.result = result
+
+
+class CoverageWarning(UserWarning):
+    """Issued by `drive` if a test passes with gaps, such as an action that was never taken."""
+
+
+class DriveOptions(TypedDict, total=False):
+    """The keyword arguments of `drive`."""
+
+    cover: Cover
+    steps: int | None
+    seconds: float | None
+    seed: int
+    patience: float
+    timeout: float
+    settings: Sequence[tuple[str, str]]
+    faults: str | None
+    svg: str | os.PathLike[str] | None
+
+
+def drive(
+    path: str | os.PathLike[str],
+    check: str,
+    adapter: type,
+    /,
+    *arguments: object,
+    **options: Unpack[DriveOptions],
+) -> DriveResult:
+    """Test a real system against a check of a model, and return what was covered.
+
+    Each run creates `adapter(*arguments)`, calls its methods for the steps of the model, and
+    compares what `observe()` returns with the model's state after each step. Disabled steps are
+    called too, and must change nothing. docs/reference/drive.md describes adapters.
+
+    cover     the required goals: "guards" (each outcome of each guard, and again after each kind
+              of fault), "pairs" or "transitions"; or "random" for unplanned, enabled steps
+    steps     the budget of the whole test, in calls of step methods
+    seconds   the same in seconds. Without a budget the required goals are always finished, and
+              optional ones are added until the test has taken 5,000 steps or 20 seconds
+    seed      for the random choices among the optional goals (default 0)
+    patience  the seconds to wait for a fair step of `by_itself` (default 2)
+    timeout   the seconds that one call of the adapter may take (default 30)
+    settings  parameters and sorts to override, as for `File.instance`
+    faults    fault budgets to override, such as "crash=1"
+    svg       a file to which the picture of a failed run is written
+
+    Raises `Mismatch` if the system differs from the model, or a step raises or hangs; `Undecided`
+    if the budget ends too early or nothing was observed; `SpecError` if the model or the adapter
+    is invalid; and ValueError for an invalid option. Gaps in the coverage of a test that passes are
+    issued as `CoverageWarning`.
+    """
+    __tracebackhide__ = True
+    return _accepted(_run(path, check, adapter, arguments, options))
+
+
+async def drive_async(
+    path: str | os.PathLike[str],
+    check: str,
+    adapter: type,
+    /,
+    *arguments: object,
+    **options: Unpack[DriveOptions],
+) -> DriveResult:
+    """Do the same as `drive`, but call the adapter in the running event loop.
+
+    Use it in an async test whose fixtures belong to that loop. `drive` runs an async adapter in a
+    loop of its own.
+    """
+    __tracebackhide__ = True
+    loop = asyncio.get_running_loop()
+    cancelled = threading.Event()
+
+    def on_step() -> None:
+        if cancelled.is_set():
+            raise InterruptedError
+
+    work = asyncio.ensure_future(
+        asyncio.to_thread(_run, path, check, adapter, arguments, options, loop, on_step)
+    )
+    try:
+        return _accepted(await asyncio.shield(work))
+    except asyncio.CancelledError:
+        cancelled.set()
+        with suppress(Exception):
+            await work  # the thread still needs this loop to close the system
+        raise
+
+
+def _run(
+    path: str | os.PathLike[str],
+    check: str,
+    adapter: type,
+    arguments: Sequence[object],
+    options: DriveOptions,
+    loop: asyncio.AbstractEventLoop | None = None,
+    on_step: Callable[[], None] = lambda: None,
+) -> DriveResult:
+    __tracebackhide__ = True
+    others = options.copy()
+    overrides, faults = others.pop("settings", ()), others.pop("faults", None)
+    svg = others.pop("svg", None)
+    settings = Settings(**others)  # type: ignore[misc]
+    settings.validate()
+    try:
+        subject = Subject(api.load(path), check, overrides, faults)
+        with closing(Caller(settings.timeout, loop)) as caller:
+            connection = PythonAdapter(adapter, arguments, caller)
+            result = drive_adapter(subject, connection, settings, width=_WIDTH, on_step=on_step)
+    except SpecError as error:
+        error.add_note(describe(error, width=_WIDTH))
+        raise error.with_traceback(None) from error.__cause__
+    if result.failure is not None and svg is not None:
+        Path(svg).parent.mkdir(parents=True, exist_ok=True)
+        Path(svg).write_text(picture(result), "utf-8")
+    return result
+
+
+def _accepted(result: DriveResult) -> DriveResult:
+    __tracebackhide__ = True
+    if result.failure is not None:
+        raise Mismatch(result) from result.failure.cause
+    if result.status != "pass":
+        raise Undecided(result)
+    for warning in result.warnings:
+        warnings.warn(warning, CoverageWarning, stacklevel=3)
+    return result

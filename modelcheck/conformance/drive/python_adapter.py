@@ -1,0 +1,200 @@
+"""The adapter for a Python class: an instance for each run, and a method for each action."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import inspect
+import keyword
+import linecache
+import os
+import traceback
+from collections.abc import Callable, Collection, Mapping, Sequence
+from typing import Any
+
+from modelcheck.api.readable import Record, plain
+from modelcheck.conformance.drive.adapter import AdapterFailure, Interface, Values, interface_of
+from modelcheck.conformance.drive.calls import Caller, CallTimedOut
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.model.model import Model
+from modelcheck.source import Source, Span
+
+_RESERVED = ("observe", "close", "setup", "start_in", "by_itself", "only_if_enabled")
+
+_CALL_ERRORS = (Exception, SystemExit, asyncio.CancelledError, concurrent.futures.CancelledError)
+
+
+def method_name(action: str) -> str:
+    """Return the name of an action's method: `close_` for a name that already has a meaning."""
+    return f"{action}_" if action in _RESERVED or keyword.iskeyword(action) else action
+
+
+class PythonAdapter:
+    """An `Adapter` that creates `cls(*arguments)` for each run, and calls its methods."""
+
+    def __init__(self, cls: type, arguments: Sequence[object], caller: Caller) -> None:
+        self._cls = cls
+        self._arguments = arguments
+        self._caller = caller
+        self._system: Any = None
+
+    def interface(self, model: Model) -> Interface:
+        """Read the methods and attributes of the class. Raises SpecError."""
+        cls = self._cls
+        if not isinstance(cls, type):
+            raise self._invalid("is not a class", "pass the class, followed by its arguments")
+        if not callable(getattr(cls, "observe", None)):
+            help = "add `observe(self)`, which returns a dict of the model's variables"
+            raise self._invalid("has no method `observe`", help)
+        methods: dict[str, int | None] = {}
+        for action in model.actions:
+            name = method_name(action.name)
+            if hasattr(cls, name):
+                method = inspect.getattr_static(cls, name)
+                if method is not None and not callable(getattr(cls, name)):
+                    raise self._invalid(f"has a `{name}` that is not a method", "rename it")
+                methods[action.name] = None if method is None else id(method)
+        if inspect.getmembers_static(cls, inspect.iscoroutinefunction):
+            if not self._caller.can_await:
+                help = "in an async test, write `await modelcheck.drive_async(...)`"
+                raise self._invalid("is async, and an event loop is already running", help)
+            self._caller.use_loop()
+        return interface_of(
+            model,
+            methods,
+            self._names("by_itself"),
+            self._names("only_if_enabled"),
+            can_start_in=hasattr(cls, "start_in"),
+            help="give each action a method, list it in `by_itself`, or write `NAME = None`",
+        )
+
+    def start(self, initial: Values) -> None:
+        """Create an instance, and call its `setup` and `start_in` if it has them."""
+        self._system = None
+
+        def create() -> None:
+            self._system = self._cls(*self._arguments)
+
+        self._call("__init__", create)
+        if hasattr(self._cls, "setup"):
+            self._call_method("setup")
+        if hasattr(self._cls, "start_in"):
+            self._call_method("start_in", {name: plain(*each) for name, each in initial.items()})
+
+    def step(self, action: str, arguments: Values) -> None:
+        """Call the action's method with positional arguments. Its result is ignored."""
+        self._call_method(method_name(action), *(plain(*each) for each in arguments.values()))
+
+    def observe(self) -> object:
+        """Call `observe`, and convert the `Record`s in its result."""
+        result = self._call_method("observe")
+        try:
+            return _without_records(result)
+        except RecursionError:
+            return "a value that contains itself"
+
+    def observation_place(self) -> Span | None:
+        """Return the first line of `observe`."""
+        return self._definition("observe")
+
+    def wait(self, seconds: float) -> None:
+        """Sleep, while the tasks of an async system run."""
+        try:
+            self._caller.wait(seconds)
+        except CallTimedOut as error:
+            raise self._timed_out("a task of the system", error) from None
+
+    def close(self) -> None:
+        """Call `close`, if the instance was created and has that method."""
+        try:
+            if self._system is not None and hasattr(self._cls, "close"):
+                self._call_method("close")
+        finally:
+            self._system = None
+
+    def _call_method(self, name: str, *arguments: object) -> object:
+        return self._call(name, lambda: getattr(self._system, name)(*arguments))
+
+    def _call(self, name: str, function: Callable[[], object]) -> object:
+        title = f"`{self._cls.__name__}.{name}`"
+        try:
+            return self._caller.call(function)
+        except CallTimedOut as error:
+            raise self._timed_out(title, error, name) from None
+        except _CALL_ERRORS as error:
+            summary = traceback.format_exception_only(error)[0].strip()
+            help = "an exception is never a refusal: if the system rejects a step, catch its error"
+            diagnostic = Diagnostic(
+                "adapter-raised",
+                f"{title} raised {summary}",
+                self._place(error, name),
+                help=() if name in (*_RESERVED, "__init__") else (help,),
+            )
+            raise AdapterFailure(diagnostic) from error
+
+    def _timed_out(self, title: str, error: CallTimedOut, name: str = "") -> AdapterFailure:
+        diagnostic = Diagnostic(
+            "adapter-timeout",
+            f"{title} did not return within {self._caller.timeout:g} s",
+            self._place(error, name),
+            help=("a call must not wait for a later step; if it is only slow, raise `timeout`",),
+        )
+        return AdapterFailure(diagnostic, fatal=True)
+
+    def _place(self, error: BaseException, name: str) -> Label | None:
+        """Return the innermost line of a traceback that is in the file of the method."""
+        span = self._definition(name)
+        if span is None:
+            return None
+        for frame in reversed(traceback.extract_tb(error.__traceback__)):
+            if _shown(frame.filename) == span.source.path and frame.lineno:
+                return Label(_line(frame.filename, frame.lineno) or span)
+        return Label(span)
+
+    def _definition(self, name: str) -> Span | None:
+        method = getattr(self._cls, name, None)
+        code = getattr(inspect.unwrap(method), "__code__", None) if callable(method) else None
+        return None if code is None else _line(code.co_filename, code.co_firstlineno)
+
+    def _names(self, attribute: str) -> Collection[str]:
+        names = getattr(self._cls, attribute, ())
+        is_collection = isinstance(names, tuple | list | set | frozenset)
+        if not is_collection or not all(isinstance(each, str) for each in names):
+            help = f'write `{attribute} = ("name",)`, with the comma'
+            raise self._invalid(f"has a `{attribute}` that is not a tuple of names", help)
+        return names
+
+    def _invalid(self, problem: str, help: str) -> SpecError:
+        name = getattr(self._cls, "__name__", type(self._cls).__name__)
+        headline = f"the adapter `{name}` {problem}"
+        return SpecError([Diagnostic("invalid-adapter", headline, help=(help,))])
+
+
+def _shown(path: str) -> str:
+    return path.removeprefix(os.getcwd() + os.sep)
+
+
+def _line(path: str, number: int) -> Span | None:
+    """Return the span of a line of a Python file without its indent; None if it is unreadable."""
+    source = Source(_shown(path), "".join(linecache.getlines(path)))
+    if number > source.line_count or not (line := source.line(number)).strip():
+        return None
+    start = source.line_start(number)
+    return Span(source, start + len(line) - len(line.lstrip()), start + len(line.rstrip()))
+
+
+def _without_records(value: object) -> object:
+    """Replace each `Record` by the dict that stands for it, so that arguments can be observed."""
+    if isinstance(value, Record):
+        return {value.name: _without_records(value.fields)}
+    if isinstance(value, Mapping):
+        return {_key(key): _without_records(each) for key, each in value.items()}
+    if isinstance(value, list | tuple):
+        return [_without_records(each) for each in value]
+    if isinstance(value, set | frozenset) and any(isinstance(each, Record) for each in value):
+        return [_without_records(each) for each in value]
+    return value
+
+
+def _key(key: object) -> object:
+    return repr(key) if isinstance(key, Record) else key

@@ -1,0 +1,152 @@
+"""Formats the result of `drive` as text, as a picture and as JSON."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from attrs import asdict, evolve
+
+from modelcheck.conformance.drive.result import Coverage, DriveResult, FailedRun
+from modelcheck.report import json_output, snippet, words
+from modelcheck.report.status import INDENT, Status, result_line
+from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.data import Finding
+from modelcheck.report.trace.picture.svg import svg
+from modelcheck.report.trace.table import table
+from modelcheck.text import plural, visible, wrap
+
+_MOST_MISSED = 10
+
+
+def full_text(result: DriveResult, width: int) -> str:
+    """Format the result line, followed by the coverage or by the failed run."""
+    settings = words.settings(result.check.model.settings)
+    status = Status(result.status)
+    line = result_line(status, result.check.name, verdict(result), settings, width=width)
+    if result.failure is not None:
+        return f"{line}\n\n{_failure_text(result, result.failure, width)}"
+    notes = (wrap(visible(note), width - len(INDENT), "  ") for note in _coverage_notes(result))
+    return "\n".join([line, *(INDENT + each for note in notes for each in note)])
+
+
+def verdict(result: DriveResult) -> str:
+    """Describe the result in one phrase."""
+    if result.failure is not None:
+        return _headline(result.failure)
+    runs = f"{plural(result.runs, 'run')}, {plural(result.steps, 'step')}"
+    if result.reason:
+        return f"{result.reason}; {runs}"
+    return f"follows the model: {runs} ({result.refusals:,} refused)"
+
+
+def _coverage_notes(result: DriveResult) -> Iterator[str]:
+    rows = [(each.name, _share(each)) for each in result.coverage]
+    if result.counterexamples:
+        rows.insert(0, ("counterexamples", f"{result.counterexamples:,} replayed"))
+    longest = max((len(name) for name, _ in rows), default=0)
+    yield from (f"{name.ljust(longest)}  {share}" for name, share in rows)
+    lists = {
+        "not observed": result.unobserved,
+        "left out by the adapter": result.left_out,
+        "never enabled": result.never_enabled,
+        "no counterexample found": result.without_counterexample,
+    }
+    yield from (f"{title}: {', '.join(names)}" for title, names in lists.items() if names)
+    yield from (f"warning: {each}" for each in result.warnings)
+    yield from (f"not covered: {each}" for each in result.missed[:_MOST_MISSED])
+    if len(result.missed) > _MOST_MISSED:
+        yield f"not covered: {plural(len(result.missed) - _MOST_MISSED, 'more goal')}"
+
+
+def _share(coverage: Coverage) -> str:
+    total = "an unknown number" if coverage.total is None else f"{coverage.total:,}"
+    is_short = coverage.covered != coverage.total and not coverage.required
+    return f"{coverage.covered:,} of {total}{' (optional)' if is_short else ''}"
+
+
+def _headline(failure: FailedRun) -> str:
+    steps = len(failure.trace.steps)
+    if failure.diagnostic is not None:
+        return f"the adapter fails in {failure.inputs[-1]}, after {plural(steps, 'step')}"
+    where = f"after {plural(steps, 'step')}" if steps else "in the initial state"
+    if failure.overdue:
+        return f"the system does not take {failure.overdue} {where}"
+    return f"the system differs from the model {where}"
+
+
+def _findings(failure: FailedRun) -> Iterator[str]:
+    for each in failure.differences:
+        yield f"{each.variable}: the model has {each.model}, the system has {each.system}"
+    if failure.overdue:
+        yield (
+            f"{failure.overdue} is enabled, fair and listed in `by_itself`, but the system did not "
+            "take it in time; if the system is only slow, raise `patience`"
+        )
+
+
+def _failure_text(result: DriveResult, failure: FailedRun, width: int) -> str:
+    def paragraph(sentences: Sequence[str]) -> str:
+        return "\n".join(line for each in sentences for line in wrap(visible(each), width, "  "))
+
+    parts = [
+        table(failure.model, failure.trace, width=width),
+        paragraph(list(_findings(failure))),
+        "" if failure.diagnostic is None else snippet.diagnostic(failure.diagnostic, width),
+        failure.guard,
+        paragraph([*failure.notes, _origin(result, failure)]),
+    ]
+    return "\n\n".join(filter(None, parts))
+
+
+def _origin(result: DriveResult, failure: FailedRun) -> str:
+    text = f"found in run {result.runs:,}"
+    if failure.found_after > len(failure.inputs):
+        text += f", and shrunk from {failure.found_after:,} calls to {len(failure.inputs):,}"
+    if failure.reproduced is False:
+        text += (
+            "; the same calls passed when they were repeated, so the failure depends on timing, "
+            "or on something that an earlier run left behind"
+        )
+    return text
+
+
+def picture(result: DriveResult) -> str:
+    """Draw the failed run of a result as an SVG document."""
+    failure = result.failure
+    assert failure is not None
+    notes = list(_findings(failure))
+    if failure.diagnostic is not None:
+        notes.append(failure.diagnostic.headline)
+    if failure.false_guard:
+        notes.append(failure.false_guard)
+    finding = Finding(_headline(failure), True, notes=tuple(map(visible, (*notes, *failure.notes))))
+    drawn = evolve(picture_of(failure.model, failure.trace), finding=finding)
+    return svg(drawn, f"{result.check.model.name}, check {result.check.name}")
+
+
+def record(result: DriveResult) -> dict[str, Any]:
+    """Convert a result to JSON data. docs/reference/drive.md describes the keys."""
+    hidden = ("check", "failure", "text", "coverage")
+    fields = asdict(result, recurse=False, filter=lambda field, _: field.name not in hidden)
+    return {
+        "name": result.check.name,
+        **fields,
+        "coverage": [asdict(each) for each in result.coverage],
+        "failure": result.failure and _failure_record(result.failure),
+    }
+
+
+def _failure_record(failure: FailedRun) -> dict[str, Any]:
+    return {
+        "message": _headline(failure),
+        "inputs": failure.inputs,
+        "found_after": failure.found_after,
+        "reproduced": failure.reproduced,
+        "differences": [asdict(each) for each in failure.differences],
+        "overdue": failure.overdue or None,
+        "false_guard": failure.false_guard or None,
+        "allowed_by": failure.allowed_by,
+        "diagnostic": failure.diagnostic and json_output.diagnostic(failure.diagnostic),
+        "trace": json_output.run_of(failure.model, failure.trace),
+    }

@@ -1,0 +1,110 @@
+"""The result of driving a system: what was covered, what was not, and the failure if any."""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from attrs import field
+
+from modelcheck.diagnostics import Diagnostic
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.model import Check, Model
+from modelcheck.results.trace import Trace
+
+
+@frozen
+class Coverage:
+    """The goals of one coverage criterion.
+
+    total     the number of goals; None if they were not counted, because the budget ended first
+    required  true if the test is undecided unless all of these goals were tried
+    """
+
+    name: str
+    covered: int
+    total: int | None
+    required: bool
+
+
+@frozen
+class Difference:
+    """A variable that differs, with both values in the notation of the modelling language."""
+
+    variable: str
+    model: str
+    system: str
+
+
+@frozen
+class FailedRun:
+    """A run in which the system did something that the model does not allow.
+
+    model        the model for showing `trace`: it also has the disabled steps and own steps
+    trace        the run of the model that comes closest; a disabled step leaves the state as it is
+    inputs       the calls that the adapter received, after shrinking
+    found_after  the number of calls in the run before shrinking
+    reproduced   whether the failure happened again in a replay; None if there was no replay
+    overdue      the fair step that the system did not take by itself, or ""
+    diagnostic   the exception, timeout or exit of the adapter, if that is the failure
+    false_guard  the conditions that the system seems to ignore, in one line, or ""
+    guard        the same as a source excerpt, with the values of the expressions
+    allowed_by   the names of the broken checks that allow the run
+    notes        further sentences for the report
+    cause        the exception that the adapter raised
+    """
+
+    model: Model = field(repr=False)
+    trace: Trace = field(repr=False)
+    inputs: tuple[str, ...]
+    found_after: int
+    reproduced: bool | None
+    differences: tuple[Difference, ...] = ()
+    overdue: str = ""
+    diagnostic: Diagnostic | None = None
+    false_guard: str = ""
+    guard: str = ""
+    allowed_by: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
+    cause: BaseException | None = field(default=None, eq=False, repr=False)
+
+
+@frozen
+class DriveResult:
+    """The result of `modelcheck.drive`. `str(result)` is the report.
+
+    status           "pass", "fail" or "undecided"
+    reason           why the result is undecided, or ""
+    runs, steps      the systems that were started and the calls they got, without shrinking
+    refusals         the steps among these that were disabled in the model
+    counterexamples  the number of counterexamples of broken checks that were replayed
+    missed           the required goals that were not covered, each described by an example
+    never_taken      the actions that the model can take, but the system never took
+    never_enabled    the actions that no explored state of this check enables
+    left_out         the actions that the adapter leaves out on purpose
+    unobserved       the variables that `observe` never reported, except ghost variables
+    without_counterexample
+                     the broken checks in which a search of a million states found no trace
+    warnings         sentences about gaps in the coverage; `drive` issues them as Python warnings
+    """
+
+    check: Check = field(repr=False)
+    status: Literal["pass", "fail", "undecided"]
+    runs: int
+    steps: int
+    refusals: int
+    seconds: float
+    reason: str = ""
+    counterexamples: int = 0
+    coverage: tuple[Coverage, ...] = ()
+    missed: tuple[str, ...] = ()
+    never_taken: tuple[str, ...] = ()
+    never_enabled: tuple[str, ...] = ()
+    left_out: tuple[str, ...] = ()
+    unobserved: tuple[str, ...] = ()
+    without_counterexample: tuple[str, ...] = ()
+    warnings: tuple[str, ...] = ()
+    failure: FailedRun | None = None
+    text: str = field(default="", repr=False)
+
+    def __str__(self) -> str:
+        return self.text

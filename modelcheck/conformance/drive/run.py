@@ -1,0 +1,232 @@
+"""One run: a new system that is given inputs, and is compared with the model after each one."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from typing import NamedTuple
+
+from attrs import Factory, evolve
+
+from modelcheck.conformance.drive.adapter import Adapter, AdapterFailure, Values
+from modelcheck.conformance.drive.candidates import (
+    Candidates,
+    History,
+    after_input,
+    matching,
+    with_own_steps,
+)
+from modelcheck.conformance.drive.graph import Edge, Graph, Input, Node
+from modelcheck.conformance.patterns import UNKNOWN, BadValue, Fact, Patterns, differing
+from modelcheck.conformance.steps import Move
+from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.lazy_attrs import define
+from modelcheck.report.trace.cells import lanes
+
+_FIRST_PAUSE_SECONDS = 0.001
+_LONGEST_PAUSE_SECONDS = 0.05
+
+
+class Deviation(NamedTuple):
+    """The point at which a run failed.
+
+    closest   the run of the model that comes closest to what the system did
+    facts     the last observation; empty if the adapter failed
+    overdue   the fair step that the system did not take, if that is the problem
+    failure   the failure of the adapter, if that is the problem
+    """
+
+    closest: History
+    facts: tuple[Fact, ...] = ()
+    overdue: Move | None = None
+    failure: AdapterFailure | None = None
+
+
+@define
+class Session:
+    """What all runs against one adapter share, and the totals of these runs.
+
+    patience  the seconds to wait for a fair own step
+    on_step   is called before each run and each step; it may raise to interrupt the test
+    observed  the variables that were observed, as a position in the state and a member
+    varied    true once an observation has excluded a state that the system was in before
+    taken     the actions that the system has certainly taken
+    """
+
+    graph: Graph
+    adapter: Adapter
+    patience: float
+    on_step: Callable[[], None]
+    patterns: Patterns = Factory(lambda self: Patterns(self.graph.model), takes_self=True)
+    runs: int = 0
+    steps: int = 0
+    refusals: int = 0
+    observed: set[tuple[int, int | None]] = Factory(set)
+    varied: bool = False
+    taken: set[str] = Factory(set)
+
+    @contextmanager
+    def run(self, start: Node | None) -> Iterator[Run]:
+        """Start a new system, and close it at the end of the `with` block.
+
+        start  the initial state to ask for, if the adapter can start in a given one
+
+        Raises AdapterFailure if the system cannot be started or closed, or an answer is invalid.
+        """
+        self.on_step()
+        self.runs += 1
+        if not self.graph.interface.can_start_in:
+            start = None
+        elif start is None:
+            start = self.graph.initial[0]
+        run = Run(self, start)
+        try:
+            self.adapter.start({} if start is None else open_variables(self.graph, start))
+            run.observe_start()
+            yield run
+        except BaseException:
+            with suppress(AdapterFailure):  # the first error is the one to report
+                self.adapter.close()
+            raise
+        try:
+            self.adapter.close()
+        except AdapterFailure:
+            if run.deviation is None:
+                raise
+        if run.deviation is None:
+            self.taken |= set.intersection(*map(_actions, run.candidates.values()))
+
+
+def _actions(history: History) -> set[str]:
+    moves = (each.move for each in history.in_order())
+    return {move.action.name for move in moves if move and move.after is not None}
+
+
+def open_variables(graph: Graph, start: Node) -> Values:
+    """Return the variables that have several initial values, with their values in `start`."""
+    states = graph.stepper.initial
+    return {
+        f"{lane.head}.{slot.variable.name}": (slot.variable.type, slot.value(graph.states[start]))
+        for lane in lanes(graph.model)
+        for slot in lane.slots
+        if any(slot.value(state) != slot.value(states[0]) for state in states)
+    }
+
+
+class Run:
+    """A running system, and the states of the model that agree with all that was seen of it.
+
+    start         the initial state that the adapter was asked for; None if the system chose
+    observations  the first observation, and one for each input that the adapter completed
+    settled       the candidates in which there is nothing to wait for; plans start from these
+    deviation     set when the run has failed; no more inputs can be given then
+    """
+
+    def __init__(self, session: Session, start: Node | None) -> None:
+        self.session = session
+        self.graph = session.graph
+        self.start = start
+        self.inputs: list[Input] = []
+        self.observations: list[list[Fact]] = []
+        self.settled = self.graph.initial if start is None else [start]
+        self.candidates: Candidates = {node: History(node) for node in self.settled}
+        self.deviation: Deviation | None = None
+
+    def observe_start(self) -> None:
+        """Compare the new system with the initial states."""
+        self._await(with_own_steps(self.graph, self.candidates))
+
+    def offers(self, input_: Input) -> bool:
+        """Return true if the input can be given, whichever state the system is in."""
+        edges = self.graph.edges
+        return self.deviation is None and all(input_ in edges(node) for node in self.settled)
+
+    def give(self, input_: Input) -> list[Edge]:
+        """Give an offered input to the system, and compare the result with the model.
+
+        Return the edges that the system may have taken; none if the run has failed.
+        """
+        graph, session = self.graph, self.session
+        session.on_step()
+        edges = [graph.edges(node)[input_] for node in self.settled]
+        before = self.candidates
+        possible = after_input(graph, before, input_)
+        session.steps += 1
+        session.refusals += not any(edge.enabled for edge in edges)
+        self.inputs.append(input_)
+        pairs = zip(graph.stepper.actions[input_.action].binders, input_.arguments, strict=True)
+        try:
+            session.adapter.step(input_.action, {b.name: (b.type, value) for b, value in pairs})
+            self._await(possible)
+        except AdapterFailure as failure:
+            if failure.invalid:
+                failure.diagnostic = _with_inputs(failure.diagnostic, graph, self.inputs)
+                raise
+            self.deviation = Deviation(next(iter(possible.values())), failure=failure)
+        if self.deviation is not None:
+            return []
+        session.varied = session.varied or not matching(graph, before, self.observations[-1])
+        if len(edges) == 1:
+            return edges
+        return [
+            edge
+            for edge in edges
+            if self.candidates.keys()
+            & after_input(graph, {edge.source: before[edge.source]}, input_)
+        ] or edges
+
+    def _await(self, possible: Candidates) -> None:
+        """Observe the system until it is in one of the possible states, and that one is settled."""
+        graph = self.graph
+        patience = 0.0 if all(map(graph.is_settled, possible)) else self.session.patience
+        end = time.monotonic() + patience
+        pause = _FIRST_PAUSE_SECONDS
+        while True:
+            # The clock is read first, so that the last observation is made after the full time.
+            is_last = time.monotonic() >= end
+            facts = self._observe()
+            fitting = matching(graph, possible, facts)
+            settled = list(filter(graph.is_settled, fitting))
+            if settled or is_last:
+                break
+            self.session.adapter.wait(pause)
+            pause = min(2 * pause, _LONGEST_PAUSE_SECONDS)
+        self.observations.append(facts)
+        if settled:
+            # The unsettled states stay candidates: a fair step that cannot be observed may be late.
+            self.candidates, self.settled = fitting, settled
+        elif fitting:
+            closest = next(iter(fitting.values()))
+            self.deviation = Deviation(closest, tuple(facts), graph.fair_steps(closest.node)[0][0])
+        else:
+            node = min(possible, key=lambda each: len(differing(facts, graph.states[each])))
+            self.deviation = Deviation(possible[node], tuple(facts))
+
+    def _observe(self) -> list[Fact]:
+        session = self.session
+        data = session.adapter.observe()
+        if not isinstance(data, Mapping):
+            headline = f"`observe` returned {data!r:.40}, which does not map names to values"
+            raise self._invalid(headline, 'return the variables by name: {"store.value": 2}')
+        facts = []
+        for name, value in data.items():
+            try:
+                facts += session.patterns.facts({name: value})
+            except BadValue as error:
+                headline = f"`observe` returned an invalid `{name}`: {error}"
+                raise self._invalid(headline, error.help) from None
+        known = (fact for fact in facts if fact.pattern is not UNKNOWN)
+        session.observed.update((fact.position, fact.slot) for fact in known)
+        return facts
+
+    def _invalid(self, headline: str, help: str) -> AdapterFailure:
+        span = self.session.adapter.observation_place()
+        place = None if span is None else Label(span)
+        diagnostic = Diagnostic("invalid-observation", headline, place, help=(help,))
+        return AdapterFailure(diagnostic, invalid=True)
+
+
+def _with_inputs(diagnostic: Diagnostic, graph: Graph, inputs: list[Input]) -> Diagnostic:
+    calls = (graph.stepper.actions[name].call(arguments) for name, arguments in inputs)
+    return evolve(diagnostic, notes=(*diagnostic.notes, f"the run was {', '.join(calls)}"))

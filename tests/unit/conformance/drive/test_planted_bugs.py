@@ -1,0 +1,51 @@
+"""The default plan finds bugs in implementations of shipped protocols, and passes correct ones."""
+
+from __future__ import annotations
+
+import pytest
+
+import modelcheck
+
+from .systems import COMMIT_BUGS, COUNTER_BUGS, FENCING, TWO_PHASE, Commit, Counter
+
+STEPS = 1500
+"""A budget in steps alone, so that the speed of the machine decides nothing."""
+
+CASES = [(FENCING, Counter, bug) for bug in COUNTER_BUGS]
+CASES += [(TWO_PHASE, Commit, bug) for bug in COMMIT_BUGS]
+
+
+def failure_of(model, adapter, bug):
+    with pytest.raises(modelcheck.Mismatch) as raised:
+        modelcheck.drive(*model, adapter, bug, steps=STEPS)
+    return raised.value.result.failure
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("model", "adapter", "bug"), CASES, ids=[case[2] for case in CASES])
+def test_a_planted_bug_is_found(model, adapter, bug) -> None:
+    assert failure_of(model, adapter, bug).differences
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("model", "adapter"), [(FENCING, Counter), (TWO_PHASE, Commit)])
+def test_a_correct_implementation_passes_with_all_required_goals(model, adapter) -> None:
+    result = modelcheck.drive(*model, adapter, steps=STEPS)
+    assert not result.missed and not result.warnings
+    assert result.refusals > 0
+
+
+def test_a_missing_check_is_shrunk_and_named_with_its_guard_and_its_broken_check() -> None:
+    failure = failure_of(TWO_PHASE, Commit, "commits_on_any_yes")
+    assert failure.inputs == ("ask(p1)", "say_yes(p1)", "tally(p1)", "commit")
+    [difference] = failure.differences
+    assert (difference.variable, difference.model) == ("network.orders", "{}")
+    assert difference.system == "{Order(p1, Commit), Order(p2, Commit)}"
+    assert failure.false_guard == "commit is disabled by `coordinator.yes == Participant`"
+    assert failure.allowed_by == ("any_yes",)
+
+
+def test_of_actions_that_share_a_method_the_guard_of_the_wrong_outcome_is_named() -> None:
+    failure = failure_of(FENCING, Counter, "lost_fence_check")
+    assert failure.false_guard.endswith("is disabled by `w.token >= store.fence`")
+    assert failure.allowed_by == ()
