@@ -218,6 +218,12 @@ def test_a_shipped_protocol_is_checked_in_an_empty_directory(
     assert not list(tmp_path.iterdir())
 
 
+def test_explain_all_needs_no_checkout(from_wheel: Environment, tmp_path: Path) -> None:
+    code, out, err = from_wheel.modelcheck("explain", "all", cwd=tmp_path)
+    assert code == 0, err
+    assert "# Syntax sheet" in out and "# Modelling patterns" in out
+
+
 @pytest.mark.full
 def test_the_smoke_test_passes(from_wheel: Environment, tmp_path: Path) -> None:
     succeed([str(from_wheel.python), str(ROOT / ".ci" / "smoke.py")], cwd=tmp_path)
