@@ -21,6 +21,19 @@ _CODE_OR_LINK = re.compile(
 )
 _AS_THEY_ARE = (".md", ".svg", ".png")
 
+# The weight of a page in the search results, by the first matching prefix of its path. A match in a
+# title counts so much that the hundreds of short pages about diagnostics would otherwise come first
+# for words such as "fairness".
+_BOOSTS = (
+    ("modelcheck/report/explain/", 0.1),
+    ("CHANGELOG.md", 0.1),
+    ("docs/generated/tour.md", 2),
+    ("docs/generated/", 0.5),
+    ("docs/reference/language.md", 6),
+    ("docs/", 4),
+    ("", 1),
+)
+
 
 def on_config(config: MkDocsConfig) -> None:
     fence = {"name": "model", "class": "highlight", "format": coloured}
@@ -47,9 +60,9 @@ def on_files(files: Files, config: MkDocsConfig) -> None:
 
 
 def on_page_content(html: str, page: Page, **_: object) -> str:
-    """A click on a picture shows it in full size. The search ranks docs/ first."""
-    if page.file.src_uri.startswith("docs/"):
-        page.meta["search"] = {"boost": 4}
+    """Set the page's weight in the search, and link each picture to its full-size version."""
+    boost = next(each for start, each in _BOOSTS if page.file.src_uri.startswith(start))
+    page.meta.setdefault("search", {})["boost"] = boost
     return re.sub(r'(?<=<p>)<img [^>]*src="([^"]*)"[^>]*>', r'<a href="\1">\g<0></a>', html)
 
 

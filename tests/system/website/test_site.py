@@ -78,6 +78,48 @@ def test_every_model_is_coloured(site: Path) -> None:
     assert '<span class="k">action</span> <span class="nf">' in text
 
 
+FIRST_HITS = {
+    "unbounded": "docs/reference/language.html",
+    "expression": "docs/reference/language.html",
+    "variant": "docs/reference/language.html",
+    "module": "docs/reference/modules.html",
+    "overflow": "docs/reference/language.html",
+    "exhaustive": "docs/explanation/guarantees.html",
+    "symmetry reduction": "docs/explanation/symmetry.html",
+    "ranking function": "docs/how-to/ranks.html",
+    "state explosion": "docs/how-to/scale.html",
+    "inductive invariant": "docs/how-to/prove.html",
+    "fairness": "docs/reference/language.html",
+    "Kafka": "docs/generated/tour.html",
+    "TLA+": "docs/how-to/patterns.html",
+    "runtime error": "docs/reference/language.html",
+    "initial state": "docs/reference/language.html",
+    "capacity": "docs/reference/language.html",
+    "timeout": "docs/how-to/patterns.html",
+    "keeps-growing": "modelcheck/report/explain/keeps-growing.html",
+}
+"""Terms that people search for, each with the page that explains it."""
+
+
+def test_the_first_hit_for_a_term_is_the_page_that_explains_it(site: Path, tab) -> None:  # noqa: F811
+    tab.goto((site / "index.html").as_uri())
+    query = tab.locator("[name=query]")
+    first = tab.locator(".md-search-result__link").first
+    query.click()
+    found = {}
+    for term in FIRST_HITS:
+        # The search runs when a key is released. Typing the term would also search its prefixes.
+        query.fill(term)
+        query.press("End")
+        link = first.evaluate("link => link.href")
+        found[term] = re.split("[?#]", link.removeprefix(f"{site.as_uri()}/"))[0]
+        # Wait until the list is empty, so that the next term does not see these hits.
+        query.fill("")
+        query.press("End")
+        first.wait_for(state="detached")
+    assert found == FIRST_HITS
+
+
 def test_the_search_works_from_disk(site: Path, tab) -> None:  # noqa: F811
     asked = []
     tab.on("request", lambda request: asked.append(request.url))
