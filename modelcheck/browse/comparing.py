@@ -46,11 +46,11 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
             if not sentences and run.states[-1][:own] != after[:own]:
                 changes = ((o.head, o.line(after, run.states[-1])) for o in there.lanes)
                 shown = "; ".join(f"{head}: {text}" for head, text in changes if text)
-                sentences.append(f"{named} has another result: `{shown}`.")
+                sentences.append(f"{named} has a different result: `{shown}`.")
             continue
         attempt = there.attempt(state, step)
         if attempt is not None and _is_switched_off(there, attempt, state):
-            sentences.append(f"{named} does not exist there, and is left out.")
+            sentences.append(f"{named} is skipped, because this check disables the action.")
             continue
         why = (
             "its arguments cannot be chosen" if attempt is None else obstacle(attempt.answer, state)
@@ -67,7 +67,7 @@ def compared(here: Model, trace: Trace, other: Check) -> tuple[list[str], Trace]
     elif sentences and trace.loop is None:
         broken = ", ".join(each.name for each in there.broken(run))
         sentences.append(
-            f"The end of the run breaks {broken or 'no invariant or step property'} there."
+            f"In this check, the last state violates {broken or 'no invariant or step property'}."
         )
     return (sentences, run) if sentences else None
 
@@ -84,7 +84,7 @@ def _loop_exits(
                 fair = " (fair)" if action.fairness else ""
                 new[f"`{action.name}`{fair}"] = None
     if new:
-        yield f"The same steps can be taken there. At their end it also allows: {', '.join(new)}."
+        yield f"This check allows the same steps. In the loop it also enables {', '.join(new)}."
 
 
 def _is_switched_off(there: ManualStepper, attempt: Attempt, state: State) -> bool:

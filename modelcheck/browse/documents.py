@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from attrs import asdict
 
@@ -40,8 +40,16 @@ _COMPARED_ROWS = 400
 """The total rows in pictures of other checks; further checks are only described in text."""
 
 
-def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -> Document:
+def run_document(
+    file: api.File,
+    check: Check,
+    trace: Trace,
+    picture: Picture,
+    get_check: Callable[[str], Check] | None = None,
+) -> Document:
     """Build the data for the HTML page of a trace: its picture, states and possible steps.
+
+    get_check  returns a check of the file by name, for a caller that caches them
 
     Cost: all steps from each state of the trace, in the reference engine.
     """
@@ -49,6 +57,7 @@ def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -
     source = api.sources(file)[file.path]
     offers: dict[str, int] = {}
     steps = list(_steps(ManualStepper(model), trace, picture, offers))
+    others = _others(file, check, trace, get_check or file.instance)
     finding = picture.finding
     return {
         "kind": "run",
@@ -64,8 +73,8 @@ def run_document(file: api.File, check: Check, trace: Trace, picture: Picture) -
         "offers": [json.loads(each) for each in offers],
         "remarks": picture.remarks(),
         "source": visible_lines(source.text.replace("\r\n", "\n")),
-        "rules": {action.name: _rule(action, source) for action in model.actions},
-        "others": list(_others(file, check, trace)) if len(steps) > picture.last else [],
+        "actions": {action.name: _source_lines(action, source) for action in model.actions},
+        "others": list(others) if len(steps) > picture.last else [],
     }
 
 
@@ -82,7 +91,7 @@ def _steps(
         if number:
             step = trace.steps[number - 1]
             entry |= {
-                "rule": step.action.name,
+                "action": step.action.name,
                 "guards": stepper.guards(trace.states[number - 1], step),
             }
         if row.taken:
@@ -93,14 +102,14 @@ def _steps(
             }
             entry["values"] = [[*at, v] for at, v in values.items() if known.get(at) != v]
             most = _OFFERED if number == picture.last else _OFFERED // len(picture.rows)
-            possible, stopped, entry["more"] = stepper.possible(state, most)
-            for key, entries in ("possible", possible), ("stopped", stopped):
+            possible, disabled, entry["more"] = stepper.possible(state, most)
+            for key, entries in ("possible", possible), ("disabled", disabled):
                 entry[key] = [offers.setdefault(json.dumps(each), len(offers)) for each in entries]
             known = values
         yield entry
 
 
-def _rule(action: Action, source: Source) -> list[tuple[int, int]]:
+def _source_lines(action: Action, source: Source) -> list[tuple[int, int]]:
     """The first and last line of the action, then of each `let` and effect that it uses."""
     used = (each for each in walk(action) if isinstance(each, Action | Function | Effect))
     spans = (each.span for each in used if each.span and each.span.source is source)
@@ -120,13 +129,15 @@ def _declaration(name: Span) -> tuple[int, int]:
     return first, last
 
 
-def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
+def _others(
+    file: api.File, check: Check, trace: Trace, get_check: Callable[[str], Check]
+) -> Iterator[Document]:
     """Yield the trace as replayed in the file's other checks, those expected to hold first."""
     ours = dict(check.model.settings)
     rows = 0
     for info in sorted(file.checks, key=lambda each: each.expectations != (ExpectHolds(),)):
         with contextlib.suppress(SpecError):
-            other = file[info.name]
+            other = get_check(info.name)
             if (result := compared(check.model, trace, other)) is None:
                 continue
             theirs = dict(other.model.settings)
@@ -143,7 +154,7 @@ def _others(file: api.File, check: Check, trace: Trace) -> Iterator[Document]:
                 "check": info.name,
                 "settings": ", ".join(differing),
                 "expects": ", ".join(map(words.expectation, info.expectations)),
-                "says": " ".join(sentences),
+                "detail": " ".join(sentences),
                 "svgs": page_svgs(picture_of(other.model, run)) if rows < _COMPARED_ROWS else [],
             }
             rows += len(run.states)

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Mapping, Sequence
+from functools import cache
 from itertools import islice, product
 from pathlib import Path
 from urllib.parse import parse_qs
@@ -23,6 +24,8 @@ from attrs import evolve
 
 from modelcheck import api, shipped
 from modelcheck.browse.documents import matrix_document, run_document
+from modelcheck.browse.hints import hints
+from modelcheck.browse.outline import outline
 from modelcheck.browse.page import Document, page
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnostics import Diagnostic, SpecError
@@ -35,7 +38,6 @@ from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.results.matrix import Matrix
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.trace import Trace
-from modelcheck.text import prose
 
 _KEPT = 256  # outcomes
 _MOST_VALUES = 200  # offered for one initial choice
@@ -50,6 +52,7 @@ class Site:
         self._search = search
         self._files: dict[str, tuple[str, api.File]] = {}
         self._outcomes: dict[tuple[object, ...], Outcome] = {}
+        self._checks: dict[str, Callable[[str], Check]] = {}
 
     def answer(self, route: str, query: str) -> str | None:
         """Return the response body for a route and query string; None if there is no such page."""
@@ -57,9 +60,8 @@ class Site:
         parameters = {key: values[-1] for key, values in every.items()}
         name = parameters.get("file", "")
         if route == "":
-            return page(
-                {"kind": "index", "title": "modelcheck", "files": self._index(), "live": {}}
-            )
+            files = [outline(*each) for each in self._paths.items()]
+            return page({"kind": "index", "title": "modelcheck", "files": files, "live": {}})
         if route not in ("run", "matrix", "stamp") or name not in self._paths:
             return None
         if route == "stamp":
@@ -77,7 +79,7 @@ class Site:
                 )
         except SpecError as error:
             text = "\n\n".join(map(snippet.diagnostic, error.diagnostics))
-            document = {"kind": "refusal", "title": name, "file": name, "text": text}
+            document = {"kind": "error", "title": name, "file": name, "text": text}
         return page({**document, "live": live})
 
     def _stamp(self, name: str) -> str:
@@ -87,6 +89,8 @@ class Site:
         """Return the loaded file, reloading it if it has changed on disk."""
         while (stamp := self._stamp(name)) != self._files.get(name, [None])[0]:
             self._files[name] = stamp, api.load_file(self._paths[name])
+            # Each step by hand is replayed in all checks of the file, so they are built only once.
+            self._checks[name] = cache(self._files[name][1].instance)
         return self._files[name][1]
 
     def _outcome(self, name: str, check: Check) -> Outcome:
@@ -96,26 +100,6 @@ class Site:
                 del self._outcomes[next(iter(self._outcomes))]
             self._outcomes[key] = self._search(check)
         return self._outcomes[key]
-
-    def _index(self) -> list[Document]:
-        entries: list[Document] = []
-        for name in self._paths:
-            try:
-                file = self._file(name)
-                checks = [
-                    (c.name, ", ".join(map(words.expectation, c.expectations))) for c in file.checks
-                ]
-                entries.append(
-                    {
-                        "file": name,
-                        "about": prose(file.about),
-                        "checks": checks,
-                        "matrix": bool(file.axes()),
-                    }
-                )
-            except SpecError as error:
-                entries.append({"file": name, "about": prose(f"error: {error}"), "checks": []})
-        return entries
 
     def _matrix(self, name: str, file: api.File) -> Document:
         axes = file.matrix_axes()
@@ -131,6 +115,9 @@ class Site:
         left, _, right = parameters.get("set", "").partition("=")
         settings = [(left.strip(), right.strip())] if left.strip() else []
         name = parameters.get("check") or next(iter(file), "")
+        as_written = self._checks[parameters["file"]]
+        with contextlib.suppress(SpecError):  # reported below, unless the settings avoid the error
+            live["hints"] = hints(as_written(name).model)
         check = file.instance(name, settings, parameters.get("faults") or None, shown)
         result = title = None
         if "then" not in parameters:
@@ -139,7 +126,8 @@ class Site:
             wanted = [each for each in traced if each.name == parameters.get("property")]
             first = words.most_relevant(outcome) if outcome.verdict == "violated" else []
             result = next((each for each in (*wanted, *first) if each.trace), None)
-            title = words.finding(first[0]) if first else f"{check.name}: {outcome.verdict}"
+            verdict = "undecided" if outcome.verdict == "unfinished" else outcome.verdict
+            title = words.finding(first[0]) if first else f"{check.name}: {verdict}"
             live["verdict"] = summary.line(outcome)
             live["traces"] = [(each.name, words.finding(each)) for each in traced]
             # The trace belongs to the model that was searched.
@@ -154,7 +142,7 @@ class Site:
         picture = (
             picture_of_finding(check.model, result) if result else picture_of(check.model, trace)
         )
-        document = run_document(file, check, trace, picture)
+        document = run_document(file, check, trace, picture, as_written)
         return document if result or not title else {**document, "title": title}
 
 
@@ -165,7 +153,7 @@ def _by_hand(stepper: ManualStepper, parameters: Mapping[str, str], live: Docume
     taken = len(trace.steps)
     earlier = (Trace(trace.states[: n + 1], trace.steps[:n]) for n in range(taken))
     if result := next((each for part in earlier for each in stepper.broken(part)), None):
-        live["warnings"].append(f"On the way here: {words.finding(result)}.")
+        live["warnings"].append(f"Earlier in this trace: {words.finding(result)}.")
     if taken < len(steps):
         live["warnings"].append(f"Step {taken + 1}, `{steps[taken]}`, cannot be taken.")
     return trace
@@ -176,11 +164,11 @@ def _start(semantics: Semantics, written: str, live: Document) -> State:
     with contextlib.suppress(ValueError):
         if (state := semantics.initial_state(list(map(int, written.split("."))))) is not None:
             return state
-        live["warnings"].append("No initial state has the values asked for; this is the first.")
+        live["warnings"].append("No initial state has these values. Another one is shown.")
     for each in islice(semantics.combinations(), _MOST_STARTS):
         if semantics.initial_state(semantics.choices_in(each)) is not None:
             return each
-    raise SpecError([Diagnostic("no-initial-state", "no initial state was found to begin with")])
+    raise SpecError([Diagnostic("no-initial-state", "no initial state was found")])
 
 
 def _initial_choices(stepper: ManualStepper, state: State) -> list[Document]:

@@ -79,7 +79,7 @@ class ManualStepper:
         steps = list(islice(self.enabled(state), most + 1))
         more = len(steps) > most
         moving = {each.action.name for each in steps}
-        idle = [self._stopped(a, state) for a in self.model.actions if a.name not in moving]
+        idle = [self._disabled(a, state) for a in self.model.actions if a.name not in moving]
         return [self._offered(state, e) for e in steps[:most]], list(filter(None, idle)), more
 
     def _offered(self, state: State, each: Instance) -> dict[str, Any]:
@@ -91,18 +91,18 @@ class ManualStepper:
         return {
             "text": step_name(step_of(each)),
             "fault": fault,
-            "says": "; ".join(f"{head}: {text}" for head, text in changes if text),
-            "breaks": [result.name for result in broken if result.name not in before],
+            "detail": "; ".join(f"{head}: {text}" for head, text in changes if text),
+            "violates": [result.name for result in broken if result.name not in before],
         }
 
-    def _stopped(self, action: Action, state: State) -> dict[str, Any] | None:
+    def _disabled(self, action: Action, state: State) -> dict[str, Any] | None:
         if not self.semantics.is_within_constraint(state):
-            return {"text": action.name, "fault": action.fault, "says": OUTSIDE_CONSTRAINT}
+            return {"text": action.name, "fault": action.fault, "detail": OUTSIDE_CONSTRAINT}
         best = furthest(list(islice(attempts(self.semantics, action, state), _MOST_ATTEMPTS)))
         if best.enabled:
             return None
         text = call(action.name, action.binders, best.arguments)
-        return {"text": text, "fault": action.fault, "says": obstacle(best.answer, state)}
+        return {"text": text, "fault": action.fault, "detail": obstacle(best.answer, state)}
 
     def attempt(self, state: State, step: Step) -> Attempt | None:
         """Try a step's action and arguments in a state; None if they cannot be chosen there."""

@@ -67,8 +67,8 @@ class Browsing:
         interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
         with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)
-        text = "See the terminal for the error."
-        return page({"kind": "refusal", "title": "No answer", "text": text, "live": {}})
+        text = "The request failed. See the terminal in which `modelcheck browse` is running."
+        return page({"kind": "error", "title": "Error", "text": text, "live": {}})
 
     def _search(self, check: Check) -> Outcome:
         interruption.leave()

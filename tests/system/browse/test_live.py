@@ -81,13 +81,16 @@ def test_it_answers_only_its_own_page_about_its_own_files(address, path, headers
     ("query", "said"),
     [
         ("check=fenced", "<title>fenced: holds</title>"),
-        (f"check=read_before_fence&then={LOST}|send(n1)", "On the way here: NoLostUpdate fails"),
+        (
+            f"check=read_before_fence&then={LOST}|send(n1)",
+            "Earlier in this trace: NoLostUpdate fails",
+        ),
         ("check=nope", "error[unknown-check]"),
         ("set=Node", "error["),
         ("faults=fire%3D1", "error[unknown-fault]"),
         ("show=n9.role", "error["),
         ("then=acquire(n1)|acquire(n2)", "Step 2, `acquire(n2)`, cannot be taken."),
-        ("then=&start=7.7", "No initial state has the values asked for"),
+        ("then=&start=7.7", "No initial state has these values"),
     ],
 )
 def test_a_page_says_what_came_of_its_address(address, query, said):
@@ -100,8 +103,8 @@ def test_one_leaves_the_run_shows_a_term_and_runs_another_instance(tab, address)
     assert tab.text_content("aside nav h2") == "Step 4 suspect(n1)"
     tab.click("button.offer:has-text('crash(n1)')")
     tab.wait_for_selector("aside h2:has-text('Step 5 crash(n1)')")
-    tab.click("#stopped summary")
-    assert "send(" in tab.text_content("#stopped")
+    tab.click("#disabled summary")
+    assert "send(" in tab.text_content("#disabled")
     tab.fill("[name=show]", "size(network.writes)")
     tab.keyboard.press("Enter")
     tab.wait_for_selector("#run .heads text:has-text('size(network.writes)')")
@@ -117,7 +120,7 @@ def test_one_leaves_the_run_shows_a_term_and_runs_another_instance(tab, address)
 def test_the_page_follows_its_file(tab, address, model):
     tab.goto(address)
     model.write_text(LEADER.replace("store.fence", "store.fense", 1), "utf-8")
-    tab.wait_for_selector("#refusal:has-text('fense')")
+    tab.wait_for_selector("#error:has-text('fense')")
     model.write_text(LEADER, "utf-8")
     tab.wait_for_selector("aside h2:has-text('Step 4')")
 
@@ -128,5 +131,5 @@ def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, address):
     assert tab.locator("article").count() == 1 + len(corpus.ALL)
     tab.click("article:has-text('exactly_once_matrix') >> text='matrix'")
     tab.click('[value="Spark,false,Transactional"]')
-    tab.click("text=Explore this run")
+    tab.click("text=Explore this trace")
     tab.wait_for_selector("h1:has-text('Agree fails after 8 steps')")

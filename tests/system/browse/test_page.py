@@ -92,16 +92,16 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
     assert ["zombie" in row for row in texts("#run .row")] == [n == 4 for n in range(10)]
     assert texts("#run .label")[3:5] == ["send(n1)", "suspect(n1)"]
     # Keys, clicks and the address agree.
-    for key, number in ("Home", 0), ("j", 1), ("End", 9), ("ArrowDown", 9), ("ArrowUp", 8):
+    for key, number in ("Home", 0), ("j", 1), ("End", 9), ("ArrowRight", 9), ("ArrowLeft", 8):
         tab.keyboard.press(key)
         assert is_at(number), key
     assert texts(".values")[0] == "↳ w.token is 1, store.fence is 0"
-    assert "breaks NoLostUpdate" in texts(".offer.on")[0]
+    assert "violates NoLostUpdate" in texts(".offer.on")[0]
     tab.click('#run [data-step="4"]')
     assert is_at(4)
     tab.reload()
     assert is_at(4)
-    # The rule is marked in the file, which stays open.
+    # The action is marked in the file, which stays open.
     tab.click("#file summary")
     assert "fault suspect" in "".join(texts("#file .on"))
     tab.click(".offer.on")
@@ -110,7 +110,7 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
     assert texts("#command code") == [
         f"modelcheck browse {' '.join(FENCED[1:])} NoLostUpdate --at 5"
     ]
-    # With the fence the write is refused.
+    # With the fence the write is rejected.
     assert "Step 8, accept(Write(n1, 1, 1)), cannot be taken" in texts("#others")[0]
     assert "refuse(Write(n1, 1, 1)) happens instead" in texts("#others")[0]
     assert len(texts("#others .message .bar")) == 1
@@ -119,7 +119,8 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
     assert {each.partition("#")[0] for each in requests} == {address}
     pairs = tab.evaluate(COLOUR_PAIRS)
     assert min(contrast(*pair) for pair in pairs) >= 4.5
-    assert (pairs[0][1] == [255, 255, 255]) == (scheme == "light")
+    paper = tab.evaluate("getComputedStyle(document.body).backgroundColor")
+    assert (paper == "rgb(255, 255, 255)") == (scheme == "light")
 
 
 @pytest.mark.parametrize("scheme", [0, 1])
@@ -144,7 +145,7 @@ def test_after_the_last_step_of_a_loop_comes_its_first(tab, written):
     tab.goto(written("trace", "detect/ct_consensus", "never_calm").as_uri())
     assert "fair to " in tab.text_content(".finding")
     assert "trust (fair)" in tab.text_content("#others")
-    tab.keyboard.press("ArrowDown")
+    tab.keyboard.press("ArrowRight")
     assert tab.text_content("aside nav h2") == "Step 3 suspect(2)"
 
 
@@ -184,9 +185,9 @@ def test_a_hostile_model_harms_nothing(tab, written):
     tab.set_viewport_size({"width": 800, "height": 900})
     tab.goto(page.as_uri())
     tab.click("#file summary")
-    tab.keyboard.press("ArrowUp")
+    tab.keyboard.press("ArrowLeft")
     assert tab.text_content("aside nav h2").startswith("Step 399 ")
-    assert "</script><script>alert(1)</script>" in tab.text_content("header")
+    assert "</script><script>alert(1)</script>" in tab.text_content("#about")
     assert "\u202e" not in tab.text_content("main")
     assert (tab.locator("script").count(), tab.locator("img").count()) == (2, 0)
     assert tab.locator("#run .heads .head").count() >= 60

@@ -118,7 +118,7 @@ def test_browse_and_the_reference_engine_stop_at_the_constraint(bound: int, step
     by_hand = stepper.follow(trace.states[0], ["up", "up", "up"])
     assert len(by_hand.steps) == steps
     possible, stopped, _ = stepper.possible(by_hand.states[-1], 10)
-    assert not possible and all("violates the constraint" in each["says"] for each in stopped)
+    assert not possible and all("violates the constraint" in each["detail"] for each in stopped)
 
     difference = compared(free.model, trace, cut)
     assert (difference is None) == (steps == 2)

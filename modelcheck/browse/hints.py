@@ -1,0 +1,25 @@
+"""Example inputs for the fields of the page, taken from the model that is being browsed."""
+
+from __future__ import annotations
+
+from modelcheck.model.model import Model
+from modelcheck.report import words
+from modelcheck.report.trace.cells import lanes
+
+
+def hints(model: Model) -> dict[str, str]:
+    """Return a valid example for the fields `set`, `faults` and `show`; "" if there is none."""
+    sizes = [(name, value) for name, value in model.settings if name[0].isupper()]
+    faults = (f"{action.name} = 1" for action in model.actions if action.fault)
+    # A lane such as `Process 2` has no name that an expression could use.
+    variables = (
+        f"{lane.head}.{slot.variable.name}"
+        for lane in lanes(model)
+        if lane.head.isidentifier()
+        for slot in lane.slots
+    )
+    return {
+        "set": words.settings(sizes[:1]),
+        "faults": next(faults, ""),
+        "show": next(variables, ""),
+    }

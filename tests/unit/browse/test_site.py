@@ -1,0 +1,45 @@
+"""The list of files and the hints of `modelcheck browse` agree with the resolved files."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api, shipped
+from modelcheck.browse.hints import hints
+from modelcheck.browse.outline import outline
+from modelcheck.browse.site import Site
+from modelcheck.model.model import ExpectHolds
+from modelcheck.text import prose
+from tests import corpus
+
+
+def test_the_list_of_files_loads_no_file(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delattr(api, "load_file")
+    monkeypatch.delattr(api, "load_source")
+    page = Site(shipped.protocols(), api.check).answer("", "")
+    assert "fencing/fenced_leader" in page and "read_before_fence" in page
+
+
+def test_a_missing_file_is_listed_with_its_error(tmp_path: Path) -> None:
+    entry = outline("gone", tmp_path / "gone.model")
+    assert entry["about"].startswith("error: ") and not entry["checks"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
+def test_the_outline_is_right_and_the_hints_are_accepted(path: Path) -> None:
+    file = api.load(path)
+    entry = outline(path.stem, path)
+    assert entry["about"] == prose(file.about)
+    assert entry["matrix"] == bool(file.axes())
+    assert [(check, expects == "holds") for check, expects in entry["checks"]] == [
+        (each.name, each.expectations == (ExpectHolds(),)) for each in file.checks
+    ]
+
+    check = file.checks[0].name
+    examples = hints(file[check].model)
+    settings = [tuple(examples["set"].split(" = ", 1))] if examples["set"] else []
+    shown = [examples["show"]] if examples["show"] else []
+    file.instance(check, settings, examples["faults"] or None, shown)
