@@ -24,7 +24,7 @@ from modelcheck.report import matrix as tables
 from modelcheck.report import words
 from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.trace.cells import lanes
-from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import page_svgs, svg
 from modelcheck.results.matrix import Cell, Matrix
@@ -155,7 +155,9 @@ def _others(
                 "settings": ", ".join(differing),
                 "expects": ", ".join(map(words.expectation, info.expectations)),
                 "detail": " ".join(sentences),
-                "svgs": page_svgs(picture_of(other.model, run)) if rows < _COMPARED_ROWS else [],
+                "svgs": page_svgs(drawn_picture_of(other.model, run))
+                if rows < _COMPARED_ROWS
+                else [],
             }
             rows += len(run.states)
 

@@ -34,7 +34,7 @@ from modelcheck.model.values import State, show
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report import snippet, summary, words
 from modelcheck.report.finding_picture import picture_of_finding
-from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.results.matrix import Matrix
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.trace import Trace
@@ -140,7 +140,9 @@ class Site:
             result = stepper.finding(trace)
         live["start"] = _initial_choices(stepper, trace.states[0])
         picture = (
-            picture_of_finding(check.model, result) if result else picture_of(check.model, trace)
+            picture_of_finding(check.model, result)
+            if result
+            else drawn_picture_of(check.model, trace)
         )
         document = run_document(file, check, trace, picture, as_written)
         return document if result or not title else {**document, "title": title}

@@ -14,7 +14,7 @@ from modelcheck.report.fair_loop import fair_loop
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.snippet import Mark
 from modelcheck.report.trace import timeline
-from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Column, Finding, Operation, Picture, SourceLine
 from modelcheck.report.violation import abstract_of, explained, timeline_of
 from modelcheck.results.outcome import VIOLATED, PropertyResult
@@ -31,7 +31,7 @@ def picture_of_finding(
     """Build the picture of a property result that has a trace; options are as for `picture_of`."""
     assert result.trace is not None
     abstract = abstract_of(model, result.name)
-    picture = picture_of(model, result.trace, abstract=abstract, full=full, only=only)
+    picture = drawn_picture_of(model, result.trace, abstract=abstract, full=full, only=only)
     operations = tuple(_operations(model, result))
     known = {lane.name for lane in picture.lanes}
     stateless = () if only else dict.fromkeys(o.lane for o in operations if o.lane not in known)

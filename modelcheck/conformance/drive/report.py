@@ -10,7 +10,7 @@ from attrs import asdict, evolve
 from modelcheck.conformance.drive.result import Coverage, DriveResult, FailedRun
 from modelcheck.report import json_output, snippet, words
 from modelcheck.report.status import INDENT, Status, result_line
-from modelcheck.report.trace.picture.build import picture_of
+from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import table
@@ -121,7 +121,7 @@ def picture(result: DriveResult) -> str:
     if failure.false_guard:
         notes.append(failure.false_guard)
     finding = Finding(_headline(failure), True, notes=tuple(map(visible, (*notes, *failure.notes))))
-    drawn = evolve(picture_of(failure.model, failure.trace), finding=finding)
+    drawn = evolve(drawn_picture_of(failure.model, failure.trace), finding=finding)
     return svg(drawn, f"{result.check.model.name}, check {result.check.name}")
 
 

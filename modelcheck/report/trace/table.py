@@ -20,6 +20,8 @@ from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from itertools import accumulate, zip_longest
 
+from attrs import evolve
+
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.report.trace.cells import Cell
@@ -59,7 +61,8 @@ def table(
     picture = build()
     best = lay_out(picture)
     if picture.fields:
-        named = lay_out(build(field_names=True))
+        # The notes below the table quote a message as the steps do, without field names.
+        named = lay_out(evolve(build(field_names=True), messages=picture.messages))
         if best.is_table:
             fits = named.is_table and len(named.lines) <= len(best.lines)
         else:  # a list stays readable if a few more of its lines wrap

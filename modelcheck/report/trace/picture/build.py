@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import partial
 
 from attrs import evolve
 
@@ -25,6 +26,8 @@ from modelcheck.results.trace import Trace
 from modelcheck.text import visible
 
 MOST_STEPS = 1000
+LONGEST_WITH_NAMES = 72
+"""The most characters that field names may give a text: about three lines of a lane in SVG."""
 
 
 def picture_of(
@@ -45,7 +48,7 @@ def picture_of(
     most      if the trace has more steps, its middle is left out, and messages and reads are not
               analysed
     field_names
-              whether the cells show records with their field names; the steps never do
+              whether cells, messages and reads show the field names of records; steps never do
     """
     model, trace = with_proof_variables(model, trace)
     shown = [(lane, trace.states) for lane in chosen(lanes(model), only)]
@@ -71,7 +74,38 @@ def picture_of(
         initial[name] = rows[0].named[name]
     legend = _fields(model, rows, field_names)
     picture = Picture(tuple(columns), tuple(rows), trace.loop, initial, legend)
-    return picture if gap else _with_causes(picture, Run(model, trace))
+    return picture if gap else _with_causes(picture, Run(model, trace), field_names)
+
+
+def drawn_picture_of(
+    model: Model,
+    trace: Trace,
+    *,
+    abstract: Model | None = None,
+    full: bool = False,
+    only: Collection[str] = (),
+) -> Picture:
+    """Build the `Picture` for SVG or Mermaid, with the field names of records if they fit.
+
+    Either all records have their field names or none has; the legend then lists them. The options
+    are those of `picture_of`. Cost: up to two calls of it.
+    """
+    build = partial(picture_of, model, trace, abstract=abstract, full=full, only=only)
+    plain = build()
+    if not plain.fields:
+        return plain
+    named = build(field_names=True)
+    lengthened = _values_shown(named) - _values_shown(plain)
+    return named if all(len(text) <= LONGEST_WITH_NAMES for text in lengthened) else plain
+
+
+def _values_shown(picture: Picture) -> set[str]:
+    """Return the texts in a picture that may contain records, except for the steps."""
+    texts = {message.text for message in picture.messages} | set(picture.initial.values())
+    for row in picture.rows[1:]:
+        texts.update(line for cell in row.cells.values() for line in cell)
+        texts.update(read.text for read in row.reads)
+    return texts
 
 
 def _row(
@@ -112,13 +146,13 @@ def _add_term(
         before = value
 
 
-def _with_causes(picture: Picture, run: Run) -> Picture:
-    messages = with_lateness(run, messages_of(run))
+def _with_causes(picture: Picture, run: Run, field_names: bool) -> Picture:
+    messages = with_lateness(run, messages_of(run, field_names))
     rows = list(picture.rows)
     for number, epochs in enumerate(run.epochs):
         rows[number] = evolve(rows[number], epochs=epochs)
     for number, act in run.acts.items():
-        reads = readings_of(run, number, messages)
+        reads = readings_of(run, number, messages, field_names)
         rows[number] = evolve(rows[number], actor=act.actor, reads=reads)
     zombies = zombies_of(run, messages)
     return evolve(picture, rows=tuple(rows), epoch=run.epoch, messages=messages, zombies=zombies)

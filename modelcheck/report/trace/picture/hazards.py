@@ -104,14 +104,16 @@ def _superseded(run: Run, lane: str, number: int) -> int | None:
     return newer and (_struck(run, lane, held[0], newer) or newer)
 
 
-def readings_of(run: Run, number: int, messages: Sequence[Message]) -> tuple[Reading, ...]:
+def readings_of(
+    run: Run, number: int, messages: Sequence[Message], field_names: bool
+) -> tuple[Reading, ...]:
     """Return what the updates of a step read from other lanes that the step does not change."""
     act = run.acts[number]
     state = run.states[number]
     return tuple(
         Reading(
             lane,
-            ", ".join(slot.named(state) for slot in slots),
+            ", ".join(evolve(slot, field_names=field_names).named(state) for slot in slots),
             *_staleness(run, number, lane, slots, messages),
         )
         for lane, slots in act.used.items()

@@ -21,13 +21,15 @@ from modelcheck.text import visible
 class Content(NamedTuple):
     """A message stored in a channel, with its location and display text.
 
-    members  the lanes that the message or its mailbox names
-    bare     true if the message consists only of such a name
+    text_with_fields  like `text`, but records have their field names
+    members           the lanes that the message or its mailbox names
+    bare              true if the message consists only of such a name
     """
 
     box: Mailbox
     value: Value
     text: str
+    text_with_fields: str
     members: tuple[str, ...]
     epoch: int
     bare: bool = False
@@ -49,9 +51,12 @@ class _Flight:
     receivers: set[str]
 
 
-def messages_of(run: Run) -> list[tuple[Message, Content]]:
-    """Return the arrows of all messages in a trace with their contents, in order of sending."""
-    arrows = sorted(_arrows(run), key=lambda arrow: arrow[0].sent)
+def messages_of(run: Run, field_names: bool) -> list[tuple[Message, Content]]:
+    """Return the arrows of all messages in a trace with their contents, in order of sending.
+
+    field_names  whether the arrows show records with their field names
+    """
+    arrows = sorted(_arrows(run, field_names), key=lambda arrow: arrow[0].sent)
     # If one message of a variable names a third party, somebody sends them all in its name.
     on_behalf = {
         content.box.variable
@@ -64,14 +69,13 @@ def messages_of(run: Run) -> list[tuple[Message, Content]]:
     return [(_addressed(run, arrow, c, c.box.variable in on_behalf), c) for arrow, c in arrows]
 
 
-def _arrows(run: Run) -> Iterator[tuple[Message, Content]]:
+def _arrows(run: Run, field_names: bool) -> Iterator[tuple[Message, Content]]:
     """Yield each message's arrows, from the sending step's actor to the receiving step's actor."""
     flying: dict[Content, list[_Flight]] = {}
 
     def sent(content: Content, flight: _Flight) -> Message:
-        return Message(
-            content.text, run.acts[flight.sent].actor if flight.sent else None, flight.sent
-        )
+        text = content.text_with_fields if field_names else content.text
+        return Message(text, run.acts[flight.sent].actor if flight.sent else None, flight.sent)
 
     for number, state in enumerate(run.states):
         now = Counter(_contents(run, state))
@@ -158,13 +162,15 @@ def _inside(
                 yield from _inside(run, below, inner, part, (*members, *run.members(key, at)))
         case Set(of) | Bag(of) | Seq(of) | Option(of), tuple():
             for each in value:
-                text = visible(show(of, each))
                 record = isinstance(of, Union) and not of.is_enum
-                text = text if record else f"{name} {text}"
+                prefix = "" if record else f"{name} "
+                text = prefix + visible(show(of, each))
+                with_fields = prefix + visible(show(of, each, field_names=True))
                 named = tuple(dict.fromkeys((*members, *run.members(of, each))))
                 bare = len(named) == 1 and not members and not record
-                yield Content(box, each, text, named, epoch_in(run.epoch, of, each), bare)
+                epoch = epoch_in(run.epoch, of, each)
+                yield Content(box, each, text, with_fields, named, epoch, bare)
         case Bool(), True:
-            yield Content(box, value, name, members, 0)
+            yield Content(box, value, name, name, members, 0)
         case _:
             pass

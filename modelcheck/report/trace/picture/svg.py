@@ -81,7 +81,7 @@ class _Drawing:
     """An SVG under construction, with elements in painting order; the first row is at y = 0."""
 
     def __init__(self, picture: Picture, widest: int, fold: bool) -> None:
-        for letters in (26, 20, 15):
+        for letters in (34, 26, 20, 15):
             self.at = Layout(picture, letters, fold=fold)
             if self.at.right <= widest:
                 break
