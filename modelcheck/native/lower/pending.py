@@ -48,7 +48,7 @@ class SearchAddresses:
 def pending_layout(layout: Layout) -> Layout:
     """Return the state layout extended with the pending bit, placed after all other bits."""
     end = max((entry.offset + entry.bits for entry in layout.entries), default=0)
-    pending = Entry("owed", Range(0, 1), end, 1, None)
+    pending = Entry("pending", Range(0, 1), end, 1, None)
     return Layout((*layout.entries, pending), end + 1, max(layout.words, end // WORD + 1))
 
 
@@ -59,7 +59,7 @@ def lower_pending(
 
     The product's only property is violated in target states whose pending bit is set.
     """
-    target = Invariant("owed", (Truth(True),))
+    target = Invariant("pending", (Truth(True),))
     c = context_of(evolve(model, properties=(target,)), level, symmetry, detailed=detailed)
     c.layout = pending_layout(c.layout)
     offset = c.layout.entries[-1].offset

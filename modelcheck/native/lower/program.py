@@ -231,7 +231,7 @@ def check_property(
 ) -> None:
     """Emit code that reports if a state violates an invariant or satisfies a `reachable`."""
     f = c.f
-    end, hit = f.label("judged"), f.label("hit")
+    end, hit = f.label("checked"), f.label("hit")
     fail = _check_failure_handler(c, record.STATE_PROPERTY, number, end, unclear=True)
     scope = Scope(state, names or {}, fail)
     if isinstance(each, Invariant):

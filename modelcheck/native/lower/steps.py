@@ -479,7 +479,7 @@ class _Writer:
                 if name is not None:
                     names.append(name)
                     passed.append(retype(c, value, binder.type))
-        end = f.label("judged")
+        end = f.label("checked")
         if each.reads_result:
             assert result is not None
             names.append("result")
