@@ -124,21 +124,21 @@ def test_what_is_said():
     assert (
         "\n".join(needs(needed(DOOR)))
         == """\
-            Enters holds thanks to fairness:
-              swing  needed: without it livelocks, stuck after 1 step
-              enter  strong fairness needed: with weak fairness it livelocks, looping after 1 step
-              rest   not needed
-            Rests holds thanks to fairness:
-              swing  not needed
-              enter  not needed
-              rest   weak fairness is enough: without it livelocks, looping after 2 steps
-            Swings holds without fairness:
-              swing  not needed
-              enter  not needed
-              rest   not needed"""
+      Enters holds thanks to fairness:
+        swing  needed: without it livelocks, stuck after 1 step
+        enter  strong fairness needed: with weak fairness it livelocks, looping after 1 step
+        rest   not needed
+      Rests holds thanks to fairness:
+        swing  not needed
+        enter  not needed
+        rest   weak fairness is enough: without it livelocks, looping after 2 steps
+      Swings holds without fairness:
+        swing  not needed
+        enter  not needed
+        rest   not needed"""
     )
     assert needs(needed(TWO))[0] == (
-        "            Lights needs no single `fair` mark, "
+        "      Lights needs no single `fair` mark, "
         "but without any of them it livelocks, stuck:"
     )
 

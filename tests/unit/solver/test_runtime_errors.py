@@ -287,4 +287,4 @@ def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> Non
     text = file("", "", method=method).replace("v.on or not v.on", "v.on")
     result = proved(text.replace("action flip\n", "action flip\n  when v.on\n"))
     assert result.alive is None and result.status is ProofStatus.VIOLATED
-    assert "says nothing" not in proof.report(result)
+    assert "may be vacuous" not in " ".join(proof.report(result).split())

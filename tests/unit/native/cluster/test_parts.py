@@ -477,7 +477,7 @@ def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
 def test_progress_and_statistics_tell_of_the_machines() -> None:
     seen = Machines(3, 96, "node-3", 150 << 30, 200 << 30, 1.2, 4000, 0.07, 2.5)
     line = terminal._counts(Snapshot(3_000_000, 0, 9, 0, 0, 0, 10, machines=seen))
-    assert line == {"depth": "9", "fullest": "node-3 75%", "room for": "4.0M", "waiting": "7%"}
+    assert line == {"depth": "9", "fullest": "node-3 75%", "capacity": "4.0M", "waiting": "7%"}
     outcome = api.check(two_phase("n4"), cluster=InProcess(3, threads=2), hand_over=1)
     assert "3 machines with 6 threads" in "".join(summary.measured(outcome))
     assert json_output.check(outcome)["stats"]["machines"]["sent"] == machines(outcome).sent
