@@ -128,7 +128,7 @@ SEEDED = {
         "Voting",
         5,
         ACCEPTORS,
-        "votes={Vote(0, v1)}",
+        "votes={Vote(bal=0, val=v1)}",
     ),
     "another member": Seeded(
         WRONG_MAPPING,
