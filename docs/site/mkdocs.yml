@@ -53,6 +53,7 @@ nav:
       - The native engine: docs/explanation/engine.md
       - Symmetry reduction: docs/explanation/symmetry.md
       - Benchmarks: benchmarks/README.md
+      - What each feature costs: benchmarks/costs.md
       - The source: docs/explanation/reading.md
       - Contributing: CONTRIBUTING.md
       - Security: SECURITY.md
