@@ -120,7 +120,7 @@ OBJECTS = (
         [*_READS, *_WRITES, *_CAS], {"read": DIGITS, "cas": (False, True)},
     ),
     _object(
-        "Queue", "queue", f"Value = Digit, ROOM = {ROOM}", _queue, [],
+        "Queue", "queue", f"Value = Digit, CAPACITY = {ROOM}", _queue, [],
         [*_each("enqueue", (1,), (2,), (3,)), *_each("dequeue", (), (), ())], {"dequeue": _MAYBE},
     ),
     _object(
@@ -138,7 +138,7 @@ OBJECTS = (
         [("next", ()), ("read", ())], {"next": _NUMBERS, "read": _NUMBERS},
     ),
     _object(
-        "Log", "log", f"Value = Digit, ROOM = {ROOM}", _log, [],
+        "Log", "log", f"Value = Digit, CAPACITY = {ROOM}", _log, [],
         [*_each("append", (0,), (1,)), *_POSITIONS, ("length", ())],
         {"append": (1, 2, 3, 4), "read": _MAYBE, "length": _NUMBERS},
     ),
