@@ -32,6 +32,9 @@ if TYPE_CHECKING:
         drive_async,
     )
     from modelcheck.conformance.drive.result import DriveResult
+    from modelcheck.conformance.histories.checker import check_history
+    from modelcheck.conformance.histories.report import describe_history
+    from modelcheck.conformance.histories.result import HistoryResult
     from modelcheck.conformance.logs.checker import LogProgress, conform
     from modelcheck.conformance.logs.report import describe_logs
     from modelcheck.conformance.logs.result import LogResult
@@ -52,6 +55,7 @@ __all__ = [
     "Diagnostic",
     "DriveResult",
     "File",
+    "HistoryResult",
     "Limits",
     "LogProgress",
     "LogResult",
@@ -75,8 +79,10 @@ __all__ = [
     "Verdict",
     "arguments_as_dict",
     "check",
+    "check_history",
     "conform",
     "describe",
+    "describe_history",
     "describe_logs",
     "describe_trace",
     "drive",
@@ -115,6 +121,9 @@ _HOME = {
     "describe": "modelcheck.api.readable",
     "describe_trace": "modelcheck.api.readable",
     "state_as_dict": "modelcheck.api.readable",
+    "check_history": "modelcheck.conformance.histories.checker",
+    "describe_history": "modelcheck.conformance.histories.report",
+    "HistoryResult": "modelcheck.conformance.histories.result",
     "conform": "modelcheck.conformance.logs.checker",
     "LogProgress": "modelcheck.conformance.logs.checker",
     "LogResult": "modelcheck.conformance.logs.result",

@@ -405,9 +405,16 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
 
 
 @program.command()
-@click.argument("file")
-@click.argument("check")
-@click.argument("logs", nargs=-1, required=True, metavar="LOG...")
+@click.argument("arguments", nargs=-1, required=True, metavar="FILE CHECK LOG...")
+@click.option(
+    "--object", metavar="OBJECT",
+    help="Check histories of calls and returns for linearizability against this object, as in "
+    "'Register(Value = int, first = 0)'. Leave out CHECK, and FILE for an object of the library.",
+)  # fmt: skip
+@click.option(
+    "--svg", type=_OUT, metavar="OUT",
+    help="With --object, write the timeline of the first violation to OUT as a picture.",
+)  # fmt: skip
 @click.option(
     "--unlogged", multiple=True, metavar="ACTIONS",
     help="Let these actions happen without a line in the logs, as in `suspect,crash` or `all`.",
@@ -418,21 +425,57 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
 )  # fmt: skip
 @click.option(
     "--states", type=click.IntRange(min=1), metavar="N",
-    help="Give up if more than N states must be kept in memory at once.  [default: 100,000]",
+    help="Give up if more than N states must be kept in memory at once.  [default: 100,000, "
+    "or 2,000,000 with --object]",
 )  # fmt: skip
 @reports
 @shared("-D", "--without", "--faults", "--seconds", "--color")
-def conform(options: Options, out: Console, file: str, check: str, **given: Any) -> None:
+def conform(
+    options: Options,
+    out: Console,
+    arguments: tuple[str, ...],
+    object: str | None,
+    svg: Path | None,
+    **given: Any,
+) -> None:
     """Check the logs of a real system against a model.
 
     Each LOG has one JSON object per line, such as {"step": "acquire", "args": {"n": "web-3"}}; `-`
     is the standard input. The exit code is 0 if a run of the model explains the logs, 1 if none
     does, 2 if a log is invalid, and 3 if the search was incomplete. See `modelcheck explain logs`.
     """
+    if object is not None:
+        if any(given.values()) or options.settings or options.faults is not None:
+            others = "-D, --without, --faults, --unlogged and --opaque"
+            raise click.UsageError(f"{others} apply to a check, and --object uses none")
+        _conform_object(options, out, object, arguments, svg)
+        return
+    if svg is not None:
+        raise click.UsageError("--svg draws a history, so it needs --object")
+    if len(arguments) < 3:
+        raise click.UsageError("give a model file, one of its checks, and at least one log")
     from modelcheck.commands.conform import check_logs
 
+    file, check, *logs = arguments
     for each in _single(out, file, "`conform` takes a single model file"):
-        check_logs(options, out, each, check, **given)
+        check_logs(options, out, each, check, logs=logs, **given)
+
+
+def _conform_object(
+    options: Options, out: Console, object: str, arguments: tuple[str, ...], svg: Path | None
+) -> None:
+    """Check histories against an object. The first argument may be the file that declares it."""
+    from modelcheck import shipped
+    from modelcheck.commands.conform_history import check_histories
+
+    first, *rest = arguments
+    if not first.endswith(shipped.SUFFIX):
+        check_histories(options, out, object, None, arguments, svg)
+    elif not rest:
+        raise click.UsageError("give at least one history")
+    else:
+        for file in _single(out, first, "`conform` takes a single model file"):
+            check_histories(options, out, object, file, rest, svg)
 
 
 # --- why-not ---------------------------------------------------------------------------

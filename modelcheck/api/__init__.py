@@ -386,7 +386,12 @@ def load_source(source: Source) -> File:
     from modelcheck.parse.stored import parse
 
     allow_deep_recursion()
-    return load_tree(source, parse(source), _read_import)
+    return load_parsed(source, parse(source))
+
+
+def load_parsed(source: Source, parsed: tree.File) -> File:
+    """Resolve a file that is already parsed, reading its imports from disk. Raises SpecError."""
+    return load_tree(source, parsed, _read_import)
 
 
 @_rejecting_long_chains()

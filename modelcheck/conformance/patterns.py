@@ -193,8 +193,8 @@ class SystemNames(Names):
 _Convert: TypeAlias = Callable[[Any], Pattern]
 
 
-class Patterns:
-    """Converts reported data to patterns for one model. All methods raise BadValue.
+class ValuePatterns:
+    """Converts reported data to patterns of given types. All methods raise BadValue.
 
     opaque     the names of the number types whose values become `Opaque`
     on_opaque  is called with each `Opaque` that is created
@@ -202,77 +202,26 @@ class Patterns:
 
     def __init__(
         self,
-        model: Model,
         names: Names | None = None,
         opaque: Iterable[str] = (),
         on_opaque: Callable[[Opaque], None] = lambda _: None,
     ) -> None:
-        self._model = model
         self._names = names or Names()
         self._opaque = frozenset(opaque)
         self._on_opaque = on_opaque
         # Keyed by identity, because equal ranges may belong to differently named types.
         self._converters: dict[int, tuple[Type, _Convert]] = {}
-        self._places: dict[str, tuple[Variable, int | None, _Convert]] = {}
 
     def pattern(self, type_: Type, data: object) -> Pattern:
         """Convert JSON data to a pattern of the given type."""
         return self._converter(type_)(data)
 
-    def arguments(self, action: Action, data: Mapping[str, object]) -> dict[str, Pattern]:
-        """Convert some of an action's arguments, given by the names of its parameters."""
-        given = {}
-        for binder in action.binders:
-            if binder.name in data:
-                given[binder.name] = self._converter(binder.type)(data[binder.name])
-        if len(given) < len(data):
-            name = next(each for each in data if each not in given)
-            known = [binder.name for binder in action.binders]
-            raise unknown_name(f"`{action.name}` has no parameter `{name}`", name, known)
-        return given
-
-    def facts(self, data: Mapping[str, object]) -> list[Fact]:
-        """Convert the values of variables, named as in a trace: `store.fence`, `n1.role`."""
-        facts = []
-        for name, value in data.items():
-            place = self._places.get(name)
-            if place is None:
-                place = self._places[name] = self._place(name)
-            variable, slot, convert = place
-            facts.append(Fact(name, variable.type, variable.position, slot, convert(value)))
-        return facts
-
-    def _place(self, name: str) -> tuple[Variable, int | None, _Convert]:
-        variables = self._model.visible_variables
-        for variable in variables:
-            if variable.owner.key is None and variable.full_name == name:
-                return variable, None, self._converter(variable.type)
-        member, _, last = str(name).rpartition(".")
-        fitting = [v for v in variables if member and v.name == last and v.owner.key is not None]
-        # `Node web-3.role` names the group, which is needed if two groups have a `role`.
-        fitting = [v for v in fitting if member.startswith(f"{v.owner.name} ")] or fitting
-        if len(fitting) > 1:
-            fitting = [v for v in fitting if self._is_model_member(v, member)] or fitting
-        if not fitting:
-            known = [
-                each.full_name if each.owner.key is None else f"{member or 'MEMBER'}.{each.name}"
-                for each in variables
-            ]
-            raise unknown_name(f"the model has no variable `{name}`", name, known)
-        if len(fitting) > 1:
-            spelled = listing([f"{each.owner.name} {name}" for each in fitting], "or")
-            raise BadValue(f"several groups have a variable `{last}`", f"write {spelled}", name)
-        variable = fitting[0]
-        assert variable.owner.key is not None
-        slot = self._position(variable.owner.key, member.removeprefix(f"{variable.owner.name} "))
-        return variable, slot, self._converter(variable.type)
-
-    def _is_model_member(self, variable: Variable, member: str) -> bool:
-        """Return true if `member` is the model's own name for a member of the variable's group."""
-        key = variable.owner.key
-        if key is None or (isinstance(key, types.Sort) and isinstance(self._names, SystemNames)):
-            return False
-        return any(show(key, each) == member for each in values_of(key))
+    def value(self, type_: Type, data: object) -> Value:
+        """Convert JSON data to a value of the given type; no part of it may be unknown."""
+        pattern: Value = self.pattern(type_, data)
+        if not is_value(pattern):
+            raise BadValue("a part of this value is unknown", "give all of it", data)
+        return pattern
 
     def _position(self, key: Type, data: Any) -> int:
         """Return the position of a map's key or a group's member. JSON has it as a string."""
@@ -424,6 +373,83 @@ class Patterns:
             return Entries({self._position(type_.key, k): item(v) for k, v in data.items()})
 
         return convert
+
+
+class Patterns(ValuePatterns):
+    """Converts the reported arguments and variables of one model to patterns."""
+
+    def __init__(
+        self,
+        model: Model,
+        names: Names | None = None,
+        opaque: Iterable[str] = (),
+        on_opaque: Callable[[Opaque], None] = lambda _: None,
+    ) -> None:
+        super().__init__(names, opaque, on_opaque)
+        self._model = model
+        self._places: dict[str, tuple[Variable, int | None, _Convert]] = {}
+
+    def arguments(self, action: Action, data: Mapping[str, object]) -> dict[str, Pattern]:
+        """Convert some of an action's arguments, given by the names of its parameters."""
+        given = {}
+        for binder in action.binders:
+            if binder.name in data:
+                given[binder.name] = self._converter(binder.type)(data[binder.name])
+        if len(given) < len(data):
+            name = next(each for each in data if each not in given)
+            known = [binder.name for binder in action.binders]
+            raise unknown_name(f"`{action.name}` has no parameter `{name}`", name, known)
+        return given
+
+    def facts(self, data: Mapping[str, object]) -> list[Fact]:
+        """Convert the values of variables, named as in a trace: `store.fence`, `n1.role`."""
+        facts = []
+        for name, value in data.items():
+            place = self._places.get(name)
+            if place is None:
+                place = self._places[name] = self._place(name)
+            variable, slot, convert = place
+            facts.append(Fact(name, variable.type, variable.position, slot, convert(value)))
+        return facts
+
+    def _place(self, name: str) -> tuple[Variable, int | None, _Convert]:
+        variables = self._model.visible_variables
+        for variable in variables:
+            if variable.owner.key is None and variable.full_name == name:
+                return variable, None, self._converter(variable.type)
+        member, _, last = str(name).rpartition(".")
+        fitting = [v for v in variables if member and v.name == last and v.owner.key is not None]
+        # `Node web-3.role` names the group, which is needed if two groups have a `role`.
+        fitting = [v for v in fitting if member.startswith(f"{v.owner.name} ")] or fitting
+        if len(fitting) > 1:
+            fitting = [v for v in fitting if self._is_model_member(v, member)] or fitting
+        if not fitting:
+            known = [
+                each.full_name if each.owner.key is None else f"{member or 'MEMBER'}.{each.name}"
+                for each in variables
+            ]
+            raise unknown_name(f"the model has no variable `{name}`", name, known)
+        if len(fitting) > 1:
+            spelled = listing([f"{each.owner.name} {name}" for each in fitting], "or")
+            raise BadValue(f"several groups have a variable `{last}`", f"write {spelled}", name)
+        variable = fitting[0]
+        assert variable.owner.key is not None
+        slot = self._position(variable.owner.key, member.removeprefix(f"{variable.owner.name} "))
+        return variable, slot, self._converter(variable.type)
+
+    def _is_model_member(self, variable: Variable, member: str) -> bool:
+        """Return true if `member` is the model's own name for a member of the variable's group."""
+        key = variable.owner.key
+        if key is None or (isinstance(key, types.Sort) and isinstance(self._names, SystemNames)):
+            return False
+        return any(show(key, each) == member for each in values_of(key))
+
+
+def is_value(pattern: Pattern) -> bool:
+    """Return true if a pattern is a plain value, without unknown or opaque parts."""
+    if isinstance(pattern, tuple):
+        return all(map(is_value, pattern))
+    return not isinstance(pattern, _Wildcard | Entries)
 
 
 def _complete(pattern: Pattern, data: object) -> Any:

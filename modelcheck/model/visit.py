@@ -80,6 +80,11 @@ def read_in(part: object) -> str | None:
     return next((each.variable.name for each in reads), None)
 
 
+def parameter_in(part: object) -> str | None:
+    """Return the name of the first parameter without a value that `part` depends on, or None."""
+    return next((each.name for each in _open_parts(part) if isinstance(each, Parameter)), None)
+
+
 def _open_parts(part: Any) -> Iterator[Parameter | Sort | Read]:
     match part:
         case Parameter() | Sort(_, None) | Read():

@@ -98,7 +98,7 @@ class EventParser:
             if not isinstance(maybe, bool):
                 raise BadValue("`maybe` is not a Boolean", "write true or false", maybe)
             field = "time"
-            begin, end = _interval(data[field]) if field in data else (-math.inf, math.inf)
+            begin, end = time_interval(data[field]) if field in data else (-math.inf, math.inf)
         except KeyOutOfRange as error:
             raise EventBeyondBounds(line, error) from None
         except BadValue as error:
@@ -127,7 +127,8 @@ def _object(data: Mapping[str, Any], field: str) -> Mapping[str, Any]:
     return value
 
 
-def _interval(time: Any) -> tuple[float, float]:
+def time_interval(time: Any) -> tuple[float, float]:
+    """Convert the `time` of a line, a number or two, to an interval. Raises BadValue."""
     bounds = time if isinstance(time, list) else [time, time]
     if len(bounds) == 2:
         begin, end = bounds

@@ -3,7 +3,7 @@
     step     1         3              6  7              10
     Writer   [ write(1) -------------------------------- ...
     Alice              [ read(): 1 ---]
-    Bob                                  [ read(): 0 ---]  no place
+    Bob                                  [ read(): 0 ---]  no valid order
 
 A bracket opens at a call and closes at a return; `x` is where an operation was
 abandoned, and `...` follows one that is open. A line that is too wide becomes a
@@ -12,7 +12,7 @@ list of calls and returns.
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Literal
 
 from modelcheck.diagnose.timeline import Interval, Timeline
 from modelcheck.histories.numbering import show_caller
@@ -24,12 +24,17 @@ _MOST_SHOWN = 4
 NO_PLACE = "no valid order"
 
 
-def time_line(line: Timeline, width: int) -> str:
-    """Format a history as a text timeline, or as a list of events if it exceeds `width`."""
-    drawn = _drawn(line)
-    if max(map(len, drawn)) <= width:
-        return "\n".join(drawn)
-    return "\n".join(_listed(line))
+def time_line(line: Timeline, width: int, unit: Literal["step", "line"] = "step") -> str:
+    """Format a history as a text timeline, or as a list of events if it exceeds `width`.
+
+    unit  what the numbers of the events count: the steps of a trace, or the lines of a file
+    """
+    return "\n".join(_drawn(line, unit) if fits(line, width) else _listed(line))
+
+
+def fits(line: Timeline, width: int) -> bool:
+    """Return true if a history can be drawn as a timeline in `width` columns."""
+    return max(map(len, _drawn(line, "step"))) <= width
 
 
 def why_unplaced(line: Timeline) -> list[str]:
@@ -38,7 +43,7 @@ def why_unplaced(line: Timeline) -> list[str]:
     if unplaced is None:
         return []
     interval = line.intervals[unplaced.interval]
-    who = f"{_caller(line, interval.caller)}'s `{_call(interval)}`"
+    who = f"{caller_name(line, interval.caller)}'s `{_call(interval)}`"
     came = f"returns {_answer(interval)}" if interval.answer else "returns"
     if not unplaced.possible:
         could = "it has not taken effect in any valid order"
@@ -58,7 +63,7 @@ def record(line: Timeline) -> list[dict[str, Any]]:
     unplaced = None if line.unplaced is None else line.unplaced.interval
     return [
         {
-            "caller": _caller(line, each.caller),
+            "caller": caller_name(line, each.caller),
             "operation": each.operation.name,
             "arguments": {
                 name: show(type_, value)
@@ -79,7 +84,8 @@ def record(line: Timeline) -> list[dict[str, Any]]:
 # --- words ---------------------------------------------------------------------------
 
 
-def _caller(line: Timeline, caller: Caller) -> str:
+def caller_name(line: Timeline, caller: Caller) -> str:
+    """Format the name of a caller, with control characters escaped."""
     return visible(show_caller(line.callers[caller.kind], caller))
 
 
@@ -94,7 +100,8 @@ def _answer(interval: Interval) -> str:
     return visible(show(interval.answer_type, interval.answer[0]))
 
 
-def _label(interval: Interval) -> str:
+def label(interval: Interval) -> str:
+    """Format an operation with its result, if it has one: `read(): 1`."""
     return f"{_call(interval)}: {_answer(interval)}" if interval.answer else _call(interval)
 
 
@@ -113,27 +120,27 @@ def _either(words: list[str]) -> str:
 # --- drawn ---------------------------------------------------------------------------
 
 
-def _drawn(line: Timeline) -> list[str]:
-    columns, edge = _columns(line)
+def _drawn(line: Timeline, unit: str) -> list[str]:
+    columns, edge = event_columns(line)
     # Types in the order of their first calls: their numbers depend on who has searched.
     kinds = [each.caller.kind for each in line.intervals]
     callers = sorted({e.caller for e in line.intervals}, key=lambda c: (kinds.index(c.kind), c))
-    names = {caller: _caller(line, caller) for caller in callers}
-    head = max(len("step"), *map(len, names.values())) + 2
+    names = {caller: caller_name(line, caller) for caller in callers}
+    head = max(len(unit), *map(len, names.values())) + 2
     rows = {caller: [" "] * edge for caller in callers}
     ends = dict.fromkeys(callers, "")
     for number, each in enumerate(line.intervals):
         row = rows[each.caller]
         begin = columns[each.begin]
         stop = edge if each.end is None else columns[each.end]
-        row[begin:stop] = f"[ {_label(each)} ".ljust(stop - begin, "-")
+        row[begin:stop] = f"[ {label(each)} ".ljust(stop - begin, "-")
         if each.end is None:
             ends[each.caller] = " ..."
         else:
             row[stop] = "x" if each.abandoned else "]"
         if line.unplaced is not None and number == line.unplaced.interval:
             ends[each.caller] = f"  {NO_PLACE}"
-    lines = ["step".ljust(head) + _steps(line, columns, edge)]
+    lines = [unit.ljust(head) + _steps(line, columns, edge)]
     lines += [names[c].ljust(head) + "".join(rows[c]).rstrip() + ends[c] for c in callers]
     return [each.rstrip() for each in lines]
 
@@ -149,16 +156,16 @@ def _events(line: Timeline) -> list[tuple[int, int, Interval, bool]]:
     return sorted(events, key=lambda event: event[0])
 
 
-def _columns(line: Timeline) -> tuple[dict[int, int], int]:
+def event_columns(line: Timeline) -> tuple[dict[int, int], int]:
     """Return the column of each event, leaving space for labels and numbers, and the right edge."""
     columns: dict[int, int] = {}
     at = edge = 0
     for position, step, interval, is_call in _events(line):
         if not is_call:
-            at = max(at, columns[interval.begin] + len(_label(interval)) + 4)
+            at = max(at, columns[interval.begin] + len(label(interval)) + 4)
         columns[position] = at
         if is_call and interval.end is None:
-            edge = max(edge, at + len(_label(interval)) + 4)
+            edge = max(edge, at + len(label(interval)) + 4)
         edge = max(edge, at + 1)
         at += len(str(step)) + 1
     return columns, edge
@@ -181,7 +188,7 @@ def _steps(line: Timeline, columns: dict[int, int], edge: int) -> str:
 def _listed(line: Timeline) -> list[str]:
     lines = []
     for position, step, each, is_call in _events(line):
-        who = _caller(line, each.caller)
+        who = caller_name(line, each.caller)
         what = _call(each)
         if is_call:
             text = f"{who} calls {what}"

@@ -1,0 +1,1 @@
+"""Checks recorded histories of calls and returns for linearizability."""

@@ -1,0 +1,186 @@
+"""Checks recorded histories from start to end: reading, splitting by key, and the verdict."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+
+from modelcheck import api
+from modelcheck.conformance.histories.objects import load_object
+from modelcheck.conformance.histories.operations import Operation
+from modelcheck.conformance.histories.reading import Recording, read_history
+from modelcheck.conformance.histories.result import HistoryResult, HistoryVerdict, Violation
+from modelcheck.conformance.histories.search import Search
+from modelcheck.conformance.json_lines import JsonLines
+from modelcheck.conformance.patterns import SystemNames, ValuePatterns
+from modelcheck.diagnostics import Diagnostic, SpecError, listing
+from modelcheck.histories.sequential import Effects
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.events import Answer
+from modelcheck.model.failure import Failure
+from modelcheck.model.limits import Limits, Stop, StopReason
+from modelcheck.model.model import Linearizable
+from modelcheck.model.stopping import OutOfTime, stopping_when
+from modelcheck.model.values import State
+
+MAX_STATES = 2_000_000
+"""The default limit on the nodes of the search for one key. They take about 600 MB."""
+
+Progress = Callable[[tuple[str, int, int | None]], object]
+
+
+def check_history(
+    object: str,
+    logs: str | os.PathLike[str] | Iterable[str | os.PathLike[str]],
+    *,
+    file: api.File | str | os.PathLike[str] | None = None,
+    limits: Limits | None = None,
+) -> HistoryResult:
+    """Check whether a recorded history of calls and returns is linearizable.
+
+    object  a sequential object with its arguments: "Register(Value = int, first = 0)"
+    logs    files of JSON lines. Several files must have timestamps, which order their events
+    file    a model file that declares the object or its types; by default the library's object
+    limits  `seconds` for the search, and `states` for each key (default 2,000,000)
+
+    Raises SpecError if the object or a line is invalid, or if no operation returns. The problem is
+    NP-complete (Gibbons and Korach, 1997). The time is linear in the length of the history, and at
+    worst exponential in the number of concurrent and abandoned writes to one key.
+
+    >>> register = "Register(Value = int, first = 0)"
+    >>> check_history(register, "docs/examples/logs/stale_read.jsonl").verdict
+    'not linearizable'
+    """
+    if file is not None and not isinstance(file, api.File):
+        file = api.load(file)
+    paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
+    checker = HistoryChecker(load_object(object, file), limits or Limits())
+    histories = checker.read([os.fspath(each) for each in paths])
+    if len(histories) != 1:
+        headline = f"expected the files of one history, found {len(histories)} histories"
+        advice = "give one file, or several whose events have a `time`"
+        raise SpecError([Diagnostic("unordered-histories", headline, help=(advice,))])
+    return checker.check(histories[0])
+
+
+class HistoryChecker:
+    """Checks histories against one object. They share a cache of its operations' effects."""
+
+    def __init__(self, claim: Linearizable, limits: Limits) -> None:
+        self._claim = claim
+        self._limits = limits
+        self._effects = Effects(claim)
+        self._names = SystemNames()
+
+    def read(self, paths: Sequence[str]) -> list[list[Recording]]:
+        """Read files, and group them into histories. Raises SpecError.
+
+        Files with timestamps form one history. Without timestamps nothing orders the events of
+        different files, so each file is a history of its own.
+        """
+        patterns = ValuePatterns(self._names)
+        recordings = []
+        for path in dict.fromkeys(paths):
+            with JsonLines(path) as log:
+                recordings.append(read_history(log, self._claim.object, patterns))
+        if not any(each.timed for each in recordings):
+            histories = [[each] for each in recordings]
+        else:
+            _require_all(recordings, "time", lambda each: each.timed)
+            if any(each.operations[0].key is not None for each in recordings):
+                _require_all(recordings, "key", lambda each: each.operations[0].key is not None)
+            histories = [recordings]
+        for history in histories:
+            _require_a_return(history)
+        return histories
+
+    def check(self, files: Sequence[Recording], progress: Progress | None = None) -> HistoryResult:
+        """Check one history. If `progress` returns true, the verdict is "undecided"."""
+        started = time.monotonic()
+        operations = [each for file in files for each in file.operations]
+        by_key: dict[str | None, list[Operation]] = defaultdict(list)
+        for each in operations:
+            by_key[each.key].append(each)
+
+        searches: list[Search] = []
+        deadline = Deadline(self._limits.seconds)
+        if progress is not None:
+            total = sum(each.returned is not None for each in operations)
+            deadline = deadline.interrupted_by(
+                lambda: progress(("checking", sum(each.explained for each in searches), total))
+            )
+        violation = None
+        obstacle: Stop | Failure | None = None
+        try:
+            with stopping_when(deadline.is_over):
+                # Linearizability is local (Herlihy and Wing, 1990): each key is checked alone.
+                for history in by_key.values():
+                    searches.append(Search(self._effects, history))
+                    problem = self._problem(searches[-1], history)
+                    if isinstance(problem, Violation):
+                        violation, obstacle = problem, None
+                        break
+                    obstacle = obstacle or problem  # another key may yet have a violation
+        except OutOfTime:
+            obstacle = deadline.reason
+
+        verdict: HistoryVerdict = "linearizable"
+        if violation is not None:
+            verdict = "not linearizable"
+        elif obstacle is not None:
+            verdict = "undecided"
+        return HistoryResult(
+            verdict,
+            self._claim,
+            paths=tuple(each.path for each in files),
+            operations=len(operations),
+            unfinished=sum(each.returned is None for each in operations),
+            keys=len(by_key),
+            skipped=sum(each.skipped for each in files),
+            states=sum(each.nodes for each in searches),
+            seconds=time.monotonic() - started,
+            members=self._names.by_sort(),
+            violation=violation,
+            obstacle=obstacle,
+        )
+
+    def _problem(
+        self, search: Search, history: Sequence[Operation]
+    ) -> Violation | Stop | Failure | None:
+        """Run a search. Return None if it finds a linearization, and otherwise why it does not."""
+        max_nodes = self._limits.states or MAX_STATES
+        is_linearizable = search.run(max_nodes)
+        if is_linearizable:
+            return None
+        if is_linearizable is None:
+            return Stop(StopReason.STATES, max_nodes)
+        if search.failure is not None:
+            return search.failure
+        position, states = search.stuck()
+        possible = set(self._answers(history[position], states))
+        return Violation(tuple(history), position, tuple(sorted(possible)), tuple(sorted(states)))
+
+    def _answers(self, operation: Operation, states: Iterable[State]) -> Iterator[Answer]:
+        for state in states:
+            with suppress(Failed):
+                if effect := self._effects.of(operation.index, operation.arguments, state):
+                    yield effect[1]
+
+
+def _require_all(files: Sequence[Recording], field: str, has: Callable[[Recording], bool]) -> None:
+    if lacking := [each.path for each in files if not has(each)]:
+        headline = f"the events of {listing(lacking[:3])} have no `{field}`, but others do"
+        advice = f"give the events of all files a `{field}`, or none"
+        raise SpecError([Diagnostic("unordered-histories", headline, help=(advice,))])
+
+
+def _require_a_return(files: Sequence[Recording]) -> None:
+    """Reject a history without returns: it is linearizable, but that says nothing."""
+    if all(each.returned is None for file in files for each in file.operations):
+        headline = f"no operation of `{files[0].path}` returns, so there is nothing to check"
+        advice = 'write a line such as {"return": 7, "by": 1} for each return'
+        raise SpecError([Diagnostic("no-events", headline, help=(advice,))])

@@ -1,0 +1,45 @@
+"""The operations of a recorded history, each from its call to its return."""
+
+from __future__ import annotations
+
+from typing import NamedTuple, TypeAlias
+
+from modelcheck.conformance.patterns import Pattern
+from modelcheck.model.values import Value
+
+Time: TypeAlias = int | float
+"""A timestamp, or a line number if the history has no timestamps."""
+
+
+class Event(NamedTuple):
+    """The line of a file that records a call or a return, and when that happened."""
+
+    path: str
+    line: int
+    time: Time
+
+    @property
+    def place(self) -> str:
+        """The file and the line number: `history.jsonl:2`."""
+        return f"{self.path}:{self.line}"
+
+
+class Operation(NamedTuple):
+    """One call of an operation of the object.
+
+    index     the operation's position among those of the object
+    answer    a pattern for what it returned: `(value,)`, or `()` if the operation has no result
+    key       the object that it was called on, as JSON text; None if the history has no keys
+    returned  None if it never returned. It may then take effect at any later time, or never
+    previous  the call of the caller's last operation on this key that returned, if any. That
+              operation takes effect first, even if their timestamps are equal or overlap
+    """
+
+    caller: str
+    index: int
+    arguments: tuple[Value, ...]
+    called: Event
+    key: str | None = None
+    previous: Event | None = None
+    returned: Event | None = None
+    answer: Pattern = ()

@@ -1,0 +1,197 @@
+"""Reads a file of calls and returns, and pairs them into operations.
+
+{"call": "cas", "args": [1, 2], "by": 3}
+{"return": true, "by": 3}
+{"abandon": 3}
+"""
+
+from __future__ import annotations
+
+import json
+from typing import Any, NamedTuple
+
+from modelcheck.conformance.histories.operations import Event, Operation, Time
+from modelcheck.conformance.json_lines import JsonLines, Line
+from modelcheck.conformance.logs.events import invalid_event, time_interval
+from modelcheck.conformance.patterns import BadValue, Pattern, ValuePatterns, unknown_name
+from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.model.model import Operation as Declared
+from modelcheck.model.model import SequentialObject
+from modelcheck.model.values import Value
+from modelcheck.text import plural
+
+_KINDS = ("call", "return", "abandon")
+
+
+class Recording(NamedTuple):
+    """The operations of one file, in the order of their calls.
+
+    timed    true if its events have timestamps
+    skipped  the number of lines that are no call, return or abandon
+    """
+
+    path: str
+    operations: list[Operation]
+    timed: bool
+    skipped: int
+
+
+def read_history(log: JsonLines, declared: SequentialObject, patterns: ValuePatterns) -> Recording:
+    """Read a whole file. Raises SpecError if a line is invalid or there is no call."""
+    reader = _Reader(declared, patterns)
+    for line in log:
+        try:
+            reader.add(line)
+        except BadValue as error:
+            raise invalid_event(line, error, reader.field) from None
+    if not reader.operations:
+        headline = f"no line of `{log.path}` has a `call`"
+        advice = 'write a line such as {"call": "read", "by": 1} for each call'
+        raise SpecError([Diagnostic("no-events", headline, help=(advice,))])
+    return Recording(log.path, reader.operations, bool(reader.timed), reader.skipped)
+
+
+class _Reader:
+    """The state while reading one file.
+
+    field  the field of the line that is being read, so that an error can point at it
+    timed  whether the events have timestamps; None before the first one
+    """
+
+    def __init__(self, declared: SequentialObject, patterns: ValuePatterns) -> None:
+        self.operations: list[Operation] = []
+        self.skipped = 0
+        self.timed: bool | None = None
+        self.field: str | None = None
+        self._declared = declared
+        self._patterns = patterns
+        self._indices = {each.name: index for index, each in enumerate(declared.operations)}
+        self._open: dict[str, int] = {}
+        self._last_returned: dict[tuple[str, str | None], Event] = {}
+        self._earliest: dict[str, Time] = {}
+
+    def add(self, line: Line) -> None:
+        """Add the event of a line. Raises BadValue."""
+        self.field = None
+        match [each for each in _KINDS if each in line.data]:
+            case ["call"]:
+                self._call(line)
+            case ["return"]:
+                self._return(line)
+            case ["abandon"]:
+                self._abandon(line)
+            case [] if "by" in line.data:
+                # Skipping a misspelt return would leave its result unchecked.
+                help_ = "add one of them, or remove `by` if the line is not an event"
+                raise BadValue("the line has `by`, but no `call`, `return` or `abandon`", help_)
+            case []:
+                self.skipped += 1
+            case [first, second, *_]:
+                raise BadValue(f"the line has both `{first}` and `{second}`", "write two lines")
+
+    def _call(self, line: Line) -> None:
+        caller = self._caller(line, "by")
+        if caller in self._open:
+            called = self.operations[self._open[caller]].called
+            raise BadValue(
+                f"the call by `{caller}` in line {called.line} has not returned",
+                'each caller has one operation at a time; write {"abandon": CALLER} after a '
+                "timeout, and give concurrent calls different callers",
+            )
+        self.field = "call"
+        name = line.data["call"]
+        if not isinstance(name, str) or name not in self._indices:
+            message = f"`{self._declared.name}` has no operation `{name}`"
+            raise unknown_name(message, name, self._indices)
+        index = self._indices[name]
+        arguments = self._arguments(line, self._declared.operations[index])
+        key = self._key(line)
+        if self.operations and (key is None) != (self.operations[0].key is None):
+            raise BadValue("only some calls have a `key`", "give all calls a key, or none")
+        begin, _ = self._interval(line, caller)
+        called = Event(line.path, line.number, begin)
+        previous = self._last_returned.get((caller, key))
+        self._open[caller] = len(self.operations)
+        self.operations.append(Operation(caller, index, arguments, called, key, previous))
+
+    def _return(self, line: Line) -> None:
+        caller = self._caller(line, "by")
+        position = self._close(caller)
+        operation = self.operations[position]
+        if "key" in line.data and self._key(line) != operation.key:
+            raise BadValue("the `key` differs from that of the call", "leave it out of the return")
+        answer = self._answer(line, self._declared.operations[operation.index])
+        _, end = self._interval(line, caller)
+        returned = Event(line.path, line.number, end)
+        self.operations[position] = operation._replace(returned=returned, answer=answer)
+        self._last_returned[caller, operation.key] = operation.called
+
+    def _abandon(self, line: Line) -> None:
+        # As in the language, a caller without an open operation may abandon nothing.
+        self._open.pop(self._caller(line, "abandon"), None)
+
+    def _close(self, caller: str) -> int:
+        if caller not in self._open:
+            help_ = "log the call before its return, with the same `by`"
+            raise BadValue(f"`{caller}` returns, but has no open call", help_)
+        return self._open.pop(caller)
+
+    def _caller(self, line: Line, field: str) -> str:
+        self.field = field
+        caller = line.data.get(field)
+        if type(caller) not in (str, int):
+            help_ = f'name the client or thread: "{field}": 3'
+            raise BadValue(f"`{field}` is missing, or neither a string nor an integer", help_)
+        return str(caller)
+
+    def _key(self, line: Line) -> str | None:
+        self.field = "key"
+        if "key" not in line.data:
+            return None
+        if type(line.data["key"]) not in (str, int):
+            raise BadValue("`key` is neither a string nor an integer", 'write "key": "user-7"')
+        return json.dumps(str(line.data["key"]), ensure_ascii=False)
+
+    def _arguments(self, line: Line, operation: Declared) -> tuple[Value, ...]:
+        self.field = "args"
+        names = [name for name, _ in operation.parameters]
+        given: Any = line.data.get("args", [])
+        if isinstance(given, dict) and sorted(given) == sorted(names):
+            given = [given[name] for name in names]
+        if not isinstance(given, list) or len(given) != len(names):
+            message = f"`{operation.name}` takes {plural(len(names), 'argument')}"
+            raise BadValue(message, f'write "args": [{", ".join(names).upper()}]')
+        types = [type_ for _, type_ in operation.parameters]
+        return tuple(map(self._patterns.value, types, given))
+
+    def _answer(self, line: Line, operation: Declared) -> Pattern:
+        self.field = "return"
+        returned = line.data["return"]
+        if operation.result is not None:
+            return (self._patterns.pattern(operation.result, returned),)
+        if returned is not None:
+            # `false` or an error text probably means that the operation did not take effect.
+            help_ = (
+                'write "return": null if it succeeded and {"abandon": CALLER} if its outcome is '
+                "unknown; leave out a call that certainly failed"
+            )
+            raise BadValue(f"`{operation.name}` has no result", help_, returned)
+        return ()
+
+    def _interval(self, line: Line, caller: str) -> tuple[Time, Time]:
+        """Return the earliest and the latest time at which an event can have happened."""
+        self.field = "time"
+        timed = "time" in line.data
+        if self.timed is None:
+            self.timed = timed
+        if timed != self.timed:
+            raise BadValue("only some events have a `time`", "give all events a time, or none")
+        if not timed:
+            return line.number, line.number
+        begin, end = time_interval(line.data["time"])
+        earliest = max(begin, self._earliest.get(caller, begin))
+        if end < earliest:
+            help_ = "use a monotonic clock, and keep each caller's lines in order"
+            raise BadValue(f"the time is before that of an earlier event of `{caller}`", help_)
+        self._earliest[caller] = earliest
+        return earliest, end

@@ -1,0 +1,169 @@
+"""Formats the result of checking a history: the result line, the timeline, and JSON."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from modelcheck.conformance.histories.result import HistoryResult, Violation
+from modelcheck.conformance.histories.window import CALLER, around, timeline
+from modelcheck.conformance.patterns import show_pattern
+from modelcheck.model.failure import Failure
+from modelcheck.model.limits import Stop, StopReason
+from modelcheck.model.values import naming_members, show
+from modelcheck.report.reasons import stopped_by
+from modelcheck.report.status import Status, result_line
+from modelcheck.report.trace import timeline as timelines
+from modelcheck.report.trace.picture.timeline_svg import timeline_svg
+from modelcheck.text import WIDTH, clipped, plural, visible, wrap
+
+STATUS = {
+    "linearizable": Status.PASS,
+    "not linearizable": Status.FAIL,
+    "undecided": Status.UNDECIDED,
+}
+
+_CONTEXT = 8
+"""The largest number of earlier operations that a timeline shows."""
+_LONGEST_NOTE = 600
+
+
+def describe_history(result: HistoryResult, *, width: int = WIDTH) -> str:
+    """Format the result of `check_history` as the command line does, without a final newline.
+
+    width  the number of columns in which to lay it out
+    """
+    return "\n\n".join([line(result, width), *details(result, width)])
+
+
+def name(result: HistoryResult) -> str:
+    """Name a history after its files."""
+    first, *others = result.paths
+    return f"{first} and {len(others):,} more" if others else first
+
+
+def line(result: HistoryResult, width: int | None = None) -> str:
+    """Format the result line. With a `width` it is wrapped."""
+    return result_line(STATUS[result.verdict], name(result), verdict_text(result), width=width)
+
+
+def verdict_text(result: HistoryResult) -> str:
+    """Describe the verdict in a phrase, such as `linearizable: 80 operations, 2 keys`."""
+    if result.violation is not None:
+        returned = result.violation.operation.returned
+        assert returned is not None
+        place = returned.place if len(result.paths) > 1 else f"line {returned.line}"
+        return f"not linearizable at {place}"
+    if isinstance(result.obstacle, Stop):
+        return stopped_by([result.obstacle])
+    if result.obstacle is not None:
+        return f"`{result.claim.name}` has a runtime error"
+    counts = [plural(result.operations, "operation")]
+    counts += [f"{result.unfinished:,} without a return"] if result.unfinished else []
+    counts += [plural(result.keys, "key")] if result.keys > 1 else []
+    counts += [f"{plural(result.skipped, 'line')} skipped"] if result.skipped else []
+    return f"linearizable: {', '.join(counts)}"
+
+
+def details(result: HistoryResult, width: int = WIDTH) -> list[str]:
+    """Return the paragraphs that follow the result line; none for a linearizable history."""
+    paragraphs = []
+    if result.violation is not None:
+        paragraphs.append(_drawn(result, result.violation, width))
+    footers = [
+        text
+        for kind, sentence in notes(result)
+        for text in wrap(f"{kind}: {sentence}", width, " " * len(f"{kind}: "))
+    ]
+    return [*paragraphs, "\n".join(footers)] if footers else paragraphs
+
+
+def notes(result: HistoryResult) -> list[tuple[str, str]]:
+    """Explain a result in sentences, each with its kind: "note" or "help"."""
+    match result.obstacle:
+        case Failure(reason=reason):
+            return [
+                ("note", f"no order fits, but one could not be followed: {visible(reason)}"),
+                ("help", "if a bound of the object is too small, raise it in --object"),
+            ]
+        case Stop(reason=StopReason.STATES):
+            return [("help", "raise --states, or record fewer concurrent writes to each key")]
+    if result.violation is None:
+        return []
+    sentences = _violation_notes(result, result.violation)
+    return [("note", clipped(each, _LONGEST_NOTE)) for each in sentences]
+
+
+def _violation_notes(result: HistoryResult, violation: Violation) -> list[str]:
+    stuck = violation.operation
+    assert stuck.returned is not None
+    drawn, callers = timeline(result.claim, violation, [stuck])
+    with naming_members(result.members | {CALLER.name: callers}):
+        sentences = timelines.why_unplaced(drawn)
+    if stuck.key is not None:
+        sentences.insert(0, f"only the operations on the key {visible(stuck.key)} are shown")
+    now = stuck.returned.time
+    if unfinished := sum(
+        each.returned is None and each.called.time <= now for each in violation.history
+    ):
+        operations = plural(unfinished, "earlier operation")
+        sentences.append(f"{operations} never returned, and may or may not have taken effect")
+    return sentences
+
+
+def _drawn(result: HistoryResult, violation: Violation, width: int) -> str:
+    """Draw as many earlier operations as fit. If not even two fit, list the events instead."""
+    for earlier in (*range(_CONTEXT, 1, -1), _CONTEXT // 2):
+        drawn, callers = timeline(result.claim, violation, around(violation, earlier))
+        with naming_members(result.members | {CALLER.name: callers}):
+            text = timelines.time_line(drawn, width, "line")
+            if timelines.fits(drawn, width):
+                break
+    return "\n".join(clipped(each, width) for each in text.split("\n"))
+
+
+def picture(result: HistoryResult) -> str:
+    """Draw the timeline of a history that is not linearizable as an SVG document."""
+    violation = result.violation
+    assert violation is not None
+    drawn, callers = timeline(result.claim, violation, around(violation, _CONTEXT))
+    sentences = [sentence for _, sentence in notes(result)]
+    title = f"{name(result)} is {verdict_text(result)}"
+    with naming_members(result.members | {CALLER.name: callers}):
+        return timeline_svg(drawn, title, sentences)
+
+
+def record(result: HistoryResult) -> dict[str, Any]:
+    """Convert a result to JSON data, as `docs/reference/recorded-histories.md` describes it."""
+    return {
+        "object": result.claim.name,
+        "paths": list(result.paths),
+        "status": STATUS[result.verdict].value,
+        "verdict": result.verdict,
+        "operations": result.operations,
+        "unfinished": result.unfinished,
+        "keys": result.keys,
+        "skipped": result.skipped,
+        "states": result.states,
+        "seconds": round(result.seconds, 3),
+        "violation": result.violation and _violation_record(result, result.violation),
+        "summary": verdict_text(result),
+        "notes": [sentence for _, sentence in notes(result)],
+    }
+
+
+def _violation_record(result: HistoryResult, violation: Violation) -> dict[str, Any]:
+    stuck = violation.operation
+    assert stuck.returned is not None
+    declared = result.claim.object.operations[stuck.index]
+    type_ = declared.result
+    with naming_members(result.members):
+        return {
+            "file": stuck.called.path,
+            "call": stuck.called.line,
+            "return": stuck.returned.line,
+            "caller": stuck.caller,
+            "key": stuck.key,
+            "operation": declared.name,
+            "result": None if type_ is None else show_pattern(type_, stuck.answer[0]),
+            "possible": [show(type_, each[0]) for each in violation.possible if type_ and each],
+        }

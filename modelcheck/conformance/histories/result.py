@@ -1,0 +1,78 @@
+"""The result of checking a recorded history, as values. `report.py` puts it into words."""
+
+from __future__ import annotations
+
+from typing import Literal, TypeAlias
+
+from attrs import field
+
+from modelcheck.conformance.histories.operations import Operation
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.events import Answer
+from modelcheck.model.failure import Failure
+from modelcheck.model.limits import Stop
+from modelcheck.model.model import Linearizable
+from modelcheck.model.values import State
+
+HistoryVerdict: TypeAlias = Literal["linearizable", "not linearizable", "undecided"]
+
+
+@frozen
+class Violation:
+    """The furthest return that any order reaches, and that none explains.
+
+    history   all operations on the same key
+    position  that of the returning operation in `history`
+    possible  the results that it could have had instead, ascending
+    states    the states that the object can have just before the return, ascending
+    """
+
+    history: tuple[Operation, ...] = field(repr=False)
+    position: int
+    possible: tuple[Answer, ...]
+    states: tuple[State, ...] = field(repr=False)
+
+    @property
+    def operation(self) -> Operation:
+        """The operation whose return no order explains."""
+        return self.history[self.position]
+
+
+@frozen
+class HistoryResult:
+    """The result of `modelcheck.check_history`. `describe_history` formats it as text.
+
+    verdict     "not linearizable" only after a complete search
+    claim       the sequential object, under its name
+    paths       the files of the history
+    operations  the number of calls; `unfinished` of them never returned
+    keys        the number of distinct keys; 1 without keys
+    skipped     the number of lines that are no call, return or abandon
+    states      the number of nodes that the searches visited
+    seconds     the time of the searches
+    members     the recorded names of the members of each sort, in the model's order
+    violation   set if the history is not linearizable
+    obstacle    set if it is undecided: a limit, or a runtime error of the object
+    """
+
+    verdict: HistoryVerdict
+    claim: Linearizable = field(repr=False)
+    paths: tuple[str, ...]
+    operations: int
+    unfinished: int
+    keys: int
+    skipped: int
+    states: int
+    seconds: float = field(eq=False, repr=False)
+    members: dict[str, list[str]] = field(hash=False, repr=False)
+    violation: Violation | None = None
+    obstacle: Stop | Failure | None = None
+
+    @property
+    def passed(self) -> bool:
+        """True only if the history is linearizable."""
+        return self.verdict == "linearizable"
+
+    def __bool__(self) -> bool:
+        """Return `passed`, so that `assert result` cannot succeed for any other verdict."""
+        return self.passed

@@ -1,0 +1,218 @@
+"""Searches for a linearization of the operations on one object.
+
+The search is depth first, and linearizes just in time (Lowe, "Testing for linearizability", 2017):
+operations take effect only when the next return needs them. A node of the search consists of
+
+- the next return to explain,
+- the state of the object,
+- the pending operations that have taken effect already, and
+- the operations that never return and have taken effect.
+
+Three reductions keep the search small, and none loses a linearization:
+
+1. A pending read-only operation takes effect as soon as its result matches. It changes no state,
+   so nothing is gained by waiting.
+2. Of the equal operations that never return, only one unused one is tried.
+3. A node is skipped if an earlier one differed only by having used fewer of these operations.
+
+The model checker's `histories.Orders` follows all orders at once, which is much slower on long
+histories. The tests use it as an oracle.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from heapq import heappop, heappush
+from typing import NamedTuple
+
+from modelcheck.conformance.histories.operations import Event, Operation
+from modelcheck.histories.sequential import Effect, Effects
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.failure import Failure
+from modelcheck.model.stopping import poll
+from modelcheck.model.values import State
+
+_NODES_PER_POLL = 256
+
+
+class _Candidate(NamedTuple):
+    """An operation that may take effect.
+
+    position  its position in the history
+    bit       stands for it in a node. A pending operation's bit is reused after it has returned
+    """
+
+    position: int
+    operation: Operation
+    bit: int
+    writes: bool
+
+
+class _Return(NamedTuple):
+    """The moment at which an operation returns.
+
+    pending     the operations that have been called and will return, this one last
+    unfinished  how many of the operations that never return have been called
+    bits        the bit of each pending operation, by its call
+    """
+
+    pending: tuple[_Candidate, ...]
+    unfinished: int
+    bits: dict[Event | None, int]
+
+
+class _Node(NamedTuple):
+    next_return: int
+    state: State
+    done: int
+    used: int
+
+
+class Stuck(NamedTuple):
+    """The furthest return that the search reached and could not explain.
+
+    position  the position of its operation in the history
+    states    the states that the object can have just before it
+    """
+
+    position: int
+    states: frozenset[State]
+
+
+class Search:
+    """One search for a linearization. `run` can raise OutOfTime; the attributes stay valid.
+
+    nodes      the number of nodes visited so far
+    explained  the largest number of returns that any order has explained
+    failure    the first runtime error of the object, if any. The search could not follow that
+               order, so finding no linearization then proves nothing
+    """
+
+    def __init__(self, effects: Effects, history: Sequence[Operation]) -> None:
+        self.nodes = 0
+        self.explained = 0
+        self.failure: Failure | None = None
+        self._effects = effects
+        self._unfinished: list[_Candidate] = []
+        self._returns = list(self._schedule(history))
+        self._furthest_states: set[State] = set()
+
+    def run(self, max_nodes: int) -> bool | None:
+        """Return whether a linearization was found; None after more than `max_nodes` nodes."""
+        stack = [_Node(0, state, 0, 0) for state in self._effects.object.first()]
+        visited: dict[tuple[int, State, int], list[int]] = {}
+        while stack:
+            node = self._advanced(stack.pop())
+            if node.next_return == len(self._returns):
+                self.explained = node.next_return
+                return True
+            earlier = visited.setdefault((node.next_return, node.state, node.done), [])
+            if any(used & node.used == used for used in earlier):
+                continue
+            earlier.append(node.used)
+            self.nodes += 1
+            if self.nodes > max_nodes:
+                return None
+            if self.nodes % _NODES_PER_POLL == 1:
+                poll()
+            self._note_progress(node)
+            stack += self._successors(node)
+        return False
+
+    def stuck(self) -> Stuck:
+        """Return how far the search came. There must be a return that it did not explain."""
+        returning = self._returns[self.explained].pending[-1]
+        return Stuck(returning.position, frozenset(self._furthest_states))
+
+    def _schedule(self, history: Sequence[Operation]) -> Iterator[_Return]:
+        """Yield the returns in the order of time, and collect the operations that never return."""
+        # At equal times calls come first, which makes the operations concurrent.
+        events = [(each.called.time, False, position) for position, each in enumerate(history)]
+        events += [
+            (each.returned.time, True, position)
+            for position, each in enumerate(history)
+            if each.returned is not None
+        ]
+        sequential = self._effects.object
+        writes = [sequential.writes(n) for n in range(len(sequential.declared.operations))]
+        pending: dict[int, _Candidate] = {}
+        free_bits: list[int] = []
+        for _, is_return, position in sorted(events):
+            operation = history[position]
+            if is_return:
+                bits: dict[Event | None, int] = {
+                    each.operation.called: each.bit for each in pending.values()
+                }
+                returning = pending.pop(position)
+                yield _Return((*pending.values(), returning), len(self._unfinished), bits)
+                heappush(free_bits, returning.bit)
+            elif operation.returned is not None:
+                bit = heappop(free_bits) if free_bits else 1 << len(pending)
+                pending[position] = _Candidate(position, operation, bit, writes[operation.index])
+            elif writes[operation.index]:  # a read that never returns cannot be observed
+                bit = 1 << len(self._unfinished)
+                self._unfinished.append(_Candidate(position, operation, bit, True))
+
+    def _advanced(self, node: _Node) -> _Node:
+        """Let matching reads take effect, and pass the returns of operations that have done so."""
+        next_return, state, done, used = node
+        while next_return < len(self._returns):
+            moment = self._returns[next_return]
+            returning = moment.pending[-1]
+            if done & returning.bit:
+                done ^= returning.bit
+                next_return += 1
+                continue
+            before = done
+            for each in moment.pending:
+                if not each.writes and self._after(each, moment, state, done) is not None:
+                    done |= each.bit
+            if done == before:
+                break
+        return _Node(next_return, state, done, used)
+
+    def _successors(self, node: _Node) -> Iterator[_Node]:
+        """Yield the nodes in which one more operation has taken effect, the likeliest last."""
+        next_return, state, done, used = node
+        moment = self._returns[next_return]
+        tried = set()
+        for each in self._unfinished[: moment.unfinished]:
+            call = (each.operation.index, each.operation.arguments)
+            if used & each.bit or call in tried or not _is_in_turn(each, moment, done):
+                continue
+            tried.add(call)
+            effect = self._effect(each.operation, state)
+            if effect is not None and effect[0] != state:
+                yield _Node(next_return, effect[0], done, used | each.bit)
+        for each in moment.pending:
+            if each.writes and (after := self._after(each, moment, state, done)) is not None:
+                yield _Node(next_return, after, done | each.bit, used)
+
+    def _after(self, each: _Candidate, moment: _Return, state: State, done: int) -> State | None:
+        """Return the state after a pending operation, or None if it cannot take effect now."""
+        if done & each.bit or not _is_in_turn(each, moment, done):
+            return None
+        effect = self._effect(each.operation, state)
+        if effect is None or each.operation.answer != effect[1]:
+            return None
+        return effect[0]
+
+    def _effect(self, operation: Operation, state: State) -> Effect:
+        try:
+            return self._effects.of(operation.index, operation.arguments, state)
+        except Failed as failed:
+            self.failure = self.failure or failed.failure
+            return None
+
+    def _note_progress(self, node: _Node) -> None:
+        if node.next_return > self.explained:
+            self.explained = node.next_return
+            self._furthest_states = set()
+        if node.next_return == self.explained:
+            self._furthest_states.add(node.state)
+
+
+def _is_in_turn(candidate: _Candidate, moment: _Return, done: int) -> bool:
+    """Return true if the caller's previous operation has taken effect."""
+    previous = candidate.operation.previous
+    return previous not in moment.bits or bool(done & moment.bits[previous])

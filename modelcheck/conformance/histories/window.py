@@ -1,0 +1,79 @@
+"""Selects the operations around a violation, and arranges them as a timeline to draw."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from modelcheck.conformance.histories.operations import Event, Operation
+from modelcheck.conformance.histories.result import Violation
+from modelcheck.conformance.patterns import is_value
+from modelcheck.diagnose.timeline import Interval, Timeline, Unplaced
+from modelcheck.model.events import Caller
+from modelcheck.model.model import Linearizable
+from modelcheck.model.types import Sort
+
+CALLER = Sort("recorded caller")
+"""The type of the callers in a timeline. No file can declare a sort of this name."""
+
+
+def around(violation: Violation, earlier: int) -> list[Operation]:
+    """Return the violating operation with its context, in the order of their calls.
+
+    The context is the last `earlier` operations that returned before it, and those that were still
+    running then and return later.
+    """
+    stuck = violation.operation
+    assert stuck.returned is not None
+    now = _order(stuck.returned)
+    returned = [(_order(each.returned), each) for each in violation.history if each.returned]
+    returned.sort(key=lambda pair: pair[0])
+    before = [each for end, each in returned if end < now]
+    running = [each for end, each in returned if end >= now and each.called.time <= now[0]]
+    chosen = [*before[max(0, len(before) - earlier) :], *running]
+    return sorted(chosen, key=lambda each: _order(each.called))
+
+
+def timeline(
+    claim: Linearizable, violation: Violation, operations: Sequence[Operation]
+) -> tuple[Timeline, list[str]]:
+    """Arrange operations as a timeline that ends with the violation; also return its callers.
+
+    The timeline is labelled with line numbers. Show it with the callers as the members of `CALLER`.
+    """
+    assert violation.operation.returned is not None
+    now = _order(violation.operation.returned)
+    events = [(each.called.time, False, each.called) for each in operations]
+    events += [
+        (each.returned.time, True, each.returned)
+        for each in operations
+        if each.returned is not None and _order(each.returned) <= now
+    ]
+    positions = {event: position for position, (_, _, event) in enumerate(sorted(events))}
+    callers = list(dict.fromkeys(each.caller for each in operations))
+    intervals = []
+    for each in operations:
+        declared = claim.object.operations[each.index]
+        returned = each.returned if each.returned in positions else None
+        intervals.append(
+            Interval(
+                Caller(0, callers.index(each.caller)),
+                declared,
+                each.arguments,
+                called=each.called.line,
+                begin=positions[each.called],
+                ended=None if returned is None else returned.line,
+                end=None if returned is None else positions[returned],
+                # The search takes a later result into account, so it is shown too.
+                answer=each.answer if is_value(each.answer) else (),
+                answer_type=declared.result,
+            )
+        )
+    position = [each.called for each in operations].index(violation.operation.called)
+    unplaced = Unplaced(position, violation.possible, violation.states)
+    # A bare number would be mistaken for a line number or a value.
+    names = [f"caller {each}" if each.isdigit() else each for each in callers]
+    return Timeline(claim, (CALLER,), tuple(intervals), unplaced), names
+
+
+def _order(event: Event) -> tuple[float, str, int]:
+    return event.time, event.path, event.line

@@ -1,0 +1,269 @@
+"""`conform --object`: orders across files, limits, bad input and reports."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+from xml.etree import ElementTree
+
+import pytest
+
+import modelcheck
+from modelcheck.conformance.histories.checker import HistoryChecker
+from modelcheck.conformance.histories.objects import load_object
+from tests.command import Ran, run
+
+ROOT = Path(__file__).resolve().parents[4]
+REGISTER = "Register(Value = int, first = 0)"
+
+
+def write(value: Any, by: Any = 1, **more: Any) -> list[dict[str, Any]]:
+    return [
+        {"call": "write", "args": [value], "by": by, **more},
+        {"return": None, "by": by, **more},
+    ]
+
+
+def read(value: Any, by: Any = 1, **more: Any) -> list[dict[str, Any]]:
+    return [{"call": "read", "by": by, **more}, {"return": value, "by": by, **more}]
+
+
+def saved(folder: Path, *files: list[Any]) -> list[Path]:
+    paths = [folder / f"{number}.jsonl" for number in range(len(files))]
+    for path, lines in zip(paths, files, strict=True):
+        texts = (each if isinstance(each, str) else json.dumps(each) for each in lines)
+        path.write_text("".join(f"{text}\n" for text in texts), "utf-8")
+    return paths
+
+
+def conform(
+    folder: Path, *files: list[Any], object: str = REGISTER, options: tuple[str, ...] = ()
+) -> Ran:
+    names = [path.name for path in saved(folder, *files)]
+    return run("conform", "--object", object, *options, *names, cwd=folder, COLUMNS="80")
+
+
+def test_files_with_times_are_one_history(tmp_path: Path) -> None:
+    assert conform(tmp_path, write(1, time=1), read(1, time=2)).code == 0
+    stale = conform(tmp_path, write(1, time=1), read(0, time=2))
+    assert stale.code == 1
+    assert "not linearizable at 1.jsonl:2" in stale.out
+
+
+def test_files_without_times_are_separate_histories(tmp_path: Path) -> None:
+    ran = conform(tmp_path, write(1), read(1), read(0))
+    assert ran.code == 1
+    assert "2 passed, 1 failed" in ran.out
+    with pytest.raises(modelcheck.SpecError, match="one history"):
+        modelcheck.check_history(REGISTER, saved(tmp_path, write(1), read(0)))
+
+
+def test_equal_times_are_concurrent_except_within_a_caller(tmp_path: Path) -> None:
+    assert conform(tmp_path, write(1, "a", time=5) + read(0, "b", time=5)).code == 0
+    assert conform(tmp_path, write(1, "a", time=5) + read(0, "a", time=5)).code == 1
+
+
+def test_an_unknown_result_matches_every_value(tmp_path: Path) -> None:
+    assert conform(tmp_path, write(1) + read("?")).code == 0
+    assert conform(tmp_path, write(1) + read("?") + read(0)).code == 1
+
+
+@pytest.mark.parametrize("number", [2**31, 2**63, -(2**64), 10**30])
+def test_integers_are_unbounded(tmp_path: Path, number: int) -> None:
+    assert conform(tmp_path, write(number) + read(number)).code == 0
+    assert conform(tmp_path, write(number) + read(number + 1)).code == 1
+
+
+@pytest.mark.parametrize("callers", [63, 64, 65, 300])
+def test_any_number_of_reads_can_be_pending(tmp_path: Path, callers: int) -> None:
+    calls, returns = zip(*(read(by % 2, by) for by in range(callers)), strict=True)
+    assert conform(tmp_path, [*calls, *write(1, "w"), *returns]).code == 0
+    wrong = conform(tmp_path, [*calls, *write(2, "w"), *returns])
+    assert wrong.code == 1
+    assert max(map(len, wrong.out.splitlines())) <= 80
+
+
+def test_the_work_is_linear_in_the_length_of_the_history(tmp_path: Path) -> None:
+    lines = [line for value in range(2000) for line in write(value) + read(value, 2)]
+    result = modelcheck.check_history(REGISTER, saved(tmp_path, lines + read(5)))
+    assert result.verdict == "not linearizable" and not result
+    assert result.states <= result.operations
+
+
+@pytest.mark.parametrize(("limit", "code"), [(2, 3), (3, 0)])
+def test_a_bound_of_the_object_is_no_violation(tmp_path: Path, limit: int, code: int) -> None:
+    lines = [e for n in range(3) for e in ({"call": "next", "by": 1}, {"return": n, "by": 1})]
+    ran = conform(tmp_path, lines, object=f"Counter(LIMIT = {limit})")
+    assert ran.code == code
+    assert ("outside 0..2" in " ".join(ran.out.split())) == (code == 3)
+
+
+def hard_history(**more: Any) -> list[Any]:
+    """Many concurrent writes, and then a read of a value that nobody wrote."""
+    calls, returns = zip(*(write(by, by, **more) for by in range(1, 26)), strict=True)
+    return [*calls, *returns, *read(99, **more)]
+
+
+@pytest.mark.parametrize("limit", [("--states", "50"), ("--seconds", "0")])
+def test_a_stopped_search_is_undecided(tmp_path: Path, limit: tuple[str, str]) -> None:
+    assert conform(tmp_path, hard_history(), options=limit).code == 3
+
+
+def test_a_violation_outweighs_an_undecided_key(tmp_path: Path) -> None:
+    limit = ("--states", "50")
+    assert conform(tmp_path, hard_history(key="a") + read(0, key="b"), options=limit).code == 3
+    ran = conform(tmp_path, hard_history(key="a") + read(1, key="b"), options=limit)
+    assert ran.code == 1
+    assert 'the key "b"' in ran.out
+
+
+def test_an_interrupted_search_is_undecided(tmp_path: Path) -> None:
+    checker = HistoryChecker(load_object(REGISTER), modelcheck.Limits())
+    (history,) = checker.read([str(path) for path in saved(tmp_path, hard_history())])
+    result = checker.check(history, lambda _: True)
+    assert result.obstacle == modelcheck.Stop(modelcheck.StopReason.INTERRUPTED)
+    assert not result
+
+
+@pytest.mark.parametrize(
+    ("lines", "message"),
+    [
+        ([], "has a `call`"),
+        (write(1)[:1], "nothing to check"),
+        ([*write(1), '{"call": "re'], "ends before"),
+        ([{"call": "raed", "by": 1}], "did you mean `read`"),
+        ([{"call": ["read"], "by": 1}], "has no operation"),
+        ([{"call": "read"}], "`by` is missing"),
+        ([{"call": "read", "return": 0, "by": 1}], "both `call` and `return`"),
+        ([*read(0), read(0)[0], {"retrun": 7, "by": 1}], "no `call`, `return` or `abandon`"),
+        ([{"call": "write", "by": 1}], "takes 1 argument"),
+        ([{"call": "write", "args": {"value": 1}, "by": 1}], "takes 1 argument"),
+        (write("?"), "unknown"),
+        (write(True), "expected an integer"),
+        (read(0.5), "expected an integer"),
+        (read(0)[1:], "has no open call"),
+        (read(0)[:1] * 2, "in line 1 has not returned"),
+        ([write(1)[0], {"return": False, "by": 1}], "has no result"),
+        (read(0, key="a") + read(0), "only some calls have a `key`"),
+        ([read(0, key="a")[0], read(0, key="b")[1]], "differs from that of the call"),
+        (read(0, time=1) + read(0), "only some events have a `time`"),
+        (read(0, time=2) + read(0, time=1), "before that of an earlier event"),
+        (read(0, time="noon"), "neither a number"),
+    ],
+)
+def test_an_invalid_history_is_an_error(tmp_path: Path, lines: list[Any], message: str) -> None:
+    ran = conform(tmp_path, lines)
+    assert ran.code == 2
+    assert message in " ".join(ran.out.split())
+    assert "0.jsonl" in ran.out
+
+
+def test_files_must_agree_on_times_and_keys(tmp_path: Path) -> None:
+    assert conform(tmp_path, read(0, time=1), read(0)).code == 2
+    assert conform(tmp_path, read(0, time=1, key="a"), read(0, time=1)).code == 2
+
+
+@pytest.mark.parametrize(
+    ("object", "message"),
+    [
+        ("Regster(Value = int, first = 0)", "did you mean `Register`"),
+        ("Register", "missing argument `Value`"),
+        ("Register(Value = int, first = none)", "--object"),
+        ("Register(Value = Nothing, first = 0)", "`Nothing`"),
+        ("Register(", "error["),
+        ("", "error["),
+    ],
+)
+def test_an_invalid_object_is_an_error(tmp_path: Path, object: str, message: str) -> None:
+    ran = conform(tmp_path, read(0), object=object)
+    assert ran.code == 2
+    assert message in ran.out
+
+
+OWN = """\
+protocol Bank
+
+param MOST: int
+sort Text
+type Account(owner: Text, balance: int)
+
+object Ledger
+  state
+    total: int = 0
+  operation deposit(amount: int): int
+    total += amount
+    returns total + amount
+
+type Amount = 0..MOST
+
+object Capped
+  state
+    total: int = 0
+  operation read(): int
+    returns min(total, MOST)
+
+object Anything
+  state
+    total: Amount in Amount
+  operation read(): int
+    returns total
+
+object Table
+  state
+    rows: map Amount to int = 0
+  operation read(): int
+    returns rows[0]
+
+object Everyone
+  state
+    seen: set of Text = {}
+  operation read(): bool
+    returns forall t in Text: t in seen
+
+state
+  bank
+    open: bool = true
+"""
+
+
+def test_a_file_supplies_objects_and_types(tmp_path: Path) -> None:
+    (tmp_path / "bank.model").write_text(OWN, "utf-8")
+
+    def code(object: str, lines: list[Any]) -> int:
+        return conform(tmp_path, lines, object=object, options=("bank.model",)).code
+
+    deposit = {"call": "deposit", "args": {"amount": 10**12}, "by": 1}
+    assert code("Ledger", [deposit, {"return": 10**12, "by": 1}]) == 0
+    assert code("Ledger", [deposit, {"return": 0, "by": 1}]) == 1
+    add = {"call": "add", "args": [{"owner": "ann", "balance": 7}], "by": 1}
+    assert code("Set(Value = Account)", [add, {"return": True, "by": 1}]) == 0
+    assert code("Set(Value = Account)", [add, {"return": True, "by": 1}] * 2) == 1
+    assert code("Capped", read(0)) == 2
+    assert code("Anything", read(0)) == 2
+    assert code("Table", read(0)) == 2
+    assert code("Everyone", read(True)) == 2
+
+
+def test_the_reports_name_the_violation(tmp_path: Path) -> None:
+    lines = write("<a>", "<w>") + read("b\x1b", "r")
+    options = ("--format", "json", "--junit", "out.xml", "--svg", "out.svg")
+    object = "Register(Value = OptionalText, first = none)"
+    ran = conform(tmp_path, lines, object=object, options=options)
+    (record,) = json.loads(ran.out)["histories"]
+    assert (record["status"], record["violation"]["return"]) == ("fail", 4)
+    assert record["violation"]["possible"] == ["<a>"]
+    page = (ROOT / "docs" / "reference" / "recorded-histories.md").read_text("utf-8")
+    assert all(f"`{key}`" in page for key in [*record, *record["violation"]])
+    assert ElementTree.parse(tmp_path / "out.xml").find(".//failure") is not None
+    texts = {each.text for each in ElementTree.parse(tmp_path / "out.svg").iter()}
+    assert {"write(<a>)", "<w>"} <= texts
+
+
+def test_the_guide_shows_its_example_file_and_real_objects() -> None:
+    page = (ROOT / "docs" / "how-to" / "check-histories.md").read_text("utf-8")
+    assert (ROOT / "docs/examples/logs/stale_read.jsonl").read_text("utf-8") in page
+    rows = [line.split("`") for line in page.splitlines() if line.startswith("| `")]
+    assert len(rows) == 7
+    for row in rows:
+        assert load_object(row[1]).name == row[1].partition("(")[0]
