@@ -17,7 +17,7 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.lazy_attrs import define
-from modelcheck.report import markup, summary, violation
+from modelcheck.report import markup, violation
 from modelcheck.report import matrix as tables
 from modelcheck.report.status import Columns, Status
 from modelcheck.report.words import settings
@@ -116,7 +116,7 @@ class MatrixSearch:
         columns = Columns(max(len(each.check.name) for each in outcomes))
         for each in outcomes:
             self.out.tally(Status.of(each.as_expected))
-        text = "\n".join(summary.line(each, columns, line_width()) for each in outcomes)
+        text = "\n".join(tables.check_line(each, columns, line_width()) for each in outcomes)
         self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
 
     def _show_cell(

@@ -13,7 +13,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from modelcheck.report import json_output
+from modelcheck.report import json_output, summary
+from modelcheck.report.status import Columns, Status, result_line
 from modelcheck.report.words import beside, relevant_results, settings
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
@@ -53,10 +54,19 @@ def result_text(cell: Cell, outcome: Outcome) -> str:
     return f"FAIL: {text}" if is_unexpected else text
 
 
+def check_line(outcome: Outcome, columns: Columns, width: int | None) -> str:
+    """Format the result line of a check below the table; a passed check gets a short one."""
+    if not outcome.as_expected:
+        return summary.line(outcome, columns, width)
+    verdict = summary.result_text(outcome, with_others=False)
+    return result_line(Status.PASS, outcome.check.name, verdict, "", columns, width)
+
+
 def cells_that_hold(matrix: Matrix) -> str:
     """Count the cells that hold, for the summary line: `13 of 30 cells hold`."""
     hold = sum(outcome.verdict == "holds" for _, outcome in matrix.cells)
-    return f"{hold} of {plural(len(matrix.cells), 'cell')} {'holds' if hold == 1 else 'hold'}"
+    total = len(matrix.cells)
+    return f"{hold} of {plural(total, 'cell')} {'holds' if 1 in (hold, total) else 'hold'}"
 
 
 def record(matrix: Matrix) -> dict[str, Any]:
@@ -69,6 +79,8 @@ def record(matrix: Matrix) -> dict[str, Any]:
                 "place": dict(at(matrix, cell)),
                 "in_file": cell.named,
                 **json_output.check(outcome),
+                # A cell without a check has no expectation to pass or fail.
+                **({} if cell.named or outcome.as_expected is None else {"status": None}),
             }
             for cell, outcome in matrix.cells
         ],

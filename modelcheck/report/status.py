@@ -68,6 +68,8 @@ def result_line(
     whole = f"{head}{verdict.ljust(columns.verdict)}  {settings}".rstrip()
     if width is None or len(whole) <= width:
         return whole
+    if width - len(head) < _NARROWEST_TEXT:  # the verdict needs the space more than the alignment
+        head = f"{head.rstrip()}  "
     hang = " " * len(head) if width - len(head) >= _NARROWEST_TEXT else INDENT
     first, *others = re.split(r"(?<=;) ", verdict)
     lines = wrap(head + first, width, hang)

@@ -65,9 +65,8 @@ def test_the_last_axis_runs_across(lamp: Path) -> None:
         "Red     holds     Dim fails, 4",
         "Green   holds     holds",
         "",
-        "PASS  red             holds: 3 states, depth 3  COLOUR = Red, LAST = 1",
-        "PASS  red_and_bright  Dim fails after 4 steps, as expected  "
-        "COLOUR = Red, LAST = 2, STEP = 1",
+        "PASS  red             holds: 3 states, depth 3",
+        "PASS  red_and_bright  Dim fails after 4 steps, as expected",
         "",
         "2 passed in 0.0 s; 3 of 4 cells hold",
     ]
@@ -96,6 +95,11 @@ def test_what_no_check_is_about_can_fail_without_failing_the_run(lamp: Path) -> 
     assert "Dim fails, 2" in result.output
     assert "\nno checks in " in result.output and "FAIL" not in result.output
     assert result.return_value == 0
+
+
+def test_in_json_only_a_cell_with_a_check_has_a_status(lamp: Path) -> None:
+    (file,) = json.loads(matrix("lamp", "--format", "json").output)["files"]
+    assert [cell["status"] for cell in file["matrix"]["cells"]] == ["pass", "pass", None, None]
 
 
 def test_an_axis_that_is_set_is_none(lamp: Path) -> None:

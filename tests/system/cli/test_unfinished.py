@@ -111,7 +111,7 @@ def test_a_bound_that_must_stay_is_not_lowered() -> None:
 
 def test_only_the_first_check_of_a_call_gets_the_extra_time() -> None:
     out = check("--states", "100", more="check d like c\n  expect holds")
-    assert (out.count("unfinished"), out.count("a smaller instance")) == (2, 1)
+    assert (out.count("UNDECIDED"), out.count("a smaller instance")) == (2, 1)
 
 
 def test_a_limit_of_depth_is_no_reason_to_shrink() -> None:
