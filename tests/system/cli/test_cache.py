@@ -31,7 +31,7 @@ def check(*arguments: str, before: str = "", seed: int = 0) -> tuple[int, str, s
         text=True,
         env=os.environ | {"PYTHONHASHSEED": str(seed)},
     )
-    return done.returncode, done.stdout, done.stderr
+    return done.returncode, re.sub(r" in [\d.]+ s\b", " in 0.0 s", done.stdout), done.stderr
 
 
 @pytest.mark.parametrize("harm", ["cut", "bit", "empty", "swap", "writable", "open folder", "pipe"])
