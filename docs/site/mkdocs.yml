@@ -29,6 +29,7 @@ nav:
       - Prove for every size: docs/how-to/prove.md
       - Prove liveness: docs/how-to/ranks.md
       - Record counterexamples: docs/how-to/counterexamples.md
+      - Check logs against a model: docs/how-to/check-logs.md
       - Run with pytest: docs/how-to/pytest.md
       - Run in CI: docs/how-to/ci.md
       - Skip unchanged checks: docs/how-to/cache.md
@@ -38,6 +39,7 @@ nav:
       - Property templates: docs/reference/templates.md
       - Library modules: docs/reference/modules.md
       - Histories: docs/reference/histories.md
+      - Logs: docs/reference/logs.md
       - Proofs: docs/reference/proofs.md
       - Reports: docs/reference/reports.md
       - Commands: reference/commands.md

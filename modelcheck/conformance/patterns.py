@@ -424,7 +424,7 @@ class Patterns(ValuePatterns):
         if len(fitting) > 1:
             fitting = [v for v in fitting if self._is_model_member(v, member)] or fitting
         if not fitting:
-            known = [
+            known = [each.full_name for each in variables if each.owner.name == member] or [
                 each.full_name if each.owner.key is None else f"{member or 'MEMBER'}.{each.name}"
                 for each in variables
             ]

@@ -229,6 +229,7 @@ class _Checker:
 
     def _check(self, run: RunIndex) -> _Failure | None:
         """Search one run, and again with larger bounds as long as a bound is in the way."""
+        reached = -1
         while True:
             search, obstacles = self._attempt(self._instance, run, len(run), main=True)
             self._current = max(0, search.depth)
@@ -245,7 +246,10 @@ class _Checker:
                 bounds = self._bounds_behind(obstacles)
             else:
                 bounds = self._bounds_that_help(run, end)
-            if not self._lift(bounds):
+            # Larger bounds only add states to a search that already has too many.
+            is_hopeless = search.depth <= reached and any(isinstance(e, Stop) for e in obstacles)
+            reached = search.depth
+            if is_hopeless or not self._lift(bounds):
                 advice = self._advice(bounds, in_rule=not obstacles)
                 return _Failure(run, end, search.violation, (*obstacles, *advice))
 

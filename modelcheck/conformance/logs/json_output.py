@@ -1,4 +1,4 @@
-"""Converts the result of checking logs to JSON data, as `docs/reference/logs.md` describes it."""
+"""Converts the result of checking logs to JSON data, as `docs/reference/json.md` describes it."""
 
 from __future__ import annotations
 

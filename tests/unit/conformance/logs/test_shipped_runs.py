@@ -1,0 +1,65 @@
+"""Random runs of every shipped protocol, written as logs, are explained."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from random import Random
+
+import pytest
+
+import modelcheck
+from benchmarks.random_logs import Line, random_run, write_log
+from modelcheck.conformance.logs.bounds import Instance, Kind, Request
+from modelcheck.reference.semantics import Semantics
+from tests import corpus
+
+RUNS = 2
+STEPS = 30
+FILES = 3
+
+
+def thinned(line: Line, random: Random) -> Line:
+    """Leave out about half of the arguments and variables."""
+    return line | {
+        field: {name: value for name, value in line[field].items() if random.random() < 0.5}
+        for field in ("args", "after")
+    }
+
+
+@pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
+def test_random_runs_are_explained_whole_thinned_and_split(path: Path, tmp_path: Path) -> None:
+    file = modelcheck.load(path)
+    if not file.checks:
+        pytest.skip("a library has no runs")
+    check = next(iter(file))
+    semantics = Semantics(file[check].model)
+    random = Random(0)
+    files: list[list[Line]] = [[] for _ in range(FILES)]
+    for number in range(RUNS):
+        for now, line in enumerate(random_run(semantics, random, STEPS)):
+            files[0].append(line | {"key": f"whole {number}"})
+            files[0].append(thinned(line, random) | {"key": f"thinned {number}"})
+            random.choice(files).append(line | {"key": f"split {number}", "time": [now, now + 2]})
+    logs = [write_log(tmp_path / f"{n}.jsonl", lines) for n, lines in enumerate(files)]
+
+    result = modelcheck.conform(file, check, logs)
+
+    assert result.passed, modelcheck.describe_logs(result)
+    assert result.explained == sum(map(len, files))
+    assert result.runs == 3 * RUNS
+
+
+@pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
+def test_a_run_beyond_the_bounds_of_the_check_is_explained(path: Path, tmp_path: Path) -> None:
+    file = modelcheck.load(path)
+    if not file.checks:
+        pytest.skip("a library has no runs")
+    check = next(iter(file))
+    small = Instance(Request(file, check), {})
+    liftable = [each for each in small.influences if small.kind(each) is not Kind.FIXED]
+    large = Instance(small.request, {bound: small.values[bound] + 5 for bound in liftable})
+    lines = random_run(Semantics(large.check.model), Random(0), 3 * STEPS)
+
+    result = modelcheck.conform(file, check, write_log(tmp_path / "log.jsonl", lines))
+
+    assert result.passed, modelcheck.describe_logs(result)

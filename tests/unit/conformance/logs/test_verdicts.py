@@ -1,0 +1,321 @@
+"""Bounds, properties, keys, names and limits: small logs on both sides of each border."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, TypeAlias
+
+import pytest
+
+import modelcheck
+from benchmarks.conform import write_counter_logs
+from benchmarks.random_logs import Line, write_log
+from modelcheck import Limits, LogResult, Stop, StopReason
+from modelcheck.conformance.logs import search, window
+from modelcheck.conformance.logs.result import (
+    Differs,
+    FaultSwitchedOff,
+    NeedsSettings,
+    OutOfOrder,
+    TooManyChoices,
+    Violation,
+)
+
+pytestmark = pytest.mark.always_in("ci")
+
+FENCED = "fencing/fenced_leader"
+Conform: TypeAlias = Callable[..., LogResult]
+
+
+@pytest.fixture
+def conform(tmp_path: Path) -> Conform:
+    """Check lines against FENCED, or against the check `small` of a protocol's text."""
+
+    def run(model: str, lines: list[Line], **options: Any) -> LogResult:
+        log = write_log(tmp_path / "log.jsonl", lines)
+        if model == FENCED:
+            result = modelcheck.conform(model, "fenced", log, **options)
+        else:
+            (tmp_path / "small.model").write_text(f"protocol Small\n{model}", "utf-8")
+            result = modelcheck.conform(tmp_path / "small.model", "small", log, **options)
+        assert modelcheck.describe_logs(result)
+        return result
+
+    return run
+
+
+def step(name: str, after: dict[str, Any] | None = None, **arguments: Any) -> Line:
+    return {"step": name, "args": arguments, "after": after or {}}
+
+
+def needs(result: LogResult) -> dict[str, int]:
+    assert result.verdict == "undecided"
+    return dict(next(e for e in result.obstacles if isinstance(e, NeedsSettings)).settings)
+
+
+def counter(guard: str, type_: str = "0..MAX", more: str = "") -> str:
+    return f"""
+param MAX: int
+state
+  s
+    x: {type_} = 0
+action up
+  {guard}
+  s.x := s.x + 1
+{more}
+check small
+  MAX = 2
+  expect holds
+"""
+
+
+UP = [step("up")]
+
+# --- bounds ----------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    "model",
+    [
+        counter("limit s.x < MAX"),
+        counter("limit s.x < 3", "int"),
+        counter("limit s.x < MAX", "int"),
+    ],
+    ids=["parameter", "literal", "inferred range"],
+)
+def test_a_limit_is_lifted(conform: Conform, model: str) -> None:
+    assert conform(model, [*UP * 1999, step("up", {"s.x": 2000})]).passed
+    assert conform(model, [*UP * 1999, step("up", {"s.x": 2001})]).verdict == "rejected"
+
+
+def test_a_bound_that_the_user_sets_is_never_a_rejection(conform: Conform) -> None:
+    model = counter("limit s.x < MAX")
+    assert conform(model, UP * 5, settings=[("MAX", "5")]).passed
+    assert needs(conform(model, UP * 6, settings=[("MAX", "5")])) == {"MAX": 10}
+
+
+def test_a_range_that_no_parameter_ends_is_undecided(conform: Conform) -> None:
+    model = counter("limit s.x < MAX", "0..2")
+    assert conform(model, UP * 2).passed
+    assert conform(model, UP * 3).verdict == "undecided"
+
+
+def test_a_parameter_in_a_guard_and_a_type_has_to_be_confirmed(conform: Conform) -> None:
+    model = counter("when s.x < MAX")
+    assert conform(model, UP * 2).passed
+    assert needs(conform(model, UP * 3)) == {"MAX": 4}
+    assert conform(model, UP * 3, settings=[("MAX", "4")]).passed
+    assert conform(model, UP * 3, settings=[("MAX", "2")]).verdict == "rejected"
+
+
+def test_a_parameter_that_only_a_guard_reads_is_part_of_the_design(conform: Conform) -> None:
+    assert conform(counter("when s.x < MAX", "int"), UP * 3).verdict == "rejected"
+
+
+def test_a_parameter_of_an_invariant_is_not_lifted(conform: Conform) -> None:
+    model = counter("when true", "0..MAX + 1", "invariant Low\n  s.x <= MAX")
+    assert conform(model, UP * 2).passed
+    assert conform(model, UP * 3).verdict == "rejected"
+
+
+def test_a_map_over_a_limited_range_grows_with_the_log(conform: Conform) -> None:
+    model = counter("limit s.x < MAX\n  s.seen[s.x + 1] := true").replace(
+        "    x:", "    seen: map 0..MAX to bool = false\n    x:"
+    )
+    assert conform(model, UP * 40).passed
+    assert conform(model, [*UP * 39, step("up", {"s.seen": {"40": True, "41": False}})]).passed
+    assert conform(model, [*UP * 39, step("up", {"s.seen": {"41": True}})]).verdict == "rejected"
+
+
+QUEUE = """
+param MAX: int
+type Item = 1..3
+state
+  s
+    q: seq of Item up to MAX = []
+action push(v in Item)
+  limit len(s.q) < MAX
+  s.q += v
+action keep_odd
+  s.q := [v | v in s.q where v mod 2 == 1]
+check small
+  MAX = 2
+  expect holds
+"""
+
+
+@pytest.mark.slow
+def test_a_sequence_comprehension_grows_as_far_as_the_language_allows(conform: Conform) -> None:
+    pushes = [step("push", v=1), step("push", v=2)] * 128
+    assert conform(QUEUE, [*pushes, step("keep_odd", {"s.q": [1] * 128})]).passed
+    assert needs(conform(QUEUE, [*pushes, step("push", v=1)])) == {"MAX": 512}
+
+
+def test_an_inferred_capacity_is_lifted(conform: Conform) -> None:
+    model = QUEUE.replace(" up to MAX", "").replace("[v | v in s.q where v mod 2 == 1]", "[]")
+    assert conform(model, [step("push", v=1)] * 300).passed
+    assert conform(model, [step("push", v=4)]).verdict == "rejected"
+
+
+REGISTER = """
+param VALUES: int
+type Value = 0..VALUES
+state
+  s
+    x: Value = 0
+action write(v in Value)
+  s.x := v
+action read(v in Value)
+  when v == s.x
+  s.x := v
+check small
+  VALUES = 2
+  expect holds
+"""
+
+
+def test_a_type_of_arguments_is_lifted_when_the_log_exceeds_it(conform: Conform) -> None:
+    written = step("write", v=10**15)
+    assert conform(REGISTER, [written, step("read", v=10**15)]).passed
+    assert conform(REGISTER, [step("write", {"s.x": 10**15}), step("read")]).passed
+    assert conform(REGISTER, [written, step("read", v=7)]).verdict == "rejected"
+    assert conform(REGISTER, [step("write", v=-1)]).verdict == "rejected"
+    assert conform(REGISTER, [step("write", v=2**64)]).verdict == "undecided"
+
+
+def test_guessing_an_argument_never_leads_to_a_rejection(conform: Conform) -> None:
+    result = conform(REGISTER, [step("write", v=10**15), step("write"), step("read", v=777)])
+    assert result.verdict == "undecided"
+    assert TooManyChoices("write", "v") in result.obstacles
+
+
+def test_a_fault_budget_is_lifted_unless_it_is_zero(conform: Conform) -> None:
+    lines = [step("crash", n="a"), step("restart", n="a")] * 3
+    assert conform(FENCED, lines, faults="crash=1").passed
+    assert conform(FENCED, lines, faults="none").obstacles == (FaultSwitchedOff("crash"),)
+    hidden = [{"step": "?"}, step("restart")]
+    assert conform(FENCED, hidden, faults="crash=1").passed
+    assert conform(FENCED, hidden, faults="none").verdict == "rejected"
+
+
+# --- properties ------------------------------------------------------------------------
+
+ZERO = REGISTER.replace("check small", "invariant NotTwo\n  s.x != 2\ncheck small")
+
+
+def test_a_log_fails_only_if_every_explaining_run_violates_a_property(conform: Conform) -> None:
+    assert conform(ZERO, [step("write")]).passed
+    result = conform(ZERO, [step("write", v=2)])
+    assert result.verdict == "rejected"
+    assert result.dead_end and isinstance(result.dead_end.mismatch, Violation)
+    later = conform(ZERO, [step("write"), step("read", v=2)])
+    assert later.verdict == "rejected"
+    assert "abandoned because NotTwo fails" in modelcheck.describe_logs(later)
+
+
+def test_the_initial_state_is_checked(conform: Conform) -> None:
+    result = conform(ZERO.replace("!= 2", "!= 0"), [step("write", v=1)])
+    assert "NotTwo fails in the initial state" in modelcheck.describe_logs(result)
+    assert result.verdict == "rejected"
+
+
+def test_a_property_that_the_check_expects_to_fail_is_not_checked(conform: Conform) -> None:
+    assert conform(ZERO.replace("expect holds", "expect NotTwo fails"), [step("write", v=2)]).passed
+
+
+# --- keys, names, opaque numbers -------------------------------------------------------
+
+
+def test_each_key_is_a_run_of_its_own(conform: Conform) -> None:
+    lines = [step("write", v=1) | {"key": "a"}, step("read", v=0) | {"key": 7}]
+    assert conform(REGISTER, lines).runs == 2
+    assert conform(REGISTER, [*lines, step("read", v=1) | {"key": "a"}]).passed
+    result = conform(REGISTER, [*lines, step("read", v=1) | {"key": 7}])
+    assert (result.verdict, result.key) == ("rejected", '"7"')
+
+
+def test_an_undecided_key_does_not_hide_a_rejected_one(conform: Conform) -> None:
+    undecided = step("write", v=9) | {"key": "a"}
+    pinned = [("VALUES", "2")]
+    good, bad = (step("read", v=v) | {"key": "b"} for v in (0, 1))
+    assert conform(REGISTER, [undecided, good], settings=pinned).verdict == "undecided"
+    assert conform(REGISTER, [undecided, bad], settings=pinned).verdict == "rejected"
+
+
+def test_a_sort_grows_with_the_names_but_never_shrinks(conform: Conform) -> None:
+    many = conform(FENCED, [step("crash", n=f"web-{n}") for n in range(65)])
+    assert many.passed and dict(many.model.settings)["Node"] == "65"
+    assert dict(conform(FENCED, [step("crash", n="web")]).model.settings)["Node"] == "2"
+
+
+def test_opaque_numbers_may_jump_but_not_fall_or_change(conform: Conform) -> None:
+    def granting(*tokens: object) -> LogResult:
+        lines = [
+            line
+            for token in tokens
+            for line in (
+                step("acquire", {"service.granted": token}),
+                step("crash"),
+                step("restart"),
+            )
+        ]
+        return conform(FENCED, lines, opaque=["Token"])
+
+    assert granting(70, "?", 4711).passed
+    for wrong in granting(70, 69), granting(70, 70), granting(0):
+        assert wrong.verdict == "rejected"
+        assert wrong.dead_end and isinstance(wrong.dead_end.mismatch, OutOfOrder)
+
+
+def test_a_rejection_names_the_variable_and_the_broken_check(conform: Conform) -> None:
+    lines = [step("acquire", n="ash"), step("take_over", {"store.fence": 0})]
+    result = conform(FENCED, lines)
+    assert result.dead_end and isinstance(result.dead_end.mismatch, Differs)
+    assert [each.name for each in result.allowed_by] == ["read_before_fence"]
+    assert "store.fence: the model has 1, the log has 0" in modelcheck.describe_logs(result)
+    assert not result
+
+
+# --- limits and memory -----------------------------------------------------------------
+
+
+def test_endless_unlogged_steps_are_undecided(conform: Conform) -> None:
+    model = counter("limit s.x < MAX", more="action probe\n  when s.x == 50\n  s.x := 0")
+    assert conform(model, [step("probe")], unlogged=["up"], limits=Limits(states=60)).passed
+    result = conform(model, [step("probe")], unlogged=["up"], limits=Limits(states=40))
+    assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.STATES, 40),))
+
+
+def test_an_interruption_says_how_far_the_search_got(conform: Conform) -> None:
+    def stop(so_far: modelcheck.LogProgress) -> bool:
+        return so_far.stage == "checking" and so_far.events > 1000
+
+    result = conform(counter("limit s.x < MAX"), UP * 3000, progress=stop)
+    assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.INTERRUPTED),))
+    assert 1000 < result.explained < 3000
+    assert f"after {result.explained:,} of 3,000 events" in modelcheck.describe_logs(result)
+
+
+def test_a_time_limit_is_undecided(conform: Conform) -> None:
+    result = conform(counter("limit s.x < MAX"), UP * 2000, limits=Limits(seconds=0))
+    assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.SECONDS, 0),))
+
+
+def test_work_is_linear_and_old_events_are_forgotten(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    held = []
+    release = window.Window.release
+
+    def counting(self: window.Window, position: int) -> None:
+        held.append(len(self._events))
+        release(self, position)
+
+    monkeypatch.setattr(window.Window, "release", counting)
+    monkeypatch.setattr(search, "LEVELS_KEPT", 50)
+    logs = write_counter_logs(tmp_path, 3000)
+    result = modelcheck.conform(FENCED, "fenced", logs, unlogged=["suspect"])
+    assert result.passed
+    assert result.states < 2 * 3000
+    assert 0 < max(held) < 3 * 50
