@@ -53,7 +53,7 @@ LOST = 0.2
 
 
 def counter_steps(random: Random) -> Iterator[tuple[str, Line]]:
-    """Simulate a correct fenced counter for ever, and yield each line with the node that logs it."""
+    """Simulate a correct fenced counter for ever; yield each line with the node that logs it."""
     value = 0
     late: tuple[str, Line] | None = None  # a write of the previous leader that is still on its way
     for token in count(1):
@@ -128,7 +128,7 @@ def gaps(protocols: list[str]) -> bool:
     for name in protocols:
         file = modelcheck.load(name)
         correct = next(iter(file))
-        for check in [correct, *(each.name for each in broken_checks(file))]:
+        for check in dict.fromkeys([correct, *(each.name for each in broken_checks(file))]):
             lines = log_of(file, check, EVENTS_WITH_GAPS if name == FENCED else SHORT_RUN)
             random = Random(1)
             lossy = [{"step": "?", "key": e["key"]} if random.random() < LOST else e for e in lines]
@@ -140,7 +140,9 @@ def gaps(protocols: list[str]) -> bool:
                     verdicts.append(modelcheck.conform(file, correct, path).verdict)
                     cells.append(f"{verdicts[-1]} {time.process_time() - started:.1f} s")
             print(f"{f'{name} {check}':<45} {cells[0]:<16} {cells[1]}", flush=True)
-            same &= verdicts[0] == verdicts[1] and (check != correct or verdicts[0] == "explained")
+            # A complete log is undecided if it has a fault that the first check switches off.
+            same &= verdicts[0] in (verdicts[1], "undecided")
+            same &= check != correct or verdicts[0] == "explained"
     return same
 
 

@@ -16,6 +16,9 @@ from modelcheck.conformance.logs.checker import conform
 from modelcheck.conformance.logs.result import LogResult
 from modelcheck.report.ci import cases
 
+_RESULT_WIDTH = 80
+"""The width of the result line without a terminal. Paths and lifted bounds make it long."""
+
 _CASE_STATUS: dict[str, cases.Status] = {
     "explained": "passed",
     "rejected": "failed",
@@ -55,7 +58,7 @@ def check_logs(
         out.files[file.path] = {"logs": json_output.record(result)}
         if out.wants_cases:
             out.record(_case(file, result))
-        out.say(report.line(result, line_width()))
+        out.say(report.line(result, line_width() or _RESULT_WIDTH))
         for paragraph in report.details(result, terminal_width()):
             out.say_apart(paragraph)
     interruption.leave()

@@ -46,6 +46,9 @@ MOST_STATES = 100_000
 _LOOKAHEAD = 100
 """A broken check allows a run if it also explains this many events after the rejected one."""
 
+_MOST_FUTILE_LIFTS = 3
+"""Bounds stop growing once they have grown this often in a row without explaining more events."""
+
 LogPath: TypeAlias = str | os.PathLike[str]
 
 
@@ -230,6 +233,7 @@ class _Checker:
     def _check(self, run: RunIndex) -> _Failure | None:
         """Search one run, and again with larger bounds as long as a bound is in the way."""
         reached = -1
+        futile = 0
         while True:
             search, obstacles = self._attempt(self._instance, run, len(run), main=True)
             self._current = max(0, search.depth)
@@ -246,9 +250,11 @@ class _Checker:
                 bounds = self._bounds_behind(obstacles)
             else:
                 bounds = self._bounds_that_help(run, end)
+            futile = futile + 1 if search.depth <= reached else 0
+            reached = max(reached, search.depth)
             # Larger bounds only add states to a search that already has too many.
-            is_hopeless = search.depth <= reached and any(isinstance(e, Stop) for e in obstacles)
-            reached = search.depth
+            has_too_many_states = any(isinstance(each, Stop) for each in obstacles)
+            is_hopeless = futile >= (1 if has_too_many_states else _MOST_FUTILE_LIFTS)
             if is_hopeless or not self._lift(bounds):
                 advice = self._advice(bounds, in_rule=not obstacles)
                 return _Failure(run, end, search.violation, (*obstacles, *advice))
@@ -394,7 +400,9 @@ class _Checker:
             with suppress(SpecError, EventBeyondBounds):  # its sizes do not fit the logs
                 own = Instance(request._replace(check=name, sorts=()), {})
                 # The other check may use a removed bound in another way, so it is analysed anew.
-                grown = {b: size for b, size in raised.items() if size != UNBOUNDED}
+                grown: dict[Bound, int] = {
+                    b: size for b, size in raised.items() if size != UNBOUNDED
+                }
                 other = Instance(self._with_sorts(own), grown).without_removable_limits()
                 for bound in raised.keys() - grown.keys():
                     if bound in other.influences and other.kind(bound) is Kind.REMOVABLE:

@@ -37,7 +37,7 @@ def dead_end(search: Search) -> DeadEnd | None:
         (node, event, mismatch)
         for node in search.deepest()[:_MOST_NODES]
         for _, event in search.next_events(node)
-        for mismatch in list(_mismatches(search, node, event)) or [None]
+        for mismatch in list[Mismatch | None](_mismatches(search, node, event)) or [None]
     ]
     if not candidates:
         return None

@@ -93,7 +93,7 @@ def verdict_text(result: LogResult) -> str:
 def details(result: LogResult, width: int = WIDTH) -> list[str]:
     """Return the paragraphs that follow the result line; there are none for explained logs."""
     with naming_members(result.members):
-        paragraphs = []
+        paragraphs: list[str] = []
         if result.dead_end is not None:
             paragraphs += _dead_end(result, result.dead_end, width)
         elif result.verdict == "rejected" and result.violation is not None:

@@ -35,7 +35,7 @@ def test_exit_code_text_json_and_junit_agree(
 ) -> None:
     text = conform(*words, "--junit", tmp_path / "junit.xml")
     assert (text.code, text.out.split()[0]) == (code, status)
-    assert all(len(line) <= 80 for line in text.out.splitlines()[1:] if "-->" not in line)
+    assert all(len(line) <= 80 for line in text.out.splitlines() if "-->" not in line)
     [case] = ElementTree.parse(tmp_path / "junit.xml").iter("testcase")
     assert [child.tag for child in case] == [element]
     data = conform(*words, "--format", "json")

@@ -128,6 +128,14 @@ def test_a_map_over_a_limited_range_grows_with_the_log(conform: Conform) -> None
     assert conform(model, [*UP * 39, step("up", {"s.seen": {"41": True}})]).verdict == "rejected"
 
 
+def test_a_bound_stops_growing_when_that_explains_nothing_more(conform: Conform) -> None:
+    more = "action broken\n  when [1][s.x + 2] == 1\n  s.x := 0\n"
+    more += "invariant Enumerates\n  exists n in 0..MAX: n == s.x"
+    result = conform(counter("limit s.x < MAX", more=more), [step("broken")])
+    assert result.verdict == "undecided"
+    assert dict(result.model.settings)["MAX"] == "16"
+
+
 QUEUE = """
 param MAX: int
 type Item = 1..3
