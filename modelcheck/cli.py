@@ -401,6 +401,52 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
         simulate(options, out, each, check or _only(each), **how)
 
 
+# --- drive -----------------------------------------------------------------------------
+
+
+@program.command()
+@click.argument("file")
+@click.argument("check")
+@click.argument("command", nargs=-1, required=True, metavar="-- COMMAND...")
+@click.option(
+    "--cover", type=click.Choice(["guards", "pairs", "transitions", "random"]), default="guards",
+    show_default=True, metavar="GOALS",
+    help="What must be covered: `guards` (each outcome of each guard, again after each kind of "
+    "fault), `pairs` of steps, all `transitions`, or nothing, with `random` enabled steps.",
+)  # fmt: skip
+@click.option(
+    "--steps", type=click.IntRange(min=1), metavar="N",
+    help="Stop after N steps. Without this or --seconds, the required goals are always finished, "
+    "and optional ones are added for up to 5,000 steps or 20 seconds.",
+)  # fmt: skip
+@click.option(
+    "--seed", type=click.IntRange(min=0), default=0, show_default=True, metavar="S",
+    help="Seed for the random choices among the optional goals.",
+)  # fmt: skip
+@click.option(
+    "--patience", type=Seconds(min=0, min_open=True), default=2, show_default=True, metavar="T",
+    help="Wait up to T seconds for a fair step that the system takes by itself.",
+)  # fmt: skip
+@click.option(
+    "--timeout", type=Seconds(min=0, min_open=True), default=30, show_default=True, metavar="T",
+    help="Fail if COMMAND does not answer a request within T seconds.",
+)  # fmt: skip
+@click.option("--svg", type=_OUT, metavar="OUT", help="Write a failed run as a picture.")
+@reports
+@shared("-D", "--without", "--faults", "--seconds", "--color")
+def drive(options: Options, out: Console, file: str, check: str, **given: Any) -> None:
+    """Test a real system with runs planned from a model.
+
+    COMMAND starts an adapter that reads requests and writes replies as JSON lines. The exit code
+    is 0 if the system follows the model, 1 if it does not, 2 if the adapter is invalid, and 3 if
+    too little was tested. See `modelcheck explain drive`.
+    """
+    from modelcheck.commands.drive import drive_command
+
+    for each in _single(out, file, "`drive` takes a single model file"):
+        drive_command(options, out, each, check, **given)
+
+
 # --- conform ---------------------------------------------------------------------------
 
 
@@ -594,10 +640,18 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
     STARTER is lock, lease (a leader with a lease), queue (a queue and its consumers), commit
     (two-phase commit) or log (a replicated log). Without STARTER, the command asks you to choose.
     FILE defaults to STARTER.model. An existing file is never overwritten.
-    """
-    from modelcheck.commands.new import new
 
-    new(options, out, starter, file)
+    `modelcheck new adapter FILE` instead writes a Python test for the model FILE, with the skeleton
+    of an adapter that connects the model to your code.
+    """
+    if starter == "adapter":
+        from modelcheck.commands.new_adapter import new_adapter
+
+        new_adapter(out, file)
+    else:
+        from modelcheck.commands.new import new
+
+        new(options, out, starter, file)
 
 
 @program.command()

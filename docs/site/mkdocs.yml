@@ -30,6 +30,7 @@ nav:
       - Prove liveness: docs/how-to/ranks.md
       - Record counterexamples: docs/how-to/counterexamples.md
       - Check logs against a model: docs/how-to/check-logs.md
+      - Test your code: docs/how-to/test-your-code.md
       - Run with pytest: docs/how-to/pytest.md
       - Run in CI: docs/how-to/ci.md
       - Skip unchanged checks: docs/how-to/cache.md
@@ -41,6 +42,7 @@ nav:
       - Histories: docs/reference/histories.md
       - Logs: docs/reference/logs.md
       - Proofs: docs/reference/proofs.md
+      - Driving a system: docs/reference/drive.md
       - Reports: docs/reference/reports.md
       - Commands: reference/commands.md
       - Debugging options: docs/reference/debugging.md

@@ -23,7 +23,7 @@ _SECTIONS = {
     "Start here": ("new", "check", "trace", "tour"),
     "Understand a result": ("browse", "why-not", "explain"),
     "Go further": ("simulate", "prove", "matrix"),
-    "Test a real system": ("conform",),
+    "Test a real system": ("drive", "conform"),
     "Keep counterexamples as tests": ("record", "replay"),
 }
 

@@ -80,6 +80,15 @@ TOPICS: Final = (
     Topic("log-format", "The format of a log", "json lines, jsonl, gap", "reference/logs.md"),
     Topic("gitlab", "GitLab", "junit", "how-to/ci.md"),
     Topic("jenkins", "Jenkins", "jenkinsfile", "how-to/ci.md"),
+    Topic(
+        "drive",
+        "Test code against a model",
+        "model-based testing, mbt, implementation",
+        "how-to/test-your-code.md",
+    ),
+    Topic("adapter", "The Python adapter", "by itself, only if enabled", "reference/drive.md"),
+    Topic("observe", "Observations", "observation", "reference/drive.md"),
+    Topic("json-lines", "The JSON lines protocol", "child process", "reference/drive.md"),
 )
 
 

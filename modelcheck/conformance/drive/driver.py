@@ -31,7 +31,10 @@ MOST_EDGES = 60_000
 
 MOST_EDGES_FOR_TRANSITIONS = 1_000_000
 
-_COUNTEREXAMPLE_STATES = 1_000_000
+_MOST_STATES_TO_SCAN = 10_000
+
+_SEARCH_STATES = 1_000_000
+"""The limit of the native searches for counterexamples and capacities."""
 
 
 @frozen
@@ -71,7 +74,7 @@ def drive_adapter(
     closed.
     """
     began = time.monotonic()
-    check = subject.check()
+    check = _with_enough_capacity(subject.check())
     is_full = settings.cover == "transitions"
     try:
         interface = adapter.interface(check.model)
@@ -97,6 +100,14 @@ def drive_adapter(
     return evolve(result, text=full_text(result, width))
 
 
+def _with_enough_capacity(check: Check) -> Check:
+    """Return the check with the bounds that a search infers for `int` and for collections."""
+    if check.model.inferred:
+        with suppress(SpecError):  # steps that exceed the first guess are reported as left out
+            return api.check(check, Limits(states=_SEARCH_STATES), keep_going=True, threads=1).check
+    return check
+
+
 def _sort_sizes(check: Check) -> list[tuple[str, str]]:
     """Return the settings of a check that are sizes of sorts; parameters are in capitals."""
     sizes = check.sizes()
@@ -109,7 +120,7 @@ def _counterexamples(subject: Subject, not_found: list[str]) -> Iterator[Trace]:
         traces = []
         if (check := subject.other(broken.name)) is not None:
             with suppress(SpecError):
-                outcome = api.check(check, Limits(states=_COUNTEREXAMPLE_STATES), threads=1)
+                outcome = api.check(check, Limits(states=_SEARCH_STATES), threads=1)
                 traces = [trace for name in broken.properties if (trace := outcome[name].trace)]
         if not traces:
             not_found.append(broken.name)
@@ -122,8 +133,8 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
     interface = graph.interface
     names = [action.name for action in graph.model.actions]
     handled = [name for name in names if name in interface.inputs or name in interface.by_itself]
-    possible = _enabled_actions(graph)
     untaken = [name for name in handled if name not in session.taken]
+    never_enabled = _never_enabled(graph, untaken, handled)
     result = DriveResult(
         check,
         "pass",
@@ -134,8 +145,8 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
         counterexamples=campaign.counterexamples,
         coverage=_coverage(campaign),
         missed=tuple(goal for planner in campaign.required for goal in planner.missed()),
-        never_taken=tuple(name for name in untaken if name in possible),
-        never_enabled=tuple(name for name in untaken if name not in possible),
+        never_taken=tuple(name for name in untaken if name not in never_enabled),
+        never_enabled=tuple(name for name in untaken if name in never_enabled),
         left_out=tuple(name for name in names if name not in handled),
         unobserved=tuple(
             f"{lane.head}.{slot.variable.name}"
@@ -151,13 +162,24 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
     return evolve(result, status="undecided", reason=reason) if reason else result
 
 
-def _enabled_actions(graph: Graph) -> set[str]:
-    edges = list(graph.explored_edges())
-    names = {move.action.name for edge in edges if edge.enabled for move in edge.moves}
-    nodes = {graph.node(move.after) for edge in edges for move in edge.moves if move.after}
-    for node in (*nodes, *graph.initial):
-        names.update(move.action.name for move, _ in graph.own_steps(node))
-    return names
+def _never_enabled(graph: Graph, suspects: list[str], handled: list[str]) -> set[str]:
+    """Return the suspects that no run of the handled actions enables; none if that is unknown.
+
+    The graph cannot tell, because it lacks the states behind own steps that the system never took.
+    """
+    left = set(suspects)
+    states = list(graph.stepper.initial)
+    seen = set(states)
+    for state in states:
+        if not left or len(states) > _MOST_STATES_TO_SCAN:
+            return set()
+        for name in handled if graph.stepper.semantics.is_within_constraint(state) else ():
+            for move in graph.stepper.taken(name, state, {}):
+                left.discard(name)
+                if move.after is not None and move.after not in seen:
+                    seen.add(move.after)
+                    states.append(move.after)
+    return left
 
 
 def _coverage(campaign: Campaign) -> tuple[Coverage, ...]:
@@ -201,6 +223,8 @@ def _warnings(result: DriveResult, campaign: Campaign) -> Iterator[str]:
             f"the goals come from only {plural(graph.explored, 'state')} of a larger model; "
             "drive a smaller check to cover all of it"
         )
+    if graph.erroneous:
+        yield f"steps of {listing(graph.erroneous)} have a runtime error and were not tried"
     if len(graph.starts) < len({graph.settled(node) for node in graph.initial}):
         yield (
             f"the runs started in {len(graph.starts):,} of {len(graph.initial):,} initial states; "

@@ -62,8 +62,9 @@ class Edge(NamedTuple):
 class Graph:
     """The inputs and own steps of a model's states, and what the system was seen to do with them.
 
-    starts   the initial states from which runs are planned
-    version  changes whenever the system is seen to behave differently than was planned
+    starts     the initial states from which runs are planned
+    erroneous  the actions that are enabled in an explored state, but have a runtime error there
+    version    changes whenever the system is seen to behave differently than was planned
     """
 
     def __init__(self, model: Model, interface: Interface, most_edges: int) -> None:
@@ -72,6 +73,7 @@ class Graph:
         self.interface = interface
         self.stepper = Stepper(model)
         self.states: list[State] = []
+        self.erroneous: dict[str, None] = {}
         self.version = 0
         self._nodes: dict[State, Node] = {}
         self._edges: dict[Node, dict[Input, Edge]] = {}
@@ -108,11 +110,6 @@ class Graph:
         """The number of states whose inputs have been computed."""
         return len(self._edges)
 
-    def explored_edges(self) -> Iterator[Edge]:
-        """Yield the inputs of all explored states."""
-        for edges in self._edges.values():
-            yield from edges.values()
-
     def may_expand(self, node: Node) -> bool:
         """Return true if the inputs of a state are known, or planning may still compute them."""
         return self._edges_left > 0 or node in self._edges
@@ -131,6 +128,8 @@ class Graph:
                 for name, first in self.interface.inputs.items():
                     for move in self.stepper.tried(name, state):
                         moves.setdefault(Input(first, move.arguments), []).append(move)
+                        if move.after is None and all(move.truths):
+                            self.erroneous[name] = None
             edges = self._edges[node] = {
                 input_: self._edge(node, input_, each)
                 for input_, each in moves.items()

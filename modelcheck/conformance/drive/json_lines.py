@@ -117,15 +117,15 @@ class JsonLinesAdapter:
             self._ask("close")
 
     def finish(self) -> None:
-        """Close the child's input. Raises AdapterFailure unless the child then exits with 0."""
+        """Close the child's input. Raises SpecError unless the child then exits with 0."""
         self._child.end_input()
         status = self._child.exit_status(self._timeout)
         if status is None:
             headline = f"`{self._command}` did not exit at the end of its input"
-            raise AdapterFailure(Diagnostic("adapter-timeout", headline), fatal=True)
+            raise SpecError([Diagnostic("adapter-timeout", headline)])
         if status != 0:
             headline = f"`{self._command}` {_ending(status)} after the last run"
-            raise AdapterFailure(Diagnostic("adapter-exited", headline), fatal=True)
+            raise SpecError([Diagnostic("adapter-exited", headline)])
 
     def _ask(self, op: str, **fields: object) -> dict[str, Any]:
         self._id += 1

@@ -17,13 +17,15 @@ from modelcheck.report.trace.table import table
 from modelcheck.text import plural, visible, wrap
 
 _MOST_MISSED = 10
+_WIDEST_RESULT_LINE = 80
 
 
 def full_text(result: DriveResult, width: int) -> str:
     """Format the result line, followed by the coverage or by the failed run."""
     settings = words.settings(result.check.model.settings)
     status = Status(result.status)
-    line = result_line(status, result.check.name, verdict(result), settings, width=width)
+    line_width = min(width, _WIDEST_RESULT_LINE)
+    line = result_line(status, result.check.name, verdict(result), settings, width=line_width)
     if result.failure is not None:
         return f"{line}\n\n{_failure_text(result, result.failure, width)}"
     notes = (wrap(visible(note), width - len(INDENT), "  ") for note in _coverage_notes(result))

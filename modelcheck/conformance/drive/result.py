@@ -79,7 +79,7 @@ class DriveResult:
     counterexamples  the number of counterexamples of broken checks that were replayed
     missed           the required goals that were not covered, each described by an example
     never_taken      the actions that the model can take, but the system never took
-    never_enabled    the actions that no explored state of this check enables
+    never_enabled    the actions that no run of this check enables, without those left out
     left_out         the actions that the adapter leaves out on purpose
     unobserved       the variables that `observe` never reported, except ghost variables
     without_counterexample

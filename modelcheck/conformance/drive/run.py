@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from functools import cached_property
 from typing import NamedTuple
 
 from attrs import Factory, evolve
@@ -22,7 +23,7 @@ from modelcheck.conformance.patterns import UNKNOWN, BadValue, Fact, Patterns, d
 from modelcheck.conformance.steps import Move
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import define
-from modelcheck.report.trace.cells import lanes
+from modelcheck.report.trace.cells import Slot, lanes
 
 _FIRST_PAUSE_SECONDS = 0.001
 _LONGEST_PAUSE_SECONDS = 0.05
@@ -82,7 +83,7 @@ class Session:
             start = self.graph.initial[0]
         run = Run(self, start)
         try:
-            self.adapter.start({} if start is None else open_variables(self.graph, start))
+            self.adapter.start({} if start is None else self._initial_values(start))
             run.observe_start()
             yield run
         except BaseException:
@@ -97,21 +98,25 @@ class Session:
         if run.deviation is None:
             self.taken |= set.intersection(*map(_actions, run.candidates.values()))
 
+    @cached_property
+    def _open_slots(self) -> dict[str, Slot]:
+        """The variables that have several initial values, by name."""
+        states = self.graph.stepper.initial
+        return {
+            f"{lane.head}.{slot.variable.name}": slot
+            for lane in lanes(self.graph.model)
+            for slot in lane.slots
+            if any(slot.value(state) != slot.value(states[0]) for state in states)
+        }
+
+    def _initial_values(self, start: Node) -> Values:
+        state = self.graph.states[start]
+        return {n: (slot.variable.type, slot.value(state)) for n, slot in self._open_slots.items()}
+
 
 def _actions(history: History) -> set[str]:
     moves = (each.move for each in history.in_order())
     return {move.action.name for move in moves if move and move.after is not None}
-
-
-def open_variables(graph: Graph, start: Node) -> Values:
-    """Return the variables that have several initial values, with their values in `start`."""
-    states = graph.stepper.initial
-    return {
-        f"{lane.head}.{slot.variable.name}": (slot.variable.type, slot.value(graph.states[start]))
-        for lane in lanes(graph.model)
-        for slot in lane.slots
-        if any(slot.value(state) != slot.value(states[0]) for state in states)
-    }
 
 
 class Run:
