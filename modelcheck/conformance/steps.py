@@ -125,8 +125,10 @@ class Stepper:
             frame.names.pop(statement.name, None)
 
     def _truth(self, condition: Term, frame: Frame) -> bool | None:
+        # A conjunct from the body of a `let` may bind the name of one of the action's parameters.
+        scratch = Frame(frame.state, dict(frame.names))
         try:
-            return bool(self.semantics.evaluators.of(condition)(frame))
+            return bool(self.semantics.evaluators.of(condition)(scratch))
         except (Failed, KeyError):  # KeyError: it reads a name of a pattern that did not match
             return None
 

@@ -246,3 +246,32 @@ def test_a_model_that_is_too_large_is_never_silent(write_model, monkeypatch) -> 
         modelcheck.drive(write_model(GATE), "correct", Gate, steps=300)
     with pytest.raises(Undecided, match="too large"):
         modelcheck.drive(write_model(GATE), "correct", Gate, cover="transitions", steps=300)
+
+
+def test_a_quantifier_in_a_let_does_not_overwrite_a_parameter_of_the_same_name(write_model) -> None:
+    text = """
+protocol Marks
+sort Cell
+state
+  each Cell
+    marked: bool = false
+let some_unmarked = exists c in Cell: not c.marked
+action mark(c in Cell)
+  when some_unmarked
+  c.marked := true
+check correct
+  Cell = 2
+  expect holds
+"""
+
+    class Marks:
+        def __init__(self):
+            self.cells = {"c1.marked": False, "c2.marked": False}
+
+        def mark(self, c):
+            self.cells[f"{c}.marked"] = True
+
+        def observe(self):
+            return self.cells
+
+    assert modelcheck.drive(write_model(text), "correct", Marks, steps=50).status == "pass"
