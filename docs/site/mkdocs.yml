@@ -68,6 +68,9 @@ nav:
       - All counterexamples: counterexamples/README.md
       - Mechanisms and claims: docs/generated/mechanisms.md
       - Models: protocols/README.md
+      - Real systems:
+          - Overview: examples/README.md
+          - A sink on SQLite: examples/sqlite_sink/README.md
 
 # A page of docs/ that is missing above fails the build, and so does a broken link or anchor.
 strict: true

@@ -181,6 +181,7 @@ def test_the_sdist_holds_everything_that_a_clone_needs(sdist: Path) -> None:
         "LICENSE",
         "docs/reference/language.md",
         "tests/conftest.py",
+        "examples/sqlite_sink/bugs.toml",
         "modelcheck/parse/grammar.lark",
         ".ci/run",
         "CITATION.cff",

@@ -1,0 +1,1 @@
+"""Small real systems that are tested against their models. See README.md."""

@@ -1,0 +1,1 @@
+"""An exactly-once sink on SQLite, whose worker is killed with SIGKILL."""

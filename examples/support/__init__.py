@@ -1,0 +1,1 @@
+"""What the examples share: processes, servers, event logs and bug switches."""
