@@ -106,10 +106,10 @@ def result_text(outcome: Outcome, *, with_others: bool = True) -> str:
         parts.append(text + (_AS_EXPECTED if outcome.as_expected else ""))
     if outcome.complete:
         parts += few([finding(f) for f in results if f.verdict is Verdict.UNDECIDED])
-    if with_others:
-        parts += also(outcome)
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
+    if with_others:
+        parts += also(outcome)
     # The size of a search that ended at a counterexample is of little use; `--stats` shows it.
     is_exhaustive_pass = outcome.complete and outcome.as_expected
     if is_exhaustive_pass or outcome.limits or outcome.as_expected is None or not parts:
