@@ -29,8 +29,9 @@ nav:
       - Prove for every size: docs/how-to/prove.md
       - Prove liveness: docs/how-to/ranks.md
       - Record counterexamples: docs/how-to/counterexamples.md
-      - Check logs against a model: docs/how-to/check-logs.md
       - Test your code: docs/how-to/test-your-code.md
+      - Check logs against a model: docs/how-to/check-logs.md
+      - Check a recorded history: docs/how-to/check-histories.md
       - Run with pytest: docs/how-to/pytest.md
       - Run in CI: docs/how-to/ci.md
       - Skip unchanged checks: docs/how-to/cache.md
@@ -41,6 +42,7 @@ nav:
       - Library modules: docs/reference/modules.md
       - Histories: docs/reference/histories.md
       - Logs: docs/reference/logs.md
+      - Recorded histories: docs/reference/recorded-histories.md
       - Proofs: docs/reference/proofs.md
       - Driving a system: docs/reference/drive.md
       - Reports: docs/reference/reports.md

@@ -16,6 +16,7 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck.cli import program
+from tests.command import run_interleaved
 
 from .elision import updated
 from .test_readme import BLOCK, ROOT, same
@@ -89,3 +90,13 @@ def test_a_reader_who_follows_the_readme_sees_what_it_shows(
     if accept:
         readme.write_text(text, "utf-8")
     assert readme.read_text("utf-8") == text
+
+
+def test_the_picture_in_the_readme_is_that_of_its_example(tmp_path: Path, accept: bool) -> None:
+    for words in ("new lease", "trace lease.model unfenced --svg lease.svg"):
+        assert run_interleaved(*words.split(), cwd=tmp_path)[0].code == 0
+    drawn = (tmp_path / "lease.svg").read_text("utf-8")
+    shown = ROOT / "docs" / "images" / "lease.svg"
+    if accept:
+        shown.write_text(drawn, "utf-8")
+    assert shown.read_text("utf-8") == drawn
