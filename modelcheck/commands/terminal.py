@@ -137,7 +137,12 @@ def terminal_width() -> int:
 
 def line_width() -> int | None:
     """Return the width at which to wrap lines; None if standard output is not a terminal."""
-    return terminal_width() if sys.stdout.isatty() else None
+    return terminal_width() if _wraps_lines() else None
+
+
+def _wraps_lines() -> bool:
+    """Return false for a pipe or a file, where `grep` needs each result on one line."""
+    return sys.stdout.isatty()
 
 
 @contextmanager

@@ -148,6 +148,7 @@ SESSIONS = sessions()
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("as_in_a_terminal")
 @pytest.mark.parametrize("session", SESSIONS.values(), ids=SESSIONS)
 def test_a_command_prints_what_the_document_shows(session: list[Command], accept: bool) -> None:
     # What an earlier run has left there, such as a checkpoint, would change the output.

@@ -21,7 +21,11 @@ from tests.command import run_interleaved
 from .elision import updated
 from .test_readme import BLOCK, ROOT, same
 
-pytestmark = [pytest.mark.slow, pytest.mark.always_in("ci")]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.always_in("ci"),
+    pytest.mark.usefixtures("as_in_a_terminal"),
+]
 
 PAGE = ROOT / "docs" / "tutorial" / "tutorial.md"
 FILE = Path("payment.model")
