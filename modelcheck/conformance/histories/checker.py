@@ -167,7 +167,7 @@ class HistoryChecker:
     def _answers(self, operation: Operation, states: Iterable[State]) -> Iterator[Answer]:
         for state in states:
             with suppress(Failed):
-                if effect := self._effects.of(operation.index, operation.arguments, state):
+                if effect := self._effects.of(operation.kind, operation.arguments, state):
                     yield effect[1]
 
 

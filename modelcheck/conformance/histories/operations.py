@@ -27,7 +27,7 @@ class Event(NamedTuple):
 class Operation(NamedTuple):
     """One call of an operation of the object.
 
-    index     the operation's position among those of the object
+    kind      the operation's position among those of the object
     answer    a pattern for what it returned: `(value,)`, or `()` if the operation has no result
     key       the object that it was called on, as JSON text; None if the history has no keys
     returned  None if it never returned. It may then take effect at any later time, or never
@@ -36,7 +36,7 @@ class Operation(NamedTuple):
     """
 
     caller: str
-    index: int
+    kind: int
     arguments: tuple[Value, ...]
     called: Event
     key: str | None = None

@@ -120,7 +120,7 @@ class _Reader:
         operation = self.operations[position]
         if "key" in line.data and self._key(line) != operation.key:
             raise BadValue("the `key` differs from that of the call", "leave it out of the return")
-        answer = self._answer(line, self._declared.operations[operation.index])
+        answer = self._answer(line, self._declared.operations[operation.kind])
         _, end = self._interval(line, caller)
         returned = Event(line.path, line.number, end)
         self.operations[position] = operation._replace(returned=returned, answer=answer)

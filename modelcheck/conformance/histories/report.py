@@ -154,7 +154,7 @@ def record(result: HistoryResult) -> dict[str, Any]:
 def _violation_record(result: HistoryResult, violation: Violation) -> dict[str, Any]:
     stuck = violation.operation
     assert stuck.returned is not None
-    declared = result.claim.object.operations[stuck.index]
+    declared = result.claim.object.operations[stuck.kind]
     type_ = declared.result
     with naming_members(result.members):
         return {

@@ -148,8 +148,8 @@ class Search:
                 heappush(free_bits, returning.bit)
             elif operation.returned is not None:
                 bit = heappop(free_bits) if free_bits else 1 << len(pending)
-                pending[position] = _Candidate(position, operation, bit, writes[operation.index])
-            elif writes[operation.index]:  # a read that never returns cannot be observed
+                pending[position] = _Candidate(position, operation, bit, writes[operation.kind])
+            elif writes[operation.kind]:  # a read that never returns cannot be observed
                 bit = 1 << len(self._unfinished)
                 self._unfinished.append(_Candidate(position, operation, bit, True))
 
@@ -177,7 +177,7 @@ class Search:
         moment = self._returns[next_return]
         tried = set()
         for each in self._unfinished[: moment.unfinished]:
-            call = (each.operation.index, each.operation.arguments)
+            call = (each.operation.kind, each.operation.arguments)
             if used & each.bit or call in tried or not _is_in_turn(each, moment, done):
                 continue
             tried.add(call)
@@ -199,7 +199,7 @@ class Search:
 
     def _effect(self, operation: Operation, state: State) -> Effect:
         try:
-            return self._effects.of(operation.index, operation.arguments, state)
+            return self._effects.of(operation.kind, operation.arguments, state)
         except Failed as failed:
             self.failure = self.failure or failed.failure
             return None

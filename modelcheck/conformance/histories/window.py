@@ -52,7 +52,7 @@ def timeline(
     callers = list(dict.fromkeys(each.caller for each in operations))
     intervals = []
     for each in operations:
-        declared = claim.object.operations[each.index]
+        declared = claim.object.operations[each.kind]
         returned = each.returned if each.returned in positions else None
         intervals.append(
             Interval(
