@@ -1,4 +1,4 @@
-"""The result of checking a recorded history, as values. `report.py` puts it into words."""
+"""The result of checking a recorded history, as values. `histories/report.py` formats it."""
 
 from __future__ import annotations
 

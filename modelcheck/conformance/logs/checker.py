@@ -266,9 +266,13 @@ class _Checker:
         goal: int,
         *,
         main: bool = False,
-        properties: bool = True,
+        for_hint: bool = False,
     ) -> _Attempt:
-        """Search deepest first, and level by level too if that was inconclusive."""
+        """Search deepest first, and level by level too if that was inconclusive.
+
+        main      true if this is the search whose progress is reported
+        for_hint  true if no verdict depends on it: it ignores properties and may be incomplete
+        """
         if self._prepared is None or self._prepared[0] is not instance:
             patterns = Patterns(instance.model, self._survey.names, self._opaque)
             self._prepared = instance, Transitions(instance), EventParser(instance.model, patterns)
@@ -280,7 +284,7 @@ class _Checker:
             [name for name in transitions.fillers if name in self._unlogged],
             goal,
             self._limits.states or MOST_STATES,
-            properties,
+            properties=not for_hint,
         )
 
         def advance(depth: int) -> None:
@@ -300,7 +304,7 @@ class _Checker:
             return search
 
         best = last = searched(by_level=False)
-        if best.found is None and best.forgot:
+        if best.found is None and best.forgot and not for_hint:
             last = searched(by_level=True)
             best = last if last.depth >= best.depth else best
         obstacles = list(transitions.obstacles.values())
@@ -407,7 +411,7 @@ class _Checker:
                 for bound in raised.keys() - grown.keys():
                     if bound in other.influences and other.kind(bound) is Kind.REMOVABLE:
                         other = other.lifted(bound) or other
-                return self._attempt(other, run, goal, properties=False).search.found is not None
+                return self._attempt(other, run, goal, for_hint=True).search.found is not None
             return False
 
         return tuple(checks_allowing(request.file, request.check, allows))

@@ -1,4 +1,4 @@
-"""The result of checking logs against a model, as values. `report.py` puts it into words."""
+"""The result of checking logs against a model, as values. `logs/report.py` puts it into words."""
 
 from __future__ import annotations
 
