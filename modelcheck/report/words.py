@@ -51,6 +51,9 @@ def finding(result: PropertyResult) -> str:
         return f"{result.name} is undecided" + (
             f": {reason_text(result.reason)}" if result.reason else ""
         )
+    if result.kind == "reachable" and result.verdict in VIOLATED:
+        # `Duplicate fails` would read as if a duplicate had occurred.
+        return f"{result.name} is never reached"
     is_error = result.kind == result.name
     if is_error and result.verdict in VIOLATED:
         phrase = result.name
@@ -131,8 +134,6 @@ def _clause(result: PropertyResult) -> str:
 
 def _actual(result: PropertyResult, with_steps: bool) -> str:
     """Describe the result of a property that has just been named: `it fails after 9 steps`."""
-    if result.kind == "reachable" and result.verdict in VIOLATED:
-        return "it is never reached"
     text = "it" + finding(result).removeprefix(result.name)
     # `finding` leaves out the steps of a livelock, but here they may be the only difference.
     if with_steps and result.verdict is Verdict.LIVELOCKS and result.steps is not None:
