@@ -61,6 +61,7 @@ class Campaign:
         self._has_budget = settings.steps is not None or settings.seconds is not None
         self._most_steps = settings.steps if self._has_budget else DEFAULT_STEPS
         self._deadline = Deadline(settings.seconds if self._has_budget else DEFAULT_SECONDS)
+        self._required_are_done = False
         self._initial_of: dict[Node, Node] = {}
 
         def planner(criterion: type[criteria.Criterion]) -> Planner:
@@ -100,6 +101,7 @@ class Campaign:
         for planner in self.required:
             while (path := planner.next_path()) is not None and not self._must_stop():
                 self._planned_run(planner, path)
+        self._required_are_done = True
         for planner in self._details:
             while not self._is_spent() and (path := planner.next_path()) is not None:
                 self._planned_run(planner, path)
@@ -108,8 +110,19 @@ class Campaign:
     # --- the budget ---
 
     def _is_spent(self) -> bool:
-        most = self._most_steps
-        return (most is not None and self.session.steps >= most) or self._deadline.has_expired
+        return self._steps_are_spent() or self._deadline.has_expired
+
+    def _steps_are_spent(self) -> bool:
+        return self._most_steps is not None and self.session.steps >= self._most_steps
+
+    def _may_probe(self) -> bool:
+        """Return true if there is budget for probes.
+
+        They find many bugs at little cost, so a slow machine must not drop them from required runs.
+        """
+        if self._has_budget or self._required_are_done:
+            return not self._is_spent()
+        return not self._steps_are_spent()
 
     def _must_stop(self) -> bool:
         """Return true, and note it, if the user's budget forbids required work that is left."""
@@ -186,7 +199,7 @@ class Campaign:
     def _random_runs(self) -> None:
         """Take enabled steps, each with the same probability, as a simulator would."""
         while not self._is_spent():
-            with self._run(self._random.choice(self.graph.starts)) as run:
+            with self._run(self._random.choice(list(self.graph.starts))) as run:
                 while len(run.inputs) < _WALK_STEPS and not self._is_spent():
                     if not (edges := [each for each in self._offered(run) if each.enabled]):
                         break
@@ -227,7 +240,7 @@ class Campaign:
     def _probe(self, run: Run) -> None:
         """Try the inputs that must be refused now, and that have not yet followed the last step."""
         for edge in self._offered(run):
-            if self._is_spent() or edge.source not in run.settled:
+            if not self._may_probe() or edge.source not in run.settled:
                 return
             if self._walker.is_new_probe(edge) and run.offers(edge.input):
                 self._give(run, edge.input)

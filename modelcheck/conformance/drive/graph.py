@@ -62,7 +62,7 @@ class Edge(NamedTuple):
 class Graph:
     """The inputs and own steps of a model's states, and what the system was seen to do with them.
 
-    starts     the initial states from which runs are planned
+    starts     the initial states from which runs are planned, as an ordered set
     erroneous  the actions that are enabled in an explored state, but have a runtime error there
     version    changes whenever the system is seen to behave differently than was planned
     """
@@ -88,7 +88,7 @@ class Graph:
         self._fair_closure = cache(self._compute_fair_closure)
         self.is_settled = cache(self._is_settled)
         self.initial = [self.node(state) for state in self.stepper.initial]
-        self.starts: list[Node] = []
+        self.starts: dict[Node, None] = {}
 
     def node(self, state: State) -> Node:
         """Return the number of a state."""
@@ -152,7 +152,7 @@ class Graph:
     def learn_start(self, node: Node) -> None:
         """Record a state in which the system was seen to start."""
         if node not in self.starts:
-            self.starts.append(node)
+            self.starts[node] = None
             self.version += 1
 
     def describe(self, edge: Edge) -> str:

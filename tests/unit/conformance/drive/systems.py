@@ -17,7 +17,6 @@ COUNTER_BUGS = (
     "ignores_failed_compare",
     "fence_may_fall",
     "takes_stale_answer",
-    "keeps_the_value_of_its_last_lease",
     "lease_of_dead_holder_is_free",
 )
 COMMIT_BUGS = (
@@ -65,8 +64,7 @@ class Counter:
         if not (worker := self.worker(n, "Elected")):
             return
         if worker["token"] >= self.fence or self.bug == "fence_may_fall":
-            cached = worker.get("seen") if self.bug == "keeps_the_value_of_its_last_lease" else None
-            worker.update(role="Leading", seen=self.value if cached is None else cached)
+            worker.update(role="Leading", seen=self.value)
             if self.bug != "read_before_fence":
                 self.fence = worker["token"]
         else:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
+from modelcheck.conformance.drive import campaign
 
 from .systems import COMMIT_BUGS, COUNTER_BUGS, FENCING, TWO_PHASE, Commit, Counter
 
@@ -25,6 +26,13 @@ def failure_of(model, adapter, bug):
 @pytest.mark.parametrize(("model", "adapter", "bug"), CASES, ids=[case[2] for case in CASES])
 def test_a_planted_bug_is_found(model, adapter, bug) -> None:
     assert failure_of(model, adapter, bug).differences
+
+
+@pytest.mark.slow
+def test_a_slow_machine_still_probes_for_hidden_state(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(campaign, "DEFAULT_SECONDS", 0)
+    with pytest.raises(modelcheck.Mismatch):
+        modelcheck.drive(*TWO_PHASE, Commit, "counts_votes_twice")
 
 
 @pytest.mark.slow
