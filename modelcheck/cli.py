@@ -443,6 +443,8 @@ def drive(options: Options, out: Console, file: str, check: str, **given: Any) -
     """
     from modelcheck.commands.drive import drive_command
 
+    if options.limits.seconds == 0:
+        raise click.UsageError("`--seconds` must be positive")
     for each in _single(out, file, "`drive` takes a single model file"):
         drive_command(options, out, each, check, **given)
 
@@ -647,6 +649,8 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
     if starter == "adapter":
         from modelcheck.commands.new_adapter import new_adapter
 
+        if file is None:
+            raise click.UsageError("name the model, as in `modelcheck new adapter lease.model`")
         new_adapter(out, file)
     else:
         from modelcheck.commands.new import new

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-import click
 from attrs import evolve
 
 from modelcheck import api
@@ -45,10 +44,6 @@ def drive_command(
     given  the fields of `Settings`, except `seconds`
     """
     settings = Settings(seconds=options.limits.seconds, **given)
-    try:
-        settings.validate()
-    except ValueError as error:
-        raise click.UsageError(str(error)) from None
     # `--seconds` is the budget of the runs. It must not cut off shrinking or the report.
     out.seconds = None
     out.start_item()

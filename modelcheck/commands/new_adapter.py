@@ -6,8 +6,6 @@ import os
 import re
 from pathlib import Path
 
-import click
-
 from modelcheck import api, shipped
 from modelcheck.commands.console import Console, write_file
 from modelcheck.conformance.broken_checks import broken_checks
@@ -16,10 +14,8 @@ from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.text import visible
 
 
-def new_adapter(out: Console, model: str | None) -> None:
-    """Write `test_NAME.py` for the model `NAME.model`. Raises click.UsageError without a model."""
-    if model is None:
-        raise click.UsageError("name the model, as in `modelcheck new adapter lease.model`")
+def new_adapter(out: Console, model: str) -> None:
+    """Write a test file, named after the model, into the current directory."""
     with out.guarded(f"writing an adapter for {model}"):
         file = api.load(model)
         file.require_checks()
