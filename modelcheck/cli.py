@@ -513,11 +513,10 @@ def _conform_object(
     options: Options, out: Console, object: str, arguments: tuple[str, ...], svg: Path | None
 ) -> None:
     """Check histories against an object. The first argument may be the file that declares it."""
-    from modelcheck import shipped
     from modelcheck.commands.conform_history import check_histories
 
     first, *rest = arguments
-    if not first.endswith(shipped.SUFFIX):
+    if not first.endswith(".model"):
         check_histories(options, out, object, None, arguments, svg)
     elif not rest:
         raise click.UsageError("give at least one history")

@@ -15,8 +15,8 @@ Three reductions keep the search small, and none loses a linearization:
 2. Of the equal operations that never return, only one unused one is tried.
 3. A node is skipped if an earlier one differed only by having used fewer of these operations.
 
-The model checker's `histories.Orders` follows all orders at once, which is much slower on long
-histories. The tests use it as an oracle.
+The model checker follows all orders at once (`histories/linearizable.py`), which is much slower on
+long histories.
 """
 
 from __future__ import annotations
