@@ -84,7 +84,9 @@ def explore(
                 "network.votes": votes - {p},
                 "network.orders": frozenset(m for m in orders if m[1] != p),
             }
-            if not remembers_yes and stage == PREPARED:
+            if stage == WORKING:
+                changes[f"{p}.stage"] = ABORTED
+            elif not remembers_yes and stage == PREPARED:
                 changes[f"{p}.stage"] = WORKING
             yield "reboot", (p,), changes
         if deciding:

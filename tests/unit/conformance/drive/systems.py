@@ -185,8 +185,8 @@ class Commit:
 
     def reboot(self, p):
         self.post = {sent for sent in self.post if sent[0] != p}
-        if self.stages[p] == "Prepared" and p not in self.on_disk:
-            self.stages[p] = "Working"
+        if self.stages[p] in ("Working", "Prepared") and p not in self.on_disk:
+            self.stages[p] = "Aborted"
 
     def observe(self):
         orders = [(p, what) for p, what in self.post if what in ("Commit", "Abort")]
