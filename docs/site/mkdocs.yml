@@ -73,6 +73,8 @@ nav:
       - Real systems:
           - Overview: examples/README.md
           - A sink on SQLite: examples/sqlite_sink/README.md
+          - A fenced leader: examples/fenced_leader/README.md
+          - Two-phase commit: examples/two_phase_commit/README.md
 
 # A page of docs/ that is missing above fails the build, and so does a broken link or anchor.
 strict: true

@@ -31,7 +31,9 @@ ELSEWHERE = ("python3 -m venv ", "bash .ci/run")
 """Installing is tested in `packaging/`; the tests do not run the tests."""
 
 BLOCK = re.compile(r"^```(?P<kind>\w+)\n(?P<text>.*?)^```$", re.MULTILINE | re.DOTALL)
-DURATION = re.compile(r"\b\d+(\.\d+)? (ms|s|min)\b|(?<=by bounded search up to )\d steps")
+DURATION = re.compile(
+    r"\b\d+(\.\d+)? (ms|s|min)\b|(?<=ed in )\d+\.\d+s.*|(?<=by bounded search up to )\d steps"
+)
 """How long something took, or how far the solver came in its time."""
 SHELL = frozenset("|&;<>$`*")
 
@@ -55,6 +57,8 @@ class Command:
                 return [sys.executable, "-m", "modelcheck", *rest]
             case ["python" | "python3", *rest]:
                 return [sys.executable, *rest]
+            case ["pytest", *_]:
+                return [sys.executable, "-m", *words]
             case _:
                 return words
 
@@ -71,11 +75,11 @@ def blocks(kind: str, documents: list[Path] = DOCUMENTS) -> list[tuple[Path, int
     ]
 
 
-def commands() -> list[Command]:
+def commands(documents: list[Path] = DOCUMENTS) -> list[Command]:
     found: list[Command] = []
-    for path, first_line, text in blocks("console"):
-        if path.name in ("README.md", "tutorial.md"):  # test_tutorial.py follows these
-            continue
+    for path, first_line, text in blocks("console", documents):
+        if path == ROOT / "README.md" or path.name == "tutorial.md":
+            continue  # test_tutorial.py follows these
         name = path.relative_to(ROOT).as_posix()
         assert text.startswith("$ "), f"{name}:{first_line}: a block begins with a command"
         here: list[Command] = []
@@ -199,7 +203,8 @@ def test_a_python_session_runs_as_shown(path: Path, monkeypatch: pytest.MonkeyPa
 
 
 def test_every_link_leads_somewhere() -> None:
-    for path in [*DOCUMENTS, ROOT / "CHANGELOG.md", ROOT / "tests" / "README.md"]:
+    examples = (ROOT / "examples").glob("**/README.md")
+    for path in [*DOCUMENTS, *examples, ROOT / "CHANGELOG.md", ROOT / "tests" / "README.md"]:
         text = path.read_text("utf-8")
         for target in re.findall(r"\]\(([^)\s]+)\)", text):
             file, _, anchor = target.partition("#")

@@ -1,0 +1,1 @@
+"""A fenced leader: leases in etcd, and a counter in PostgreSQL."""

@@ -1,0 +1,1 @@
+"""Two-phase commit over two PostgreSQL servers, which are killed with SIGKILL."""

@@ -1,0 +1,87 @@
+"""`drive` and `conform` find the bugs of the examples, and accept the correct implementations."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from examples.support.bugs import Bug
+from examples.support.servers import Server
+from modelcheck.conformance.drive.settings import DEFAULT_STEPS
+
+from .availability import require
+from .catalog import EXAMPLES, FOLDER, Example, with_lost_lines
+
+pytestmark = pytest.mark.xdist_group("examples")
+
+BUGS = [
+    pytest.param(example, bug, id=f"{example.name}-{bug.name}")
+    for example in EXAMPLES
+    for bug in example.bugs.values()
+]
+
+Servers = Callable[[Example], list[Server]]
+
+
+@pytest.fixture(scope="module")
+def servers() -> Iterator[Servers]:
+    """A function that returns the servers of an example, which are started once."""
+    started: dict[str, list[Server]] = {}
+    with ExitStack() as stack:
+
+        def of(example: Example) -> list[Server]:
+            require(*example.servers)
+            if example.name not in started:
+                started[example.name] = stack.enter_context(example.running_servers())
+            return started[example.name]
+
+        yield of
+
+
+def test_every_bug_fits_its_implementation() -> None:
+    for example in EXAMPLES:
+        path = FOLDER / example.name / f"{example.implementation}.py"
+        for bug in example.bugs.values():
+            edited = bug.applied_to(path.read_text("utf-8"))
+            assert edited != path.read_text("utf-8")
+            compile(edited, path, "exec")
+
+
+@pytest.mark.parametrize("source", ["other text", "old old"])
+def test_an_edit_must_match_exactly_once(source: str) -> None:
+    with pytest.raises(ValueError, match="not once"):
+        Bug("name", "about", [{"old": "old", "new": "new"}]).applied_to(source)
+
+
+@pytest.mark.always_in("full")
+@pytest.mark.parametrize(("example", "bug"), BUGS)
+def test_drive_finds_a_bug(example: Example, bug: Bug, servers: Servers) -> None:
+    # The default budget without its time limit, so that the machine's speed does not matter.
+    result = example.drive(servers(example), bug.name, steps=DEFAULT_STEPS)
+    assert result.status == "fail", str(result)
+    assert result.failure.diagnostic is None, f"the adapter failed instead:\n{result}"
+
+
+@pytest.mark.always_in("full")
+@pytest.mark.parametrize(("example", "bug"), [each for each in BUGS if each.values[1].in_log])
+def test_conform_finds_a_bug_even_if_lines_are_lost(
+    example: Example, bug: Bug, servers: Servers, tmp_path: Path
+) -> None:
+    log = tmp_path / "log.jsonl"
+    example.write_log(servers(example), bug.name, log, 2000)
+    assert example.conform(log).verdict == "rejected"
+    assert example.conform(with_lost_lines(log)).verdict == "rejected"
+
+
+@pytest.mark.always_in("full")
+@pytest.mark.parametrize("example", EXAMPLES, ids=lambda example: example.name)
+def test_conform_explains_a_correct_log_even_if_lines_are_lost(
+    example: Example, servers: Servers, tmp_path: Path
+) -> None:
+    log = tmp_path / "log.jsonl"
+    example.write_log(servers(example), None, log, 2000)
+    assert example.conform(log).verdict == "explained"
+    assert example.conform(with_lost_lines(log)).verdict == "explained"
