@@ -435,7 +435,7 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
 @reports
 @shared("-D", "--without", "--faults", "--seconds", "--color")
 def drive(options: Options, out: Console, file: str, check: str, **given: Any) -> None:
-    """Test a real system with runs planned from a model.
+    """Generate tests from a model and run them on your code.
 
     COMMAND starts an adapter that reads requests and writes replies as JSON lines. The exit code
     is 0 if the system follows the model, 1 if it does not, 2 if the adapter is invalid, and 3 if
@@ -724,10 +724,11 @@ def format_(files: tuple[str, ...], only_check: bool) -> int:
 @click.argument("words", nargs=-1, metavar="[TOPIC | ID | all]")
 @click.option("--list", "list_", is_flag=True, help="List the ids of all diagnostics too.")
 def explain(words: tuple[str, ...], list_: bool) -> int:
-    """Explain how to model something, or a diagnostic.
+    """Explain a term, an error or a modelling pattern.
 
     A TOPIC is a word such as timeout, crash or quorum; without one, all are listed. An ID appears
-    in brackets in the first line of a diagnostic: two-writes.
+    in brackets in the first line of a diagnostic: two-writes. Any term of the glossary works too,
+    such as blocks or zombie.
 
     `all` prints the whole language, the library, the patterns and the check-fix loop as one
     Markdown file, to give to a coding agent.

@@ -5,13 +5,13 @@ from __future__ import annotations
 from modelcheck import shipped
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnostics import did_you_mean
-from modelcheck.report import explanations, handbook, topics
+from modelcheck.report import explanations, glossary, handbook, topics
 from modelcheck.report.fit import reflow
 from modelcheck.text import WIDTH
 
 
 def explanation(phrase: str) -> str | None:
-    """Return the help page for a diagnostic id or a topic, or the handbook for `all`.
+    """Return the help page for a diagnostic id, a topic or a term, or the handbook for `all`.
 
     Returns None if the phrase is none of these.
     """
@@ -20,11 +20,20 @@ def explanation(phrase: str) -> str | None:
     if page := explanations.page("-".join(phrase.lower().split())):
         width = line_width()
         return page if width is None else reflow(page, width)
+    columns = min(terminal_width(), WIDTH)
+    # A topic says more than a definition, but `late message` must not find the topic `message`.
+    is_topic = topics.key(phrase) in topics.by_key()
+    if not is_topic and (entry := glossary.definition(phrase, _glossary_text(), columns)):
+        return entry
     topic = topics.find(phrase)
     if topic is None:
         return None
     text = shipped.document(topic.page).read_text("utf-8")
-    return topics.section(topic, text, min(terminal_width(), WIDTH))
+    return topics.section(topic, text, columns)
+
+
+def _glossary_text() -> str:
+    return shipped.document(glossary.PAGE).read_text("utf-8")
 
 
 def handbook_text() -> str:
@@ -37,11 +46,14 @@ def contents(with_ids: bool) -> str:
     """Return the list of help topics, followed by all diagnostic ids if `with_ids` is true."""
     ids = "A diagnostic has its id in brackets: `modelcheck explain two-writes`. --list shows all."
     everything = "`modelcheck explain all` prints the whole language, for coding agents."
-    return f"{topics.overview()}\n\n{everything}\n\n{explanations.overview() if with_ids else ids}"
+    terms = "Any term of the glossary works too: `modelcheck explain blocks`."
+    diagnostics = explanations.overview() if with_ids else ids
+    return f"{topics.overview()}\n\n{terms}\n{everything}\n\n{diagnostics}"
 
 
 def no_page(phrase: str) -> str:
     """Return the error message for an unknown help topic, with similar names."""
     names = [*(each.name for each in topics.TOPICS), *explanations.ids()]
+    names += [term for term in glossary.terms(_glossary_text()) if term not in names]
     hint = did_you_mean(phrase, names) or "`modelcheck explain` lists the topics"
     return f"no page about `{phrase}`; {hint}"

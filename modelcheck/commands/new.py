@@ -99,9 +99,10 @@ def _command(*words: str) -> str:
 
 def _next_steps(name: str, failing: str, rule: str) -> str:
     return f"""\
-The check `{failing}` leaves a rule out, and fails on purpose. See how:
+The check `{failing}` removes a safeguard, and passes because the bug appears.
+See that bug step by step:
   {_command("trace", name, failing)}
-Leave out another rule, and see what breaks:
+Remove another safeguard, and see what breaks:
   {_command("check", name, "correct", "--without", rule)}
 Take the steps yourself, in the browser:
   {_command("browse", name, "correct")}

@@ -32,9 +32,7 @@ def with_edge(outcome: Outcome) -> Outcome:
         else:
             parts = [f"`{text}`" for text in reached]
         states = plural(counts[0], "state")
-        notes.append(
-            f"{states} reached the limit {', '.join(parts)}; the search did not go past it"
-        )
+        notes.append(f"checked only within the limit {', '.join(parts)}, which {states} reached")
     for result in outcome.results:
         if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
             notes.append(

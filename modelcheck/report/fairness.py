@@ -36,11 +36,13 @@ def _mark_text(mark: Mark) -> str:
     match mark.needed:
         case "strong":
             assert mark.weakened is not None
-            return f"strong fairness needed: with weak fairness it {_became(mark.weakened)}"
+            return (
+                f"strong fairness needed: with plain `fair`, the property {_became(mark.weakened)}"
+            )
         case "weak":
             assert mark.dropped is not None
             word = "weak fairness is enough: " if mark.strong else "needed: "
-            return f"{word}without it {_became(mark.dropped)}"
+            return f"{word}without `fair`, the property {_became(mark.dropped)}"
         case None:
             return (
                 "not needed"
@@ -60,7 +62,7 @@ def _became(result: PropertyResult) -> str:
             away = result.trace.loop
             where = f"looping after {plural(away, 'step')}" if away else "looping from the start"
             if result.trace.loop == len(result.trace.states) - 1:
-                where = f"stuck after {plural(away, 'step')}" if away else "stuck"
+                where = f"idling after {plural(away, 'step')}" if away else "idling from the start"
             return f"livelocks, {where}"
         case Verdict.BLOCKS:
             return f"blocks after {plural(result.steps or 0, 'step')}"

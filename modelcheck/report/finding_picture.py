@@ -87,7 +87,7 @@ def _lines(marks: Sequence[Mark]) -> tuple[tuple[SourceLine, ...], list[str]]:
                 pieces += [(code[at:begin], None), (code[begin:end], value)]
                 at = end
             elif value:
-                notes.append(f"{quoted(mark.span)}: {value}")
+                notes.append(f"{quoted(mark.span)}{' ' if value.startswith('= ') else ': '}{value}")
         pieces.append((_AFTER_THE_TERM.sub("", code[at:]), None))
         shown = tuple((visible(text), value) for text, value in pieces if text)
         lines.append(SourceLine(source.path, number, shown))

@@ -50,10 +50,7 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
     """
     trace = result.trace
     if result.verdict is Verdict.BLOCKS:
-        blocks = (
-            "it blocks: no sequence of actions (faults "
-            "excluded) reaches the goal from the last state"
-        )
+        blocks = "it blocks: the goal can no longer be reached, unless a fault helps"
         return (blocks, *only_faults(model, trace))
     avoids = "it livelocks: the goal stays reachable, but this fair run avoids it forever"
     if trace is None or trace.loop is None:
@@ -99,9 +96,9 @@ def _marks(obligation: Obligation, result: PropertyResult) -> tuple[Mark, ...]:
     if goal is None:
         return () if obligation.span is None else (Mark(obligation.span),)
     never = {
-        "leads to": "never holds after that",
+        "leads to": "never true after that",
         "always eventually": "eventually stays false forever",
-        "eventually": "never holds",
+        "eventually": "never true",
         "eventually always": "never stays true forever",
     }
     marks = [Mark(goal, never[obligation.kind])]
@@ -123,7 +120,7 @@ def _since(obligation: Obligation, result: PropertyResult) -> str:
     since = _first_after(obligation.premise, trace, last_goal, names)
     if since is None:
         return ""
-    return "holds in the initial state" if since == 0 else f"holds after step {since}"
+    return "true in the initial state" if since == 0 else f"true after step {since}"
 
 
 def _first_after(premise: Term, trace: Trace, index: int, names: dict[str, Value]) -> int | None:

@@ -52,7 +52,7 @@ TOPICS: Final = (
         "How do I model a request whose outcome is unknown?",
         "outcome, in doubt, indeterminate",
     ),
-    Topic("fairness", "Which actions should be fair?", "fair, starvation, livelock"),
+    Topic("fairness", "Which actions should be fair?", "fair, starvation"),
     Topic("bounds", "How do I choose bounds?", "limit, size, instance, infinite, unbounded"),
     Topic(
         "rounds",
@@ -92,22 +92,27 @@ TOPICS: Final = (
 )
 
 
+def by_key() -> dict[str, Topic]:
+    """Return the help topics by the `key` of each name and synonym."""
+    return {key(word): each for each in TOPICS for word in (each.name, *each.words.split(","))}
+
+
 def find(phrase: str) -> Topic | None:
     """Look up the help topic for a phrase by its name or a synonym; None if there is none.
 
     Runs of up to three words of the phrase are tried, the longest and leftmost first.
     """
-    named = {_key(word): each for each in TOPICS for word in (each.name, *each.words.split(","))}
+    named = by_key()
     words = phrase.split()
     runs = (
         "".join(words[start : start + length])
         for length in range(min(len(words), 3), 0, -1)
         for start in range(len(words) - length + 1)
     )
-    return next((named[key] for key in map(_key, runs) if key in named), None)
+    return next((named[key] for key in map(key, runs) if key in named), None)
 
 
-def _key(words: str) -> str:
+def key(words: str) -> str:
     """Normalize a phrase for lookup, so that `timeout`, `Time-outs` and `time out` are equal."""
     return re.sub(r"[\W_]", "", words.lower()).removesuffix("s")
 

@@ -252,7 +252,7 @@ def _property(model: Model, prop: Property, result: PropertyResult) -> Explanati
             )
         case AlwaysPossible(name, parts):
             headline = f"violated[{kind}]: {name}, unreachable {_after(result)}"
-            note = "no sequence of actions (faults excluded) makes it true from the last state"
+            note = "it can no longer become true, unless a fault helps"
             return evolve(
                 _plain(headline, _span_of(parts, whole)), notes=(note, *only_faults(model, trace))
             )
@@ -317,7 +317,7 @@ def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation
         notes.append("with " + ", ".join(f"{name} = {value}" for name, value in why.witnesses))
     for part in sorted(why.parts, key=lambda p: (p.span.start, p.span.end)):
         if len(part.value) <= _LONGEST_VALUE:
-            marks.append(Mark(part.span, part.value))
+            marks.append(Mark(part.span, f"= {part.value}"))
         else:
             marks.append(Mark(part.span))
             notes.append(f"{quoted(part.span)} is {part.value}")

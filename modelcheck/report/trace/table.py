@@ -147,7 +147,7 @@ def footnotes(picture: Picture, lanes: Sequence[Column], fairness: Sequence[str]
     if idle := picture.unchanged(lane for lane in picture.lanes if lane not in lanes):
         yield idle
     if picture.fields:
-        yield f"fields: {', '.join(picture.fields)}"
+        yield f"record fields: {', '.join(picture.fields)}"
 
 
 # --- as a list -----------------------------------------------------------------------

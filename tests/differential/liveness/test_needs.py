@@ -125,13 +125,13 @@ def test_what_is_said():
         "\n".join(needs(needed(DOOR)))
         == """\
       Enters holds thanks to fairness:
-        swing  needed: without it livelocks, stuck after 1 step
-        enter  strong fairness needed: with weak fairness it livelocks, looping after 1 step
+        swing  needed: without `fair`, the property livelocks, idling after 1 step
+        enter  strong fairness needed: with plain `fair`, the property livelocks, looping after 1 step
         rest   not needed
       Rests holds thanks to fairness:
         swing  not needed
         enter  not needed
-        rest   weak fairness is enough: without it livelocks, looping after 2 steps
+        rest   weak fairness is enough: without `fair`, the property livelocks, looping after 2 steps
       Swings holds without fairness:
         swing  not needed
         enter  not needed
@@ -139,7 +139,7 @@ def test_what_is_said():
     )
     assert needs(needed(TWO))[0] == (
         "      Lights needs no single `fair` mark, "
-        "but without any of them it livelocks, stuck:"
+        "but without any of them it livelocks, idling from the start:"
     )
 
 

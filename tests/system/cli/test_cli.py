@@ -123,7 +123,7 @@ def test_an_unexpected_verdict_exits_1_and_shows_the_trace(here: Path) -> None:
            |
         21 |   centre.ticks <= 2
            |   ^^^^^^^^^^^^
-           |   3
+           |   = 3
            |
            = reproduce: modelcheck trace too_far.model large Small
 

@@ -20,7 +20,7 @@ USES = 'protocol P\nimport "lease.model" (Lease)\nsort N\nuse Lease(Holder = N, 
     [
         (USES, "", "your own `lease.model` hides the shipped file"),
         (LEASE + FAULT, "--without pause", "`faults pause = 0`"),
-        (LEASE, "--without renew", "`some_name: action renew`"),
+        (LEASE, "--without send", "`some_name: action send`"),
         (LEASE, "correct Node=3", "write `-D Node=3`"),
         (LEASE + "proof P\n  without fenced\n", "", "prove FILE --without fenced"),
         (LEASE + "invariant I\n  network.writes subseteq {}\n", "", "write `subset`"),

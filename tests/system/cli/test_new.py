@@ -154,10 +154,10 @@ def test_the_help_begins_with_new_and_has_every_command_once() -> None:
 
 
 def test_a_file_without_checks_is_given_one_to_copy() -> None:
-    text = text_of("lease").partition("\ncheck ")[0].replace("TICKS: int = 2", "TICKS: int")
+    text = text_of("lease").partition("\ncheck ")[0].replace("TOKEN: int = 3", "TOKEN: int")
     Path("mine.model").write_text(text, "utf-8")
     code, output = run("mine.model")
     check = output.split("\n\n")[1].replace("\n" + " " * 10, "\n").strip()
-    assert (code, check) == (2, "check small\n  TICKS = ..., Node = 2\n  expect holds")
+    assert (code, check) == (2, "check small\n  MAX_TOKEN = ..., Node = 2\n  expect holds")
     Path("mine.model").write_text(f"{text}\n{check.replace('...', '2')}\n", "utf-8")
     assert run("mine.model")[0] == 0

@@ -79,7 +79,7 @@ def test_the_values_of_a_cut_excerpt_stand_below_their_expressions() -> None:
     assert lines[at : at + 3] == [
         "19 | ...>= 0 and replica.applied_index <= replica.committed_index",
         "   |             ^^^^^^^^^^^^^^^^^^^^^    ^^^^^^^^^^^^^^^^^^^^^^^",
-        "   |             1                        0",
+        "   |             = 1                      = 0",
     ]
 
 

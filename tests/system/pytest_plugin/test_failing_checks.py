@@ -18,7 +18,7 @@ violated[invariant]: StaysDark, after step 1
    |
 19 |   not lamp.on
    |       ^^^^^^^
-   |       true
+   |       = true
    |
    = reproduce: modelcheck trace lamp.model hopeful StaysDark
 """

@@ -120,7 +120,7 @@ disabled: look(1, true)
    |
 19 |   when lamp.level == k and not k.seen
    |        ^^^^^^^^^^    ^
-   |        0             1
+   |        = 0           = 1
 """
         in out
     )

@@ -66,11 +66,11 @@ def test_a_pattern_shows_the_value_that_it_looked_into() -> None:
     assert explained("table.other is not Box(Large(_))") == [
         "27 |   table.other is not Box(Large(_))",
         "   |   ^^^^^^^^^^^",
-        "   |   Box(Large(3))",
+        "   |   = Box(Large(3))",
     ]
     assert explained("table.other is Box(Small)")[1:] == [
         "   |   ^^^^^^^^^^^",
-        "   |   Box(Large(3))",
+        "   |   = Box(Large(3))",
     ]
 
 
@@ -78,7 +78,7 @@ def test_a_let_shows_its_arguments_where_it_is_called() -> None:
     assert explained("forall a in Node: not points(table.shape, a)") == [
         "24 | let points(s: Shape, a: Node) = s is Line(x, _) and x == a",
         "   |                                 ^                   ^    ^",
-        "   |                                 Line(n1, none)      n1   n1",
+        "   |                                 = Line(n1, none)    = n1 = n1",
         "...",
         "27 |   forall a in Node: not points(table.shape, a)",
         "   |                         ----------------------",
@@ -112,7 +112,7 @@ def test_a_forall_among_the_parts_of_a_disjunction_names_its_choice() -> None:
     assert explained("table.n < 5 or forall a in Node: empty(a.seen)") == [
         "27 |   table.n < 5 or forall a in Node: empty(a.seen)",
         "   |   ^^^^^^^        ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^",
-        "   |   5              false",
+        "   |   = 5            = false",
         "   |",
         "   = note: for a = n1: `empty(a.seen)` is false (`a.seen` is {n1})",
     ]

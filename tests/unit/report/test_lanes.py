@@ -37,7 +37,7 @@ def test_the_fenced_leader_prints_as_the_language_page_says() -> None:
         "     Late message: Write(n1, 1, 1), sent in step 3, "
         "arrived in step 8; n1 had a fault in step 4.\n"
         "     unchanged: n2 (role=Idle)\n"
-        "     fields: Leading(token, seen), Waiting(token, seen), Write(by, token, value)"
+        "     record fields: Leading(token, seen), Waiting(token, seen), Write(by, token, value)"
     )
 
 

@@ -70,7 +70,7 @@ def test_the_old_leader_is_a_zombie_and_its_write_is_late():
         ("n1", "store", 3, 8, True),
         ("n2", "store", 7, 9, False),
     ]
-    assert picture.zombies == (Zombie("n1", 4, 8),)
+    assert picture.zombies == (Zombie("n1", 4, 8, "a fault evicted it in step 4"),)
     assert [(r.changed, r.used) for row in picture.rows for r in row.reads] == [
         (None, None),
         (8, 9),
@@ -126,6 +126,43 @@ def test_who_is_a_zombie(file, check, zombies):
     assert {each.lane for each in found_in(api.load(file)[check]).zombies} == zombies
 
 
+IDS = """
+protocol Ids
+sort Tx
+type Id = 0..2
+state
+  database
+    last: Id = 0
+    rows: 0..2 = 0
+  each Tx
+    id: Id = 0
+    {second}
+action begin(t in Tx)
+  when t.id == 0 and t.id <= database.last
+  database.last += 1
+  t.id := database.last + 1
+action commit(t in Tx)
+  when t.id == 1 and database.last == 2
+  database.rows := 1
+  t.id := t.id
+invariant Empty
+  database.rows == 0
+check small
+  Tx = 2
+  expect Empty fails
+"""
+
+
+@pytest.mark.parametrize(
+    ("second", "evidence"),
+    [("done: bool = false", ["its Id was 1 and t2 had reached 2 in step 2"]), ("row: Id = 0", [])],
+)
+def test_a_member_with_two_numbers_of_one_type_is_not_a_zombie(second, evidence, tmp_path):
+    (tmp_path / "ids.model").write_text(IDS.format(second=second), "utf-8")
+    picture = found_in(api.load(str(tmp_path / "ids.model"))["small"])
+    assert [each.why for each in picture.zombies] == evidence
+
+
 def test_a_write_of_what_is_there_already_does_not_look_refused():
     picture = found_in(api.load(FENCED[0])["reused_token"])
     assert ways(picture, 10) == {("n1", "store", "received")}
@@ -159,7 +196,9 @@ def test_a_number_that_picks_a_member_inside_a_let_or_effect_acts(body):
 def test_every_key_of_the_json_is_documented():
     (check,) = json.loads(trace(*FENCED, "--format", "json")[1])["files"][0]["checks"]
     (picture,) = (each["picture"] for each in check["properties"] if each["name"] == "NoLostUpdate")
-    assert picture["zombies"] == [{"lane": "n1", "since": 4, "until": 8}]
+    assert picture["zombies"] == [
+        {"lane": "n1", "since": 4, "until": 8, "why": "a fault evicted it in step 4"}
+    ]
     page = (ROOT / "docs/reference/json.md").read_text("utf-8").partition("## The picture")[2]
     classes = (c for c in vars(data).values() if getattr(c, "__module__", "") == data.__name__)
     assert [f.name for c in classes for f in attrs.fields(c) if f"`{f.name}`" not in page] == []

@@ -50,7 +50,7 @@ def picture_with(field: str) -> Picture:
 
 def test_a_message_shows_its_field_names_and_needs_no_legend() -> None:
     picture = picture_with("value")
-    assert "»Put(key=1, value=2)" in re.findall(r">([^<]*)</text>", svg(picture, ""))
+    assert "sends Put(key=1, value=2)" in re.findall(r">([^<]*)</text>", svg(picture, ""))
     assert "p0->>p1: Put(key=1, value=2)\n" in mermaid(picture)
     assert "fields:" not in svg(picture, "") + mermaid(picture)
 

@@ -37,7 +37,7 @@ def test_a_step_property_shows_the_values_of_both_sides() -> None:
         "  |",
         "2 |   w.value == store.value + 1",
         "  |   ^^^^^^^    ^^^^^^^^^^^^^^^",
-        "  |   1          2",
+        "  |   = 1        = 2",
         "  |",
         "  = note: the step is accept(Write(n1, 1, 1))",
         "  = reproduce: modelcheck trace fenced_leader reused_token",
@@ -116,14 +116,11 @@ def test_liveness_says_what_was_owed_since_when_and_how_it_fails() -> None:
         " --> fenced_leader.model:2:14",
         "  |",
         "2 |   w.value == store.value + 1",
-        "  |   -------    ^^^^^^^^^^^^^^^ never holds after that",
-        "  |   holds in the initial state",
+        "  |   -------    ^^^^^^^^^^^^^^^ never true after that",
+        "  |   true in the initial state",
         "  |",
         "  = note: with n = n2",
-        (
-            "  = note: it blocks: no sequence of actions (faults "
-            "excluded) reaches the goal from the last state"
-        ),
+        ("  = note: it blocks: the goal can no longer be reached, unless a fault helps"),
     ]
 
 

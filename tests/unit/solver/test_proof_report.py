@@ -65,7 +65,7 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
         "   |",
         "28 |   store.fence <= service.granted",
         "   |   ^^^^^^^^^^^    ^^^^^^^^^^^^^^^",
-        "   |   1              0",
+        "   |   = 1            = 0",
         "   |",
         "   = note: the assumed state satisfies `FenceWasGranted`",
         "   = note: the assumed state is unreachable in this instance",

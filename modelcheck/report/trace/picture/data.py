@@ -101,11 +101,15 @@ class Message:
 
 @frozen
 class Zombie:
-    """A process that was evicted or superseded in step `since`, but has effects up to `until`."""
+    """A process that was evicted or superseded in step `since`, but has effects up to `until`.
+
+    why  the evidence, as a phrase: "a fault evicted it in step 3"
+    """
 
     lane: str
     since: int
     until: int
+    why: str
 
 
 @frozen
@@ -225,9 +229,6 @@ class Picture:
                     )
                     remarks.append(((row.number, read.used), text))
         for z in self.zombies:
-            text = (
-                f"Zombie: {z.lane} has been out of date since step {z.since}, "
-                f"but still had an effect in step {z.until}."
-            )
+            text = f"Possible zombie: {z.lane} had an effect in step {z.until}, although {z.why}."
             remarks.append(((z.since, z.until), text))
         return remarks

@@ -41,7 +41,7 @@ def epochs_of(
 
 def epoch_in(name: str | None, type_: Type, value: Value) -> int:
     """The greatest number of the named type in a value; 0 if there is none."""
-    numbers = (part for of, part in leaves(type_, value) if name and _declared(of) == name)
+    numbers = (part for of, part in leaves(type_, value) if name and declared_name(of) == name)
     return max((each for each in numbers if isinstance(each, int)), default=0)
 
 
@@ -74,16 +74,22 @@ def _compared(model: Model) -> dict[str, set[Variable]]:
     for node in walk(guards):
         if isinstance(node, Compare):
             left, right = (
-                [_declared(each.type) for each in walk(side) if isinstance(each, Read | Name | Get)]
+                [
+                    declared_name(each.type)
+                    for each in walk(side)
+                    if isinstance(each, Read | Name | Get)
+                ]
                 for side in (node.left, node.right)
             )
             names += left + right if left and right else []
     writes = [each for each in walk(model.actions) if isinstance(each, Assign | Change)]
-    others = {_declared(owner.key) for owner in model.owners}
-    others |= {_declared(each.place.type) for each in writes if _computes(each)}
-    unnamed = [w for w in writes if isinstance(w.place.type, Range) and not _declared(w.place.type)]
+    others = {declared_name(owner.key) for owner in model.owners}
+    others |= {declared_name(each.place.type) for each in writes if _computes(each)}
+    unnamed = [
+        w for w in writes if isinstance(w.place.type, Range) and not declared_name(w.place.type)
+    ]
     return {
-        name: {w.place.variable for w in unnamed if _declared(w.value.type) == name}
+        name: {w.place.variable for w in unnamed if declared_name(w.value.type) == name}
         for name in names
         if name and name not in others
     }
@@ -99,5 +105,6 @@ def _computes(write: Assign | Change) -> bool:
     )
 
 
-def _declared(type_: Type | None) -> str | None:
+def declared_name(type_: Type | None) -> str | None:
+    """Return the name of a named range type; None for any other type."""
     return type_.declared.name if isinstance(type_, Range) and type_.declared else None

@@ -11,6 +11,7 @@ from attrs import evolve
 
 from modelcheck.report.trace.cells import Slot
 from modelcheck.report.trace.picture.data import Message, Reading, Zombie
+from modelcheck.report.trace.picture.epochs import declared_name
 from modelcheck.report.trace.picture.messages import Content
 from modelcheck.report.trace.picture.run import Run
 
@@ -62,26 +63,28 @@ def zombies_of(run: Run, messages: Sequence[Message]) -> tuple[Zombie, ...]:
     effects = [(m.ended or 0, m.sender, m.receiver) for m in messages if m.late]
     real = {lane.head for lane in run.owners if not all(s.variable.ghost for s in lane.slots)}
     effects += [(n, a.actor, to) for n, a in run.acts.items() for to in a.changed if not a.fault]
-    until: dict[tuple[str, int], int] = {}
+    zombies: dict[tuple[str, int], Zombie] = {}
     for number, lane, target in sorted(effects, key=lambda effect: effect[0]):
         outside = lane in run.groups and run.groups.get(target or "") != run.groups[lane]
         if (
             lane
             and outside
             and target in real
-            and (since := _evicted(run, lane, number) or _superseded(run, lane, number))
+            and (zombie := _evicted(run, lane, number) or _superseded(run, lane, number))
         ):
-            until[lane, since] = number
-    return tuple(Zombie(lane, since, last) for (lane, since), last in until.items())
+            zombies[lane, zombie.since] = zombie
+    return tuple(zombies.values())
 
 
-def _evicted(run: Run, lane: str, number: int) -> int | None:
-    """Return the step of the fault that evicted a member, unless it crashed or noticed since."""
+def _evicted(run: Run, lane: str, number: int) -> Zombie | None:
+    """Return a member as a zombie if a fault evicted it, unless it crashed or noticed since."""
     dealt: set[str] = set()
     for earlier in range(number, 0, -1):
         act = run.acts[earlier]
         if lane in act.evicted:
-            return earlier if dealt.isdisjoint(act.changed) else None
+            if not dealt.isdisjoint(act.changed):
+                return None
+            return Zombie(lane, earlier, number, f"a fault evicted it in step {earlier}")
         if act.actor == lane:
             if act.fault and lane in act.changed:
                 break
@@ -89,19 +92,39 @@ def _evicted(run: Run, lane: str, number: int) -> int | None:
     return None
 
 
-def _superseded(run: Run, lane: str, number: int) -> int | None:
-    """Return the step since which a running member has had an old epoch, or the fault before it."""
+def _superseded(run: Run, lane: str, number: int) -> Zombie | None:
+    """Return a running member as a zombie if another member of its group has a newer epoch.
+
+    It is a zombie from the step in which the newer epoch began, or from a fault before that step.
+    """
     own = run.epochs[number - 1].get(lane)
     if (
         own is None
         or run.epochs[number].get(lane, own) > own
         or not run.lanes[lane].is_up(run.states[number])
+        or _has_several(run, lane)
     ):
         return None
     peers = [each for each, group in run.groups.items() if group == run.groups[lane]]
     held = [n for n in range(number) if run.epochs[n].get(lane) == own]
     newer = next((n for n in held if any(run.epochs[n].get(p, 0) > own for p in peers)), None)
-    return newer and (_struck(run, lane, held[0], newer) or newer)
+    if not newer:
+        return None
+    rival = max(peers, key=lambda peer: run.epochs[newer].get(peer, 0))
+    why = (
+        f"its {run.epoch} was {own} and {rival} had reached {run.epochs[newer][rival]} "
+        f"in step {newer}"
+    )
+    return Zombie(lane, _struck(run, lane, held[0], newer) or newer, number, why)
+
+
+def _has_several(run: Run, lane: str) -> bool:
+    """Return true if a member has several variables of the epoch's type, as ids or offsets do.
+
+    The type then does not tell which of them, if any, is the member's own epoch.
+    """
+    variables = (slot.variable for slot in run.lanes[lane].slots if not slot.variable.ghost)
+    return sum(declared_name(each.type) == run.epoch for each in variables) > 1
 
 
 def readings_of(

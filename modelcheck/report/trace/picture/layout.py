@@ -23,6 +23,9 @@ _FOLD_FROM = 40  # a trace with more steps is folded
 _QUIET = 6  # the fewest steps in a fold
 _CONTEXT = 2  # steps that are kept on each side of an event
 
+Point: TypeAlias = tuple[float, float]
+"""An (x, y) position in pixels."""
+
 Line: TypeAlias = tuple[str, str]
 """A line of text and its CSS classes."""
 
@@ -30,6 +33,7 @@ Line: TypeAlias = tuple[str, str]
 class Layout:
     """The pixel positions of a picture's rows and lanes, with values wrapped at `letters` columns.
 
+    named   whether every value has its variable's name; if not, some names are in the headings
     rows    the rows that are shown
     folds   the y coordinate and the text of each stretch of hidden rows
     x, y    the coordinates by lane and by step; all steps of a fold have the fold's y
@@ -37,8 +41,9 @@ class Layout:
     bottom  the lower edge of the last row
     """
 
-    def __init__(self, picture: Picture, letters: int, *, fold: bool) -> None:
+    def __init__(self, picture: Picture, letters: int, *, fold: bool, named: bool) -> None:
         self.picture = picture
+        self.named = named
         self._letters = letters
         self.lanes = picture.involved()
         hidden = _quiet(picture) if fold else set()
@@ -53,7 +58,24 @@ class Layout:
 
     def head(self, lane: Column) -> tuple[str, str]:
         """Return a lane's two heading lines: its name, and the names of its variables."""
-        return clipped(lane.name, 40), clipped(", ".join(lane.variables), 40)
+        variables = "" if self.named else ", ".join(lane.variables)
+        return clipped(lane.name, 40), clipped(variables, 40)
+
+    def is_obstructed(self, start: Point, end: Point, steps: range) -> bool:
+        """Return true if a downward line runs through a dot or a text in the rows of `steps`."""
+        (start_x, start_y), (end_x, end_y) = start, end
+        slope = (end_x - start_x) / max(end_y - start_y, 1)
+        for row in (each for each in self.rows if each.number in steps):
+            for name, lines in self.cells[row.number].items():
+                if not lines and name != row.actor:
+                    continue
+                top = self.y[row.number] - 8
+                bottom = top + LINE * max(len(lines), 1)
+                left, right = sorted(start_x + slope * (y - start_y) for y in (top, bottom))
+                letters = max((len(text) for text, _ in lines), default=0)
+                if left < self.x[name] + 13 + LETTER * letters and right > self.x[name] - 9:
+                    return True
+        return False
 
     def _place_rows(self) -> float:
         pitch = 32 if len(self.rows) <= 15 else 28
@@ -102,12 +124,11 @@ class Layout:
         travels = sent or any(m.ended == number for m in picture.messages)
         for lane in self.lanes:
             text = ", ".join(row.cells.get(lane.name, ()))
-            if number == 0:
-                yield (
-                    lane.name,
-                    picture.initial.get(lane.name, "") if picture.last else text,
-                    "soft",
-                )
+            if self.named and lane.variables:
+                yield lane.name, row.named.get(lane.name, ""), "" if number else "soft"
+            elif number == 0:
+                initial = picture.initial.get(lane.name, "") if picture.last else text
+                yield lane.name, initial, "soft"
             elif lane.kind != "channel" or not travels:
                 yield lane.name, text, ""
         for read in row.reads:
@@ -123,7 +144,9 @@ class Layout:
             else:
                 classes = "soft"
             by_sender.setdefault((m.sender, classes), {})[m.text] = None
-        yield from ((lane, "»" + ", »".join(texts), c) for (lane, c), texts in by_sender.items())
+        yield from (
+            (lane, "sends " + ", ".join(texts), c) for (lane, c), texts in by_sender.items()
+        )
 
     def _wrapped(self, text: str, letters: int) -> list[str]:
         text = clipped(text, _MOST_LINES * letters)

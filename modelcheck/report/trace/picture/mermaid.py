@@ -50,7 +50,7 @@ def _lines(picture: Picture, kept: int) -> Iterator[str]:
     if picture.loops:
         yield "  end"
     if picture.fields:
-        legend = ["fields:", *picture.fields[:_MOST_IN_A_STEP]]
+        legend = ["record fields:", *picture.fields[:_MOST_IN_A_STEP]]
         yield f"  Note over {everybody}: {'<br>'.join(map(_words, legend))}"
     if finding is not None:
         values = [f"{text}: {v}" for line in finding.lines for text, v in line.pieces if v]

@@ -12,7 +12,7 @@ from typing import Literal, TypeAlias
 from rich.cells import cell_len
 
 from modelcheck.report.trace.picture.data import Finding, Message, Picture, Row, SourceLine
-from modelcheck.report.trace.picture.layout import LABELS, LETTER, LINE, PAD, Layout
+from modelcheck.report.trace.picture.layout import LABELS, LETTER, LINE, PAD, Layout, Point
 from modelcheck.text import clipped, visible, wrap
 
 Theme: TypeAlias = Literal["auto", "light", "dark"]
@@ -34,6 +34,12 @@ COLOURS = {
 """The (light, dark) colours by name. Epochs are four shades of blue; red is only for hazards."""
 
 _HEADS = 38  # the height of the lanes' names
+
+_LAYOUTS = ((34, True), (26, True), (20, True), (26, False), (20, False), (15, False))
+"""The layouts to try until one fits: the columns of a lane's text, and whether values are named."""
+
+_TRACKS = (17, 22)
+"""The distances to the left of a lane, in pixels, at which an arrow can run down past all text."""
 
 
 def style(theme: Theme = "auto") -> str:
@@ -81,12 +87,13 @@ class _Drawing:
     """An SVG under construction, with elements in painting order; the first row is at y = 0."""
 
     def __init__(self, picture: Picture, widest: int, fold: bool) -> None:
-        for letters in (34, 26, 20, 15):
-            self.at = Layout(picture, letters, fold=fold)
+        for letters, named in _LAYOUTS:
+            self.at = Layout(picture, letters, fold=fold, named=named)
             if self.at.right <= widest:
                 break
         self.picture = picture
         self.out = list[str]()
+        self._busy_until: dict[float, int] = {}  # by the x of a track, the last step that uses it
         loop_arrow = 34 if picture.loops else 0
         self.width = max(self.at.right + PAD + loop_arrow, 520)
         self._epochs = sorted({epoch for row in picture.rows for epoch in row.epochs.values()})
@@ -254,7 +261,10 @@ class _Drawing:
             f"<title>{escape(clipped(tooltip, 200))}</title>"
         )
         if ended and arrives:
-            self._arrow(start, (goal, at.y[ended] - 9), colour, bar=message.fate == "ignored")
+            *bends, end = self._route(start, (goal, at.y[ended] - 9), sent, ended)
+            if len(bends) > 1:
+                self._path(f"line {colour}", *bends)
+            self._arrow(bends[-1], end, colour, bar=message.fate == "ignored")
         elif ended and message.fate == "lost":
             short = goal + (-24 if goal > x else 24), at.y[ended] - 10
             self._path("line dashed", start, short)
@@ -264,6 +274,21 @@ class _Drawing:
                 f"line dashed {colour}", start, (x + (28 if goal > x else -28), start[1] + 7)
             )
         self.out.append("</g>")
+
+    def _route(self, start: Point, end: Point, sent: int, ended: int) -> list[Point]:
+        """Return the points of a message's arrow: a straight line, or a detour around text.
+
+        A detour crosses lanes between two rows, and runs down a track beside the rightmost of its
+        two lanes. If other arrows occupy all tracks there, the line stays straight.
+        """
+        (x, top), (goal, bottom) = start, end
+        tracks = (max(x, goal) - distance for distance in _TRACKS)
+        track = next((each for each in tracks if self._busy_until.get(each, 0) <= sent), None)
+        if track is None or not self.at.is_obstructed(start, end, range(sent + 1, ended)):
+            return [start, end]
+        self._busy_until[track] = ended
+        above = bottom - (14 if goal > x else 7)
+        return [start, (track, top + 7), (track, above), end]
 
     def _row(self, row: Row, before: dict[str, int]) -> None:
         at = self.at
@@ -323,6 +348,8 @@ class _Drawing:
             self._cross(LABELS - 14, y + 12, "bad")
         for line in finding.lines:
             y = self._source(y + 16, line)
+        if any("'" in text for line in finding.lines for text, _ in line.pieces):
+            y = self._paragraph(y, "The mark ' means: the value after the last step.", "soft")
         for note in (*finding.notes, *finding.fairness):
             y = self._paragraph(y, note.replace("`", ""), "")
         for _, remark in self.picture.remarks()[:6]:
@@ -363,10 +390,22 @@ class _Drawing:
             tip = 16 if bar else 10
             self._arrow((x - 9, y), (x + tip, y), colour, bar)
 
+        def dot_on_line() -> None:
+            self._path("line lane", (x - 12, y), (x + 4, y))
+            self._add("circle", "dot", cx=x + 4, cy=y, r="3.5")
+
+        owners = {lane.name for lane in self.at.lanes if lane.kind == "owner"}
+        joined = any((owners & row.cells.keys()) - {row.actor} for row in self.at.rows[1:])
         marks: list[tuple[object, str, Callable[[], None]]] = [
+            (picture.last, "takes the step", lambda: self._add("circle", "dot", cx=x, cy=y, r=5)),
+            (
+                joined,
+                "changes in the same step",
+                dot_on_line,
+            ),
             (
                 self._epochs,
-                clipped(picture.epoch or "", 30),
+                f"has this {clipped(picture.epoch or '', 30)}",
                 lambda: self._epoch(x, y, self._epochs[0]),
             ),
             (self._faults, "fault", lambda: self._fault(x, y)),
@@ -376,11 +415,11 @@ class _Drawing:
                 "stale read",
                 lambda: self._add("circle", "ring bad", cx=x, cy=y, r=4),
             ),
-            (fates, "»message", lambda: arrow("")),
-            (any(m.late for m in picture.messages), "late", lambda: arrow("bad")),
+            (fates, "message", lambda: arrow("")),
+            (any(m.late for m in picture.messages), "late message", lambda: arrow("bad")),
             (
                 picture.zombies,
-                "zombie",
+                "zombie: replaced, but still has an effect",
                 lambda: self._path("line bad dashed", (x, y - 8), (x, y + 8)),
             ),
             ("ignored" in fates, "no effect", lambda: arrow("", bar=True)),
@@ -390,6 +429,11 @@ class _Drawing:
                 "not received",
                 lambda: self._path("line dashed", (x - 9, y), (x + 9, y)),
             ),
+            (
+                self._breaks,
+                "violation",
+                lambda: self._add("rect", "broken", x=x - 9, y=y - 7, width=18, height=14),
+            ),
         ]
         for occurs, words, draw in marks:
             if occurs:
@@ -398,7 +442,7 @@ class _Drawing:
                 draw()
                 self.text(x + 14, y + 4, words, "soft")
                 x += LETTER * len(words) + 42
-        fields = f"fields: {', '.join(picture.fields)}" if picture.fields else ""
+        fields = f"record fields: {', '.join(picture.fields)}" if picture.fields else ""
         idle = (
             each for each in picture.lanes if each.kind == "owner" and each.name not in self.at.x
         )

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 import modelcheck
 from modelcheck.cli import program
-from modelcheck.report import explanations
+from modelcheck.report import explanations, glossary
 from modelcheck.report.topics import TOPICS, Topic, find, section
 from tests.system.documents.test_language_page import ROOT, chapters
 
@@ -47,6 +47,18 @@ def test_no_word_of_a_topic_is_taken_by_another_or_by_a_diagnostic() -> None:
     for topic in TOPICS:
         for word in (topic.name, *topic.words.split(",")):
             assert explain(word).startswith(HEADINGS[topic.name]), word
+
+
+def test_every_term_of_the_glossary_leads_somewhere() -> None:
+    terms = glossary.terms((ROOT / "docs" / glossary.PAGE).read_text("utf-8"))
+    assert {"zombie", "blocks", "livelocks", "deadlock", "holds", "trace"} <= set(terms)
+    for term in terms:
+        assert "](" not in explain(term), term
+
+
+@pytest.mark.parametrize("term", ["Zombies", "blocks", "livelock", "late message", "UNDECIDED"])
+def test_a_word_of_a_report_finds_its_definition(term: str) -> None:
+    assert explain(term).startswith(f"# {term.lower().removesuffix('s')}")
 
 
 def test_the_models_in_the_terminal_are_those_of_the_page() -> None:
