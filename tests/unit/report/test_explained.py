@@ -78,7 +78,8 @@ def test_a_let_shows_its_arguments_where_it_is_called() -> None:
     assert explained("forall a in Node: not points(table.shape, a)") == [
         "24 | let points(s: Shape, a: Node) = s is Line(x, _) and x == a",
         "   |                                 ^                   ^    ^",
-        "   |                                 = Line(n1, none)    = n1 = n1",
+        "   |                                 = Line(n1, none)    |    = n1",
+        "   |                                                     = n1",
         "...",
         "27 |   forall a in Node: not points(table.shape, a)",
         "   |                         ----------------------",
