@@ -110,7 +110,8 @@ def test_whatever_names_a_page_names_one_that_exists() -> None:
     files = [*(ROOT / "modelcheck").rglob("*.py"), *(ROOT / "modelcheck").rglob("*.md")]
     text = "".join(each.read_text("utf-8") for each in [*files, *(ROOT / "docs").rglob("*.md")])
     named = set(re.findall(r"`modelcheck explain ([a-z-]+)`", text))
-    assert named and [e for e in named - {"all", *explanations.ids()} if not find(e)] == []
+    terms = glossary.terms((ROOT / "docs" / glossary.PAGE).read_text("utf-8"))
+    assert named and [e for e in named - {"all", *explanations.ids(), *terms} if not find(e)] == []
 
 
 @pytest.mark.parametrize(
