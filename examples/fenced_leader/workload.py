@@ -5,7 +5,7 @@ from contextlib import closing, suppress
 from pathlib import Path
 
 from examples.fenced_leader import leader
-from examples.fenced_leader.adapter import ExpiringLeaderAdapter
+from examples.fenced_leader.adapter import ExpiringLeaderAdapter, LeaderAdapter
 from examples.fenced_leader.etcd import LeaseNotFound
 from examples.support.events import log_step, logging_to
 from examples.support.processes import Launcher
@@ -17,16 +17,27 @@ _LOSSES_PER_EXPIRY = 25
 
 
 def run(
-    etcd: Etcd, postgres: Postgres, log: Path, events: int, bug: str | None = None, seed: int = 0
+    etcd: Etcd,
+    postgres: Postgres,
+    log: Path,
+    events: int,
+    bug: str | None = None,
+    seed: int = 0,
+    *,
+    expiries: bool = True,
 ) -> None:
-    """Write a log of at least `events` lines. Nobody logs the loss of a lease."""
+    """Write a log of at least `events` lines. Nobody logs the loss of a lease.
+
+    With `expiries=False` all leases are revoked, so the steps depend on the seed and on no clock.
+    """
+    adapter = ExpiringLeaderAdapter if expiries else LeaderAdapter
     chance = random.Random(seed)
     lines = LogFile(log)
     losses = 0
     with (
         logging_to(log),
         Launcher(leader, bug, log) as launcher,
-        closing(ExpiringLeaderAdapter(launcher, etcd, postgres)) as system,
+        closing(adapter(launcher, etcd, postgres)) as system,
     ):
         while len(lines) < events:
             draw = chance.random()

@@ -30,6 +30,7 @@ class Example:
     implementation  the name of the module that the bugs edit
     adapter         the name of the class in adapter.py
     servers         the servers that the adapter and the workload take, in order
+    repeatable      options of the workload with which its steps do not depend on timing
     """
 
     name: str
@@ -40,6 +41,7 @@ class Example:
     servers: tuple[str, ...] = ()
     drive_options: dict[str, Any] = Factory(dict)
     conform_options: dict[str, Any] = Factory(dict)
+    repeatable: dict[str, Any] = Factory(dict)
 
     @property
     def bugs(self) -> dict[str, Bug]:
@@ -67,8 +69,8 @@ class Example:
                 return error.result
 
     def write_log(self, servers: Sequence[Server], bug: str | None, log: Path, events: int) -> None:
-        """Run the workload."""
-        self._module("workload").run(*servers, log, events, bug)
+        """Run the workload. Whether a bug shows in the log must not depend on timing."""
+        self._module("workload").run(*servers, log, events, bug, **self.repeatable)
 
     def conform(self, log: Path) -> modelcheck.LogResult:
         """Check a log of the workload."""
@@ -90,6 +92,7 @@ EXAMPLES = [
         "fenced",
         servers=("etcd", "postgresql"),
         conform_options={"unlogged": ["suspect"], "opaque": ["Token"]},
+        repeatable={"expiries": False},
     ),
     Example(
         "two_phase_commit",
