@@ -464,6 +464,10 @@ def drive(options: Options, out: Console, file: str, check: str, **given: Any) -
     help="With --object, write the timeline of the first violation to OUT as a picture.",
 )  # fmt: skip
 @click.option(
+    "--separately", is_flag=True,
+    help="With --object, check each file as a history of its own, and not all files as one.",
+)  # fmt: skip
+@click.option(
     "--unlogged", multiple=True, metavar="ACTIONS",
     help="Let these actions happen without a line in the logs, as in `suspect,crash` or `all`.",
 )  # fmt: skip
@@ -484,6 +488,7 @@ def conform(
     arguments: tuple[str, ...],
     object: str | None,
     svg: Path | None,
+    separately: bool,
     **given: Any,
 ) -> None:
     """Check the logs of a real system against a model.
@@ -496,8 +501,10 @@ def conform(
         if any(given.values()) or options.settings or options.faults is not None:
             others = "-D, --without, --faults, --unlogged and --opaque"
             raise click.UsageError(f"{others} apply to a check, and --object uses none")
-        _conform_object(options, out, object, arguments, svg)
+        _conform_object(options, out, object, arguments, svg, separately)
         return
+    if separately:
+        raise click.UsageError("--separately applies to histories, so it needs --object")
     if svg is not None:
         raise click.UsageError("--svg draws a history, so it needs --object")
     if len(arguments) < 3:
@@ -510,19 +517,24 @@ def conform(
 
 
 def _conform_object(
-    options: Options, out: Console, object: str, arguments: tuple[str, ...], svg: Path | None
+    options: Options,
+    out: Console,
+    object: str,
+    arguments: tuple[str, ...],
+    svg: Path | None,
+    separately: bool,
 ) -> None:
     """Check histories against an object. The first argument may be the file that declares it."""
     from modelcheck.commands.conform_history import check_histories
 
     first, *rest = arguments
     if not first.endswith(".model"):
-        check_histories(options, out, object, None, arguments, svg)
+        check_histories(options, out, object, None, arguments, svg, separately=separately)
     elif not rest:
         raise click.UsageError("give at least one history")
     else:
         for file in _single(out, first, "`conform` takes a single model file"):
-            check_histories(options, out, object, file, rest, svg)
+            check_histories(options, out, object, file, rest, svg, separately=separately)
 
 
 # --- why-not ---------------------------------------------------------------------------

@@ -33,16 +33,19 @@ def check_histories(
     file: api.File | None,
     logs: Sequence[str],
     svg: Path | None,
+    *,
+    separately: bool,
 ) -> None:
     """Check histories and print the results. Raises KeyboardInterrupt after an interruption.
 
-    svg  where to draw the first violation
+    svg         where to draw the first violation
+    separately  true if each file is a history of its own
     """
     records = out.answer["histories"] = []
     histories = []
     with out.guarded("reading the histories"):
         checker = HistoryChecker(load_object(object, file), options.limits)
-        histories = checker.read(logs)
+        histories = checker.read(logs, separately=separately)
     for files in histories:
         with out.guarded(f"the history {files[0].path}"):
             out.start_item()

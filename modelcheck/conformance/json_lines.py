@@ -8,7 +8,8 @@ import shutil
 import stat
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from typing import IO, Any, NamedTuple
 
@@ -21,6 +22,41 @@ LONGEST_LINE = 1 << 24
 
 _decode = json.JSONDecoder().raw_decode
 _BLANK = " \t\r\n"
+
+_EVENT_KINDS = frozenset({"step", "call", "return", "abandon"})
+_READ_FIELDS = _EVENT_KINDS | {"args", "after", "time", "key", "maybe", "by"}
+
+
+class RepeatedKey(Exception):
+    """Raised by `unique_keys`. The argument is the key."""
+
+
+def unique_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Build a JSON object, as an `object_pairs_hook`. Raises RepeatedKey."""
+    data = dict(pairs)
+    if len(data) < len(pairs):
+        raise RepeatedKey(Counter(key for key, _ in pairs).most_common(1)[0][0])
+    return data
+
+
+_decode_unique = json.JSONDecoder(object_pairs_hook=unique_keys).raw_decode
+
+
+def _decode_checked(text: str, start: int) -> tuple[Any, int]:
+    """Decode a line. Raises RepeatedKey only for a key in the fields of an event."""
+    try:
+        return _decode_unique(text, start)
+    except RepeatedKey:
+        data, end = _decode(text, start)
+    if isinstance(data, dict) and not _EVENT_KINDS.isdisjoint(data):
+        pairs, _ = json.JSONDecoder(object_pairs_hook=tuple).raw_decode(text, start)
+        pending: list[Any] = [tuple(pair for pair in pairs if pair[0] in _READ_FIELDS)]
+        for each in pending:
+            if isinstance(each, tuple):
+                pending += unique_keys(list(each)).values()
+            elif isinstance(each, list):
+                pending += each
+    return data, end
 
 
 class Line(NamedTuple):
@@ -87,12 +123,12 @@ class JsonLines:
             poll()
             number += 1
             if not raw.isspace():
-                yield self._parse(raw, number, offset)
+                yield self._parse(raw, number, offset, _decode_checked)
             offset += len(raw)
 
     def line_at(self, offset: int, number: int) -> Line:
         """Read a line again, given the `offset` and the `number` that it had."""
-        return self._parse(self._read(offset), number, offset)
+        return self._parse(self._read(offset), number, offset, _decode)
 
     def _read(self, offset: int) -> bytes:
         try:
@@ -105,7 +141,9 @@ class JsonLines:
         reason = (getattr(error, "strerror", None) or str(error)).lower()
         return SpecError([Diagnostic("unreadable-file", f"cannot read `{self.path}`: {reason}")])
 
-    def _parse(self, raw: bytes, number: int, offset: int) -> Line:
+    def _parse(
+        self, raw: bytes, number: int, offset: int, decode: Callable[[str, int], tuple[Any, int]]
+    ) -> Line:
         if len(raw) > LONGEST_LINE:
             start = raw[:60].decode("utf-8", "replace")
             raise self._invalid(f"the line is longer than {LONGEST_LINE:,} bytes", number, start, 0)
@@ -116,7 +154,16 @@ class JsonLines:
         if offset == 0:
             text = text.removeprefix("\ufeff")
         try:
-            data, end = _decode(text, len(text) - len(text.lstrip(_BLANK)))
+            data, end = decode(text, len(text) - len(text.lstrip(_BLANK)))
+        except RepeatedKey as error:
+            spelling = json.dumps(error.args[0], ensure_ascii=False)
+            column = max(0, text.rfind(spelling))
+            at = Label(
+                _span(self.path, number, text, column, min(column + len(spelling), len(text)))
+            )
+            headline = f"an object has the key {spelling} twice"
+            advice = "give each key once, and write each event on a line of its own"
+            raise SpecError([Diagnostic("invalid-json", headline, at, help=(advice,))]) from None
         except json.JSONDecodeError as error:
             if error.pos >= len(text) or error.msg.startswith("Unterminated"):
                 headline = "the line ends before its JSON object does"

@@ -93,6 +93,10 @@ class Entries:
         return all(pattern == other[position] for position, pattern in self.known.items())
 
 
+class SetItems(list[object]):
+    """The elements of a Python set, after a conversion that has made them unhashable."""
+
+
 class Fact(NamedTuple):
     """The reported value of one variable.
 
@@ -349,9 +353,11 @@ class ValuePatterns:
         ordered = isinstance(type_, types.Seq)
 
         def convert(data: Any) -> Pattern:
-            if not isinstance(data, list | tuple) and (
-                ordered or not isinstance(data, set | frozenset)
-            ):
+            if isinstance(data, set | frozenset | SetItems):
+                if not isinstance(type_, types.Set):
+                    lost = "the order of a sequence" if ordered else "the duplicates of a bag"
+                    raise BadValue(f"a Python set hides {lost}", "return a list")
+            elif not isinstance(data, list | tuple):
                 return _unknown(data, "an array")
             items = [element(each) for each in data]
             if ordered:
@@ -370,7 +376,10 @@ class ValuePatterns:
         def convert(data: Any) -> Pattern:
             if not isinstance(data, dict):
                 return _unknown(data, "an object")
-            return Entries({self._position(type_.key, k): item(v) for k, v in data.items()})
+            known = {self._position(type_.key, k): item(v) for k, v in data.items()}
+            if len(known) < len(data):
+                raise BadValue("two keys stand for the same entry", "give each key once", data)
+            return Entries(known)
 
         return convert
 
@@ -450,6 +459,13 @@ def is_value(pattern: Pattern) -> bool:
     if isinstance(pattern, tuple):
         return all(map(is_value, pattern))
     return not isinstance(pattern, _Wildcard | Entries)
+
+
+def is_known(pattern: Pattern) -> bool:
+    """Return false if a pattern is unknown, or is a map without a known entry."""
+    if isinstance(pattern, Entries):
+        return any(map(is_known, pattern.known.values()))
+    return pattern is not UNKNOWN
 
 
 def _complete(pattern: Pattern, data: object) -> Any:

@@ -1,19 +1,26 @@
 """Calls the functions of a Python adapter, plain or `async`, each with a timeout.
 
 Plain functions run in the caller's thread, because many clients (sqlite3, for one) are tied to the
-thread that created them. So a signal has to interrupt a call that hangs.
+thread that created them. So a signal has to interrupt a call that hangs, and `watchdog.py`
+deals with a call that the signal does not end.
 """
 
 from __future__ import annotations
 
 import asyncio
+import dis
 import inspect
 import signal
+import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
 from types import FrameType
+from typing import Any
+
+from modelcheck.conformance.drive.watchdog import Watchdog
 
 _REPEAT_SECONDS = 1.0
 
@@ -31,6 +38,7 @@ class Caller:
 
     def __init__(self, timeout: float, loop: asyncio.AbstractEventLoop | None = None) -> None:
         self.timeout = timeout
+        self.watchdog = Watchdog()
         self._loop = loop
         self._runner: asyncio.Runner | None = None
 
@@ -53,10 +61,9 @@ class Caller:
             return asyncio.run_coroutine_threadsafe(self._awaited(function), self._loop).result()
         if self._runner is not None:
             # The alarm is only for a coroutine that blocks the loop, so it rings a little later.
-            with _alarm(self.timeout + _REPEAT_SECONDS):
-                return self._runner.run(self._awaited(function))
-        with _alarm(self.timeout):
-            result = function()
+            run = partial(self._runner.run, self._awaited(function))
+            return _with_alarm(self.timeout + _REPEAT_SECONDS, run)
+        result = _with_alarm(self.timeout, function)
         if inspect.isawaitable(result):  # a decorator has hidden that the function is `async`
             self.use_loop()
             return self.call(lambda: result)
@@ -67,21 +74,28 @@ class Caller:
         if self._runner is None:
             time.sleep(seconds)
         else:
-            with _alarm(seconds + self.timeout):
-                self._runner.run(asyncio.sleep(seconds))
+            _with_alarm(seconds + self.timeout, partial(self._runner.run, asyncio.sleep(seconds)))
 
     def close(self) -> None:
         """Cancel the tasks that are left, and close the loop if it is the caller's own."""
-        if self._runner is not None:
-            with suppress(CallTimedOut), _alarm(self.timeout):
-                self._runner.close()
+        headline = "error[adapter-timeout]: a task of the system does not end when it is cancelled"
+        try:
+            if self._runner is not None:
+                watching = self.watchdog.watching(self.timeout, lambda _: headline)
+                with watching, suppress(CallTimedOut):
+                    _with_alarm(self.timeout, self._runner.close)
+        finally:
+            self.watchdog.close()
 
     async def _awaited(self, function: Callable[[], object]) -> object:
+        self.watchdog.thread_id = threading.get_ident()
         limit = asyncio.timeout(self.timeout)
         try:
             async with limit:
                 result = function()
                 if inspect.isawaitable(result):
+                    result = await result
+                while inspect.iscoroutine(result):  # it was returned without `await`
                     result = await result
         except TimeoutError as error:
             if not limit.expired():
@@ -93,29 +107,77 @@ class Caller:
         return result
 
 
-@contextmanager
-def _alarm(seconds: float) -> Iterator[None]:
-    """Raise CallTimedOut in a `with` block that takes too long, and again if that is caught.
+def _with_alarm(seconds: float, function: Callable[[], object]) -> object:
+    """Call a function. Raise CallTimedOut in it if it takes too long, and again if that is caught.
 
-    Without signals (on Windows, or outside the main thread) it is raised when the block ends.
+    Without signals (on Windows, or outside the main thread) it is raised when the call ends. This
+    is not a context manager, because a signal could interrupt `__exit__` before it stops the timer.
     """
     began = time.monotonic()
-    if hasattr(signal, "setitimer") and threading.current_thread() is threading.main_thread():
-        handler = signal.signal(signal.SIGALRM, _ring)
-        left, interval = signal.setitimer(signal.ITIMER_REAL, min(seconds, 1e8), _REPEAT_SECONDS)
-        try:
-            yield
-        finally:
-            signal.setitimer(signal.ITIMER_REAL, 0)
-            signal.signal(signal.SIGALRM, signal.SIG_DFL if handler is None else handler)
-            if left:  # someone else's timer, such as that of pytest-timeout
-                left = max(left - (time.monotonic() - began), 1e-3)
-                signal.setitimer(signal.ITIMER_REAL, left, interval)
-    else:
-        yield
+    alarm = _Alarm(seconds)
+    try:
+        alarm.may_ring = True
+        result = function()
+    except Exception as error:
+        alarm.may_ring = False
+        if time.monotonic() - began < seconds:
+            raise
+        # The error is probably a result of the interruption, as that of an SQLite query is.
+        raise CallTimedOut().with_traceback(error.__traceback__) from None
+    finally:
+        alarm.may_ring = False
+        alarm.stop()
     if time.monotonic() - began >= seconds:
+        raise CallTimedOut
+    return result
+
+
+class _Alarm:
+    """A timer that raises CallTimedOut in the main thread, repeatedly, while `may_ring` is true."""
+
+    def __init__(self, seconds: float) -> None:
+        self.may_ring = False
+        self._rings = 0
+        self._tracer = sys.gettrace()
+        self._began = time.monotonic()
+        is_main = threading.current_thread() is threading.main_thread()
+        self._has_signals = is_main and hasattr(signal, "setitimer")
+        if self._has_signals:
+            self._handler = signal.signal(signal.SIGALRM, self._ring)
+            self._timer = signal.setitimer(signal.ITIMER_REAL, min(seconds, 1e8), _REPEAT_SECONDS)
+
+    def stop(self) -> None:
+        """Restore the earlier timer, signal handler and trace function."""
+        if not self._has_signals:
+            return
+        signal.setitimer(signal.ITIMER_REAL, 0)
+        signal.signal(signal.SIGALRM, signal.SIG_DFL if self._handler is None else self._handler)
+        if self._rings > 1:
+            sys.settrace(self._tracer)
+        left, interval = self._timer
+        if left:  # someone else's timer, such as that of pytest-timeout
+            left = max(left - (time.monotonic() - self._began), 1e-3)
+            signal.setitimer(signal.ITIMER_REAL, left, interval)
+
+    def _ring(self, _: int, frame: FrameType | None) -> None:
+        if not self.may_ring:
+            return
+        self._rings += 1
+        if self._rings > 1:
+            # A retry loop with a bare `except:` catches all that is raised in its `try` block. A
+            # trace function can raise at the loop's jump back, which is outside that block.
+            while frame is not None and frame.f_code is not _with_alarm.__code__:
+                frame.f_trace = partial(_raise_on_retry, frame.f_lasti)
+                frame.f_trace_opcodes = True
+                frame = frame.f_back
+            sys.settrace(lambda *_: None)
         raise CallTimedOut
 
 
-def _ring(_: int, __: FrameType | None) -> None:
-    raise CallTimedOut
+def _raise_on_retry(interrupted_at: int, frame: FrameType, event: str, _: object) -> Any:
+    """Trace a frame, and raise CallTimedOut when it goes back to the start of a loop."""
+    if event in ("line", "opcode") and frame.f_lasti > interrupted_at:
+        instruction = dis.opname[frame.f_code.co_code[frame.f_lasti]]
+        if "JUMP_BACKWARD" in instruction:
+            raise CallTimedOut
+    return frame.f_trace

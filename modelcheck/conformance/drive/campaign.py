@@ -15,6 +15,7 @@ from contextlib import contextmanager
 from random import Random
 
 from modelcheck.conformance.drive import criteria
+from modelcheck.conformance.drive.evidence import confirms
 from modelcheck.conformance.drive.graph import Edge, Input, Node
 from modelcheck.conformance.drive.planner import Path, Planner
 from modelcheck.conformance.drive.run import Run, Session
@@ -260,8 +261,9 @@ class Campaign:
         edges = run.give(input_)
         if run.deviation is not None:
             raise RunFailed(run)
+        confirmed = all(confirms(self.graph, edge, run.observations[-1]) for edge in edges)
         for planner in self.planners:
-            planner.credit(edges)
+            planner.credit(edges, confirmed=confirmed)
         self._walker.record(edges[0])
         if edges[0].enabled and self.graph.target(edges[0]) not in run.settled:
             self.graph.learn_target(edges[0], run.settled[0])

@@ -60,6 +60,13 @@ def diagnose(
             false_guard=f"{move.action.call(move.arguments)} is disabled by {conditions}",
             guard=graph.stepper.why_not(move.action.name, before, _by_name(move), width),
         )
+    elif differences and (refused := _last_request(deviation)) and refused.after is None:
+        notes.insert(
+            0,
+            f"{refused.action.call(refused.arguments)} is disabled, but this difference is not "
+            "what it would change without its guard; look for a side effect of the refusal, or "
+            "for an earlier step whose effect was incomplete or late",
+        )
     overdue = deviation.overdue
     return evolve(
         failed,
@@ -116,6 +123,10 @@ def _by_name(move: Move) -> dict[str, Value]:
     return dict(zip((each.name for each in move.action.binders), move.arguments, strict=True))
 
 
+def _last_request(deviation: Deviation) -> Move | None:
+    return next((h.move for h in reversed(deviation.closest.in_order()) if not h.own), None)
+
+
 def _taken_while_disabled(run: Run, deviation: Deviation) -> tuple[State, Move] | None:
     """Return the disabled step that the system seems to have taken last, with its state."""
     graph, stepper = run.graph, run.graph.stepper
@@ -123,13 +134,17 @@ def _taken_while_disabled(run: Run, deviation: Deviation) -> tuple[State, Move] 
     if last is None or last.move is None or last.previous is None:
         return None
     state, input_ = graph.states[last.previous.node], run.inputs[-1]
+    unexpected = differing(deviation.facts, graph.states[deviation.closest.node])
     suspects = []
     for name, first in graph.interface.inputs.items():
         for move in stepper.tried(name, state) if first == input_.action else ():
             if move.arguments == input_.arguments and graph.false_conditions(move):
                 forced = stepper.forced(name, state, move.arguments)
-                fits = forced is not None and not differing(deviation.facts, forced)
-                if fits or last.move.after is None:
+                if forced is None:
+                    continue
+                fits = not differing(deviation.facts, forced)
+                # The system may have carried out only a part of a step that it had to refuse.
+                if fits or (last.move.after is None and not differing(unexpected, forced)):
                     suspects.append(((not fits, move.truths.count(False)), move))
     return (state, min(suspects, key=lambda each: each[0])[1]) if suspects else None
 

@@ -12,7 +12,9 @@ from modelcheck import api
 from modelcheck.conformance.broken_checks import broken_checks
 from modelcheck.conformance.drive.adapter import Adapter, AdapterFailure
 from modelcheck.conformance.drive.campaign import Campaign, RunFailed
+from modelcheck.conformance.drive.criteria import AfterFault
 from modelcheck.conformance.drive.diagnosis import diagnose
+from modelcheck.conformance.drive.evidence import changed_variables
 from modelcheck.conformance.drive.graph import Graph
 from modelcheck.conformance.drive.report import full_text
 from modelcheck.conformance.drive.result import Coverage, DriveResult
@@ -145,6 +147,12 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
         counterexamples=campaign.counterexamples,
         coverage=_coverage(campaign),
         missed=tuple(goal for planner in campaign.required for goal in planner.missed()),
+        unconfirmed=tuple(
+            planner.criterion.describe(*example)
+            for planner in campaign.required
+            for example in planner.unconfirmed.values()
+        ),
+        untested_guards=_untested_guards(graph),
         never_taken=tuple(name for name in untaken if name not in never_enabled),
         never_enabled=tuple(name for name in untaken if name in never_enabled),
         left_out=tuple(name for name in names if name not in handled),
@@ -160,6 +168,15 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
     result = evolve(result, warnings=tuple(_warnings(result, campaign)))
     reason = _undecided_reason(campaign)
     return evolve(result, status="undecided", reason=reason) if reason else result
+
+
+def _untested_guards(graph: Graph) -> tuple[str, ...]:
+    found = (
+        f"{condition} of `{move.action.name}`"
+        for move in graph.withheld.values()
+        for condition in graph.false_conditions(move)
+    )
+    return tuple(dict.fromkeys(found))
 
 
 def _never_enabled(graph: Graph, suspects: list[str], handled: list[str]) -> set[str]:
@@ -189,7 +206,9 @@ def _coverage(campaign: Campaign) -> tuple[Coverage, ...]:
         before = found.get(name, Coverage(name, 0, 0, planner in campaign.required))
         total = None
         if planner.is_surveyed and before.total is not None:
-            total = before.total + len(planner.covered.union(planner.goals))
+            total = before.total + len(planner.covered.union(planner.goals, planner.unconfirmed))
+            if planner is campaign.outcomes:
+                total += len(campaign.graph.withheld)
         found[name] = evolve(before, covered=before.covered + len(planner.covered), total=total)
     return tuple(each for each in found.values() if each.covered or each.total)
 
@@ -206,7 +225,27 @@ def _undecided_reason(campaign: Campaign) -> str:
         return "the model is too large to cover all transitions"
     if not campaign.outcomes.covered:
         return "no goal was confirmed: `observe` leaves open which steps the system took"
+    for planner in campaign.required:
+        if isinstance(planner.criterion, AfterFault) and planner.unconfirmed:
+            shown = (edge for goal, (_, edge) in planner.goals.items() if goal in planner.covered)
+            if not any(changed_variables(campaign.graph, edge) for edge in shown):
+                fault = planner.criterion.fault
+                return f"nothing was tested after `{fault}`: `observe` showed no step's effect"
     return ""
+
+
+def _overlooked_goals(campaign: Campaign) -> int:
+    """Count the unconfirmed goals, except those that only change variables that are never observed.
+
+    The adapter leaves such variables out on purpose, and the report lists them.
+    """
+    observed = {position for position, _ in campaign.session.observed}
+    changes = (
+        changed_variables(campaign.graph, edge)
+        for planner in campaign.required
+        for _, edge in planner.unconfirmed.values()
+    )
+    return sum(not changed or not changed.isdisjoint(observed) for changed in changes)
 
 
 def _warnings(result: DriveResult, campaign: Campaign) -> Iterator[str]:
@@ -217,6 +256,11 @@ def _warnings(result: DriveResult, campaign: Campaign) -> Iterator[str]:
         yield (
             f"{plural(len(result.missed), 'required goal')} could not be covered: the system took "
             "other steps that the model allows, or `observe` left open which step it took"
+        )
+    if overlooked := _overlooked_goals(campaign):
+        yield (
+            f"{plural(overlooked, 'required goal')} could not be confirmed: after the step, "
+            "`observe` left out the values that it changes or would change"
         )
     if campaign.outcomes.is_surveyed and not campaign.outcomes.complete:
         yield (

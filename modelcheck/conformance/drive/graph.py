@@ -64,6 +64,7 @@ class Graph:
 
     starts     the initial states from which runs are planned, as an ordered set
     erroneous  the actions that are enabled in an explored state, but have a runtime error there
+    withheld   the guard outcomes that `only_if_enabled` excludes, each with an example
     version    changes whenever the system is seen to behave differently than was planned
     """
 
@@ -74,6 +75,7 @@ class Graph:
         self.stepper = Stepper(model)
         self.states: list[State] = []
         self.erroneous: dict[str, None] = {}
+        self.withheld: dict[Hashable, Move] = {}
         self.version = 0
         self._nodes: dict[State, Node] = {}
         self._edges: dict[Node, dict[Input, Edge]] = {}
@@ -84,6 +86,7 @@ class Graph:
         self._conjuncts = {action.name: guard_conjuncts(action) for action in model.actions}
         self._own = [each.name for each in model.actions if each.name in interface.by_itself]
         self._ordinary = [each.position for each in model.variables if not each.ghost]
+        self.forced = cache(self._forced)
         self.own_steps = cache(self._own_steps)
         self._fair_closure = cache(self._compute_fair_closure)
         self.is_settled = cache(self._is_settled)
@@ -188,8 +191,16 @@ class Graph:
             return False
         if len(stopped) < len(moves):
             return True
-        exempt = self.interface.only_if_enabled
-        return not any(move.action.fault or move.action.name in exempt for move in moves)
+        if any(move.action.fault for move in moves):
+            return False
+        exempt = any(move.action.name in self.interface.only_if_enabled for move in moves)
+        for move in moves if exempt else ():
+            self.withheld.setdefault((move.action.name, self._when_truths(move)), move)
+        return not exempt
+
+    def _forced(self, node: Node, action: str, arguments: tuple[Value, ...]) -> State | None:
+        """Return the state to which a step would lead without its guards, if that is defined."""
+        return self.stepper.forced(action, self.states[node], arguments)
 
     def _edge(self, node: Node, input_: Input, tried: list[Move]) -> Edge:
         state = self.states[node]

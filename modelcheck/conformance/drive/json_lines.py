@@ -11,6 +11,7 @@ from typing import Any, assert_never
 
 from modelcheck.conformance.drive.adapter import AdapterFailure, Interface, Values, interface_of
 from modelcheck.conformance.drive.child import Child
+from modelcheck.conformance.json_lines import RepeatedKey, unique_keys
 from modelcheck.diagnostics import Diagnostic, Label, SpecError, hint
 from modelcheck.model import types
 from modelcheck.model.model import Model
@@ -158,7 +159,9 @@ class JsonLinesAdapter:
         if not line.endswith(b"\n"):
             raise self._invalid("is cut off: it does not end with a newline")
         try:
-            reply = json.loads(line)
+            reply = json.loads(line, object_pairs_hook=unique_keys)
+        except RepeatedKey as error:
+            raise self._invalid(f"has the key `{error}` twice", "give each key once") from None
         except (ValueError, RecursionError):
             raise self._invalid("is not valid JSON", help) from None
         if not isinstance(reply, dict):

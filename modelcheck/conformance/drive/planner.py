@@ -38,6 +38,8 @@ class Planner:
 
     goals     for each goal that a survey has found, the memory and the step of an example
     covered   the goals that the system has been seen to achieve
+    unconfirmed
+              the goals that were tried without observing their effect, each with that step
     complete  true if the last survey reached every state
     """
 
@@ -46,6 +48,7 @@ class Planner:
         self.criterion = criterion
         self.goals: dict[Hashable, tuple[Hashable, Edge]] = {}
         self.covered: set[Hashable] = set()
+        self.unconfirmed: dict[Hashable, tuple[Hashable, Edge]] = {}
         self.complete = False
         self._attempts: Counter[Hashable] = Counter()
         self._memories: list[Hashable] = [None]
@@ -62,17 +65,21 @@ class Planner:
         """Forget the steps of the last run."""
         self._memories = [None]
 
-    def credit(self, edges: Sequence[Edge]) -> None:
+    def credit(self, edges: Sequence[Edge], *, confirmed: bool) -> None:
         """Record a step that the system has taken, which was one of `edges`.
 
         There are several if the observations leave the state open. A goal is covered only if it is
-        achieved whichever of them was taken.
+        achieved whichever of them was taken, and the observation has `confirmed` the step's effect.
         """
         criterion = self.criterion
         cases = [(memory, edge) for memory in self._memories for edge in edges]
         goals = {criterion.goal(memory, edge) for memory, edge in cases}
         if len(goals) == 1 and (goal := goals.pop()) is not None:
-            self.covered.add(goal)
+            if confirmed:
+                self.covered.add(goal)
+                self.unconfirmed.pop(goal, None)
+            elif goal not in self.covered:
+                self.unconfirmed.setdefault(goal, cases[0])
         memories = (criterion.remember(m, edge) if edge.enabled else m for m, edge in cases)
         self._memories = list(dict.fromkeys(memories))
 
@@ -144,12 +151,15 @@ class Planner:
         self._attempts[path.goal] -= 1
 
     def missed(self) -> list[str]:
-        """Describe the goals that are not covered."""
-        examples = (example for goal, example in self.goals.items() if goal not in self.covered)
+        """Describe the goals that the system was not seen to reach."""
+        examples = (example for goal, example in self.goals.items() if not self._is_reached(goal))
         return [self.criterion.describe(*example) for example in examples]
 
     def _is_open(self, goal: Hashable) -> bool:
-        return goal not in self.covered and self._attempts[goal] < _ATTEMPTS
+        return not self._is_reached(goal) and self._attempts[goal] < _ATTEMPTS
+
+    def _is_reached(self, goal: Hashable) -> bool:
+        return goal in self.covered or goal in self.unconfirmed
 
     def _is_current(self, path: Path) -> bool:
         """Return false if the system has since been seen to leave this path."""

@@ -10,18 +10,24 @@ import linecache
 import os
 import traceback
 from collections.abc import Callable, Collection, Mapping, Sequence
+from contextlib import AbstractContextManager
 from typing import Any
 
 from modelcheck.api.readable import Record, plain
 from modelcheck.conformance.drive.adapter import AdapterFailure, Interface, Values, interface_of
 from modelcheck.conformance.drive.calls import Caller, CallTimedOut
+from modelcheck.conformance.patterns import SetItems
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.model.model import Model
+from modelcheck.report import snippet
 from modelcheck.source import Source, Span
+from modelcheck.text import WIDTH
 
 _RESERVED = ("observe", "close", "setup", "start_in", "by_itself", "only_if_enabled")
 
 _CALL_ERRORS = (Exception, SystemExit, asyncio.CancelledError, concurrent.futures.CancelledError)
+
+_Stack = Sequence[traceback.FrameSummary]
 
 
 def method_name(action: str) -> str:
@@ -91,7 +97,13 @@ class PythonAdapter:
         try:
             return _without_records(result)
         except RecursionError:
-            return "a value that contains itself"
+            diagnostic = Diagnostic(
+                "invalid-observation",
+                "`observe` returned a value that contains itself, or is nested too deeply",
+                self._place([], "observe"),
+                help=("return plain data: numbers, strings, lists and dicts without cycles",),
+            )
+            raise AdapterFailure(diagnostic, invalid=True) from None
 
     def observation_place(self) -> Span | None:
         """Return the first line of `observe`."""
@@ -99,10 +111,12 @@ class PythonAdapter:
 
     def wait(self, seconds: float) -> None:
         """Sleep, while the tasks of an async system run."""
+        title = "a task of the system"
         try:
-            self._caller.wait(seconds)
+            with self._watching(title, ""):
+                self._caller.wait(seconds)
         except CallTimedOut as error:
-            raise self._timed_out("a task of the system", error) from None
+            raise AdapterFailure(self._timed_out(title, _stack(error), ""), fatal=True) from None
 
     def close(self) -> None:
         """Call `close`, if the instance was created and has that method."""
@@ -118,35 +132,50 @@ class PythonAdapter:
     def _call(self, name: str, function: Callable[[], object]) -> object:
         title = f"`{self._cls.__name__}.{name}`"
         try:
-            return self._caller.call(function)
+            with self._watching(title, name):
+                result = self._caller.call(function)
         except CallTimedOut as error:
-            raise self._timed_out(title, error, name) from None
+            raise AdapterFailure(self._timed_out(title, _stack(error), name), fatal=True) from None
         except _CALL_ERRORS as error:
             summary = traceback.format_exception_only(error)[0].strip()
             help = "an exception is never a refusal: if the system rejects a step, catch its error"
             diagnostic = Diagnostic(
                 "adapter-raised",
                 f"{title} raised {summary}",
-                self._place(error, name),
+                self._place(_stack(error), name),
                 help=() if name in (*_RESERVED, "__init__") else (help,),
             )
             raise AdapterFailure(diagnostic) from error
+        if _is_generator(result):
+            diagnostic = Diagnostic(
+                "invalid-adapter",
+                f"{title} returned a generator, whose code never runs",
+                self._place([], name),
+                help=("remove `yield`: the method must do all its work before it returns",),
+            )
+            raise AdapterFailure(diagnostic, invalid=True)
+        return result
 
-    def _timed_out(self, title: str, error: CallTimedOut, name: str = "") -> AdapterFailure:
-        diagnostic = Diagnostic(
+    def _watching(self, title: str, name: str) -> AbstractContextManager[None]:
+        return self._caller.watchdog.watching(
+            self._caller.timeout,
+            lambda stack: snippet.diagnostic(self._timed_out(title, stack, name), WIDTH),
+        )
+
+    def _timed_out(self, title: str, stack: _Stack, name: str) -> Diagnostic:
+        return Diagnostic(
             "adapter-timeout",
             f"{title} did not return within {self._caller.timeout:g} s",
-            self._place(error, name),
+            self._place(stack, name),
             help=("a call must not wait for a later step; if it is only slow, raise `timeout`",),
         )
-        return AdapterFailure(diagnostic, fatal=True)
 
-    def _place(self, error: BaseException, name: str) -> Label | None:
+    def _place(self, stack: _Stack, name: str) -> Label | None:
         """Return the innermost line of a traceback that is in the file of the method."""
         span = self._definition(name)
         if span is None:
             return None
-        for frame in reversed(traceback.extract_tb(error.__traceback__)):
+        for frame in reversed(stack):
             if _shown(frame.filename) == span.source.path and frame.lineno:
                 return Label(_line(frame.filename, frame.lineno) or span)
         return Label(span)
@@ -170,6 +199,18 @@ class PythonAdapter:
         return SpecError([Diagnostic("invalid-adapter", headline, help=(help,))])
 
 
+def _stack(error: BaseException) -> _Stack:
+    return traceback.extract_tb(error.__traceback__)
+
+
+def _is_generator(result: object) -> bool:
+    """Return true for a generator, also an async one or one that `contextmanager` has wrapped."""
+    if result is None:
+        return False
+    candidates = (result, inspect.getattr_static(result, "gen", None))
+    return any(inspect.isgenerator(each) or inspect.isasyncgen(each) for each in candidates)
+
+
 def _shown(path: str) -> str:
     return path.removeprefix(os.getcwd() + os.sep)
 
@@ -191,8 +232,8 @@ def _without_records(value: object) -> object:
         return {_key(key): _without_records(each) for key, each in value.items()}
     if isinstance(value, list | tuple):
         return [_without_records(each) for each in value]
-    if isinstance(value, set | frozenset) and any(isinstance(each, Record) for each in value):
-        return [_without_records(each) for each in value]
+    if isinstance(value, set | frozenset):
+        return SetItems(map(_without_records, value))
     return value
 
 

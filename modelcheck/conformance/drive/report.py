@@ -17,6 +17,7 @@ from modelcheck.report.trace.table import table
 from modelcheck.text import plural, visible, wrap
 
 _MOST_MISSED = 10
+_MOST_UNCONFIRMED = 3
 _WIDEST_RESULT_LINE = 80
 
 
@@ -45,7 +46,7 @@ def verdict(result: DriveResult) -> str:
 def _coverage_notes(result: DriveResult) -> Iterator[str]:
     rows = [(each.name, _share(each)) for each in result.coverage]
     if result.counterexamples:
-        rows.insert(0, ("counterexamples", f"{result.counterexamples:,} replayed"))
+        rows.insert(0, ("counterexamples", f"{result.counterexamples:,} replayed (required)"))
     longest = max((len(name) for name, _ in rows), default=0)
     yield from (f"{name.ljust(longest)}  {share}" for name, share in rows)
     lists = {
@@ -56,15 +57,20 @@ def _coverage_notes(result: DriveResult) -> Iterator[str]:
     }
     yield from (f"{title}: {', '.join(names)}" for title, names in lists.items() if names)
     yield from (f"warning: {each}" for each in result.warnings)
-    yield from (f"not covered: {each}" for each in result.missed[:_MOST_MISSED])
-    if len(result.missed) > _MOST_MISSED:
-        yield f"not covered: {plural(len(result.missed) - _MOST_MISSED, 'more goal')}"
+    yield from (f"guard not tested (only_if_enabled): {each}" for each in result.untested_guards)
+    yield from _first_goals("not covered", result.missed, _MOST_MISSED)
+    yield from _first_goals("effect not observed", result.unconfirmed, _MOST_UNCONFIRMED)
+
+
+def _first_goals(title: str, goals: Sequence[str], most: int) -> Iterator[str]:
+    yield from (f"{title}: {each}" for each in goals[:most])
+    if len(goals) > most:
+        yield f"{title}: {plural(len(goals) - most, 'more goal')}"
 
 
 def _share(coverage: Coverage) -> str:
     total = "an unknown number" if coverage.total is None else f"{coverage.total:,}"
-    is_short = coverage.covered != coverage.total and not coverage.required
-    return f"{coverage.covered:,} of {total}{' (optional)' if is_short else ''}"
+    return f"{coverage.covered:,} of {total}{' (required)' if coverage.required else ''}"
 
 
 def _headline(failure: FailedRun) -> str:

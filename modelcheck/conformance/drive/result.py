@@ -77,7 +77,9 @@ class DriveResult:
     runs, steps      the systems that were started and the calls they got, without shrinking
     refusals         the steps among these that were disabled in the model
     counterexamples  the number of counterexamples of broken checks that were replayed
-    missed           the required goals that were not covered, each described by an example
+    missed           the required goals that were not reached, each described by an example
+    unconfirmed      the required goals that were tried, but whose effect was not observed
+    untested_guards  the conditions that were not tested because of `only_if_enabled`
     never_taken      the actions that the model can take, but the system never took
     never_enabled    the actions that no run of this check enables, without those left out
     left_out         the actions that the adapter leaves out on purpose
@@ -97,6 +99,8 @@ class DriveResult:
     counterexamples: int = 0
     coverage: tuple[Coverage, ...] = ()
     missed: tuple[str, ...] = ()
+    unconfirmed: tuple[str, ...] = ()
+    untested_guards: tuple[str, ...] = ()
     never_taken: tuple[str, ...] = ()
     never_enabled: tuple[str, ...] = ()
     left_out: tuple[str, ...] = ()

@@ -19,7 +19,7 @@ from modelcheck.conformance.drive.candidates import (
     with_own_steps,
 )
 from modelcheck.conformance.drive.graph import Edge, Graph, Input, Node
-from modelcheck.conformance.patterns import UNKNOWN, BadValue, Fact, Patterns, differing
+from modelcheck.conformance.patterns import BadValue, Fact, Patterns, differing, is_known
 from modelcheck.conformance.steps import Move
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import define
@@ -221,7 +221,7 @@ class Run:
             except BadValue as error:
                 headline = f"`observe` returned an invalid `{name}`: {error}"
                 raise self._invalid(headline, error.help) from None
-        known = (fact for fact in facts if fact.pattern is not UNKNOWN)
+        known = (fact for fact in facts if is_known(fact.pattern))
         session.observed.update((fact.position, fact.slot) for fact in known)
         return facts
 

@@ -76,19 +76,26 @@ class HistoryChecker:
         self._effects = Effects(claim)
         self._names = SystemNames()
 
-    def read(self, paths: Sequence[str]) -> list[list[Recording]]:
+    def read(self, paths: Sequence[str], *, separately: bool = False) -> list[list[Recording]]:
         """Read files, and group them into histories. Raises SpecError.
 
-        Files with timestamps form one history. Without timestamps nothing orders the events of
-        different files, so each file is a history of its own.
+        The files form one history, for which several files need timestamps. With `separately`, each
+        file is a history of its own.
         """
         patterns = ValuePatterns(self._names)
         recordings = []
         for path in dict.fromkeys(paths):
             with JsonLines(path) as log:
                 recordings.append(read_history(log, self._claim.object, patterns))
-        if not any(each.timed for each in recordings):
+        if separately or len(recordings) < 2:
             histories = [[each] for each in recordings]
+        elif not any(each.timed for each in recordings):
+            headline = "the files have no `time`, so nothing orders their events in one history"
+            advice = (
+                "give every event a `time`; if each file is a complete history of its own, "
+                "check them one by one with `--separately`"
+            )
+            raise SpecError([Diagnostic("unordered-histories", headline, help=(advice,))])
         else:
             _require_all(recordings, "time", lambda each: each.timed)
             if any(each.operations[0].key is not None for each in recordings):

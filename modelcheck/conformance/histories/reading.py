@@ -14,6 +14,7 @@ from modelcheck.conformance.histories.operations import Event, Operation, Time
 from modelcheck.conformance.json_lines import JsonLines, Line
 from modelcheck.conformance.logs.events import invalid_event, time_interval
 from modelcheck.conformance.patterns import BadValue, Pattern, ValuePatterns, unknown_name
+from modelcheck.conformance.stray_fields import LOGGER_FIELDS, nested_fields, reject_misnamed_event
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Operation as Declared
 from modelcheck.model.model import SequentialObject
@@ -21,6 +22,13 @@ from modelcheck.model.values import Value
 from modelcheck.text import plural
 
 _KINDS = ("call", "return", "abandon")
+_FIELDS = frozenset({*_KINDS, "args", "by", "key", "time"})
+
+_MISSPELLED = {
+    **{name: name for name in (*_KINDS, "key")},
+    **dict.fromkeys(("ret", "returns", "returned", "result", "response", "reply"), "return"),
+}
+"""For a field's name in lower case, the field that was probably meant."""
 
 
 class Recording(NamedTuple):
@@ -44,6 +52,7 @@ def read_history(log: JsonLines, declared: SequentialObject, patterns: ValuePatt
             reader.add(line)
         except BadValue as error:
             raise invalid_event(line, error, reader.field) from None
+    reader.finish()
     if not reader.operations:
         headline = f"no line of `{log.path}` has a `call`"
         advice = 'write a line such as {"call": "read", "by": 1} for each call'
@@ -68,11 +77,14 @@ class _Reader:
         self._indices = {each.name: index for index, each in enumerate(declared.operations)}
         self._open: dict[str, int] = {}
         self._last_returned: dict[tuple[str, str | None], Event] = {}
+        self._possible_returns: dict[int, Line] = {}
         self._earliest: dict[str, Time] = {}
 
     def add(self, line: Line) -> None:
         """Add the event of a line. Raises BadValue."""
         self.field = None
+        if not line.data.keys() <= _FIELDS:
+            self._reject_misspelled(line)
         match [each for each in _KINDS if each in line.data]:
             case ["call"]:
                 self._call(line)
@@ -85,9 +97,44 @@ class _Reader:
                 help_ = "add one of them, or remove `by` if the line is not an event"
                 raise BadValue("the line has `by`, but no `call`, `return` or `abandon`", help_)
             case []:
-                self.skipped += 1
+                self._skip(line)
             case [first, second, *_]:
                 raise BadValue(f"the line has both `{first}` and `{second}`", "write two lines")
+
+    def finish(self) -> None:
+        """Raise SpecError if a call has no return, and a skipped line may be that return."""
+        for caller, position in self._open.items():
+            if (line := self._possible_returns.get(position)) is not None:
+                called = self.operations[position].called.line
+                error = BadValue(
+                    f"this line is not an event, and the call in line {called} has no return",
+                    f'if it is the return, write {{"return": RESULT, "by": {json.dumps(caller)}}}; '
+                    f'otherwise add the line {{"abandon": {json.dumps(caller)}}}',
+                )
+                raise invalid_event(line, error)
+
+    def _reject_misspelled(self, line: Line) -> None:
+        if not any(each in line.data for each in _KINDS):
+            return
+        for name in line.data:
+            meant = _MISSPELLED.get(name.lower())
+            if meant is None or meant in line.data or (meant == "key" and "call" not in line.data):
+                continue
+            advice = f"did you mean `{meant}`?"
+            if meant == "return":
+                advice = 'write a result on a line of its own: {"return": RESULT, "by": CALLER}'
+            raise BadValue(f"an event has no field `{name}`", advice, name)
+
+    def _skip(self, line: Line) -> None:
+        reject_misnamed_event(line.data, "call", self._indices)
+        self.skipped += 1
+        # Whatever its fields are called, a misnamed return leaves its call open.
+        if any(
+            name not in LOGGER_FIELDS or '"return"' in str(value)
+            for _, name, value in nested_fields(line.data)
+        ):
+            for position in self._open.values():
+                self._possible_returns.setdefault(position, line)
 
     def _call(self, line: Line) -> None:
         caller = self._caller(line, "by")
@@ -128,12 +175,15 @@ class _Reader:
 
     def _abandon(self, line: Line) -> None:
         # As in the language, a caller without an open operation may abandon nothing.
-        self._open.pop(self._caller(line, "abandon"), None)
+        position = self._open.pop(self._caller(line, "abandon"), None)
+        if position is not None:
+            self._possible_returns.pop(position, None)
 
     def _close(self, caller: str) -> int:
         if caller not in self._open:
             help_ = "log the call before its return, with the same `by`"
             raise BadValue(f"`{caller}` returns, but has no open call", help_)
+        self._possible_returns.pop(self._open[caller], None)
         return self._open.pop(caller)
 
     def _caller(self, line: Line, field: str) -> str:

@@ -428,6 +428,8 @@ class _Checker:
             self._finished + self._current,
             gaps=survey.gaps,
             skipped=survey.skipped,
+            no_arguments=survey.has_parameters and not survey.has_arguments,
+            no_variables=not survey.has_variables,
             runs=len(survey.runs),
             unlogged=self._unlogged_steps,
             states=self._states,

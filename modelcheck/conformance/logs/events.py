@@ -21,14 +21,6 @@ from modelcheck.model.model import Model
 GAP = "?"
 """The `step` of a line that stands for one lost line."""
 
-_FIELDS = frozenset({"step", "args", "after", "time", "key", "maybe"})
-
-_MISSPELLED = {
-    **dict.fromkeys(("arg", "arguments", "params", "Args"), "args"),
-    **dict.fromkeys(("afer", "aftr", "atfer", "After"), "after"),
-}
-"""Other fields are ignored. Ignoring these would silently weaken the check."""
-
 _NOTHING: Mapping[str, Any] = {}
 
 
@@ -84,11 +76,6 @@ class EventParser:
                 raise BadValue("`step` is not a string", "give the name of an action", step)
             if step != GAP and step not in self._actions:
                 raise unknown_name(f"the model has no action `{step}`", step, self._actions)
-            if not data.keys() <= _FIELDS:
-                for field in data:
-                    if field in _MISSPELLED and _MISSPELLED[field] not in data:
-                        advice = f"did you mean `{_MISSPELLED[field]}`?"
-                        raise BadValue(f"an event has no field `{field}`", advice, field)
             field = "args"
             arguments = self._arguments(step, _object(data, field))
             field = "after"

@@ -37,6 +37,8 @@ def record(result: LogResult) -> dict[str, Any]:
             "explained": result.explained,
             "gaps": result.gaps,
             "skipped": result.skipped,
+            "no_arguments": result.no_arguments,
+            "no_variables": result.no_variables,
             "runs": result.runs,
             "unlogged": result.unlogged,
             "states": result.states,

@@ -72,6 +72,9 @@ def verdict_text(result: LogResult) -> str:
         counts += [plural(result.gaps, "gap")] if result.gaps else []
         counts += [plural(result.unlogged, "unlogged step")] if result.unlogged else []
         counts += [f"{plural(result.skipped, 'line')} skipped"] if result.skipped else []
+        absent = {"arguments": result.no_arguments, "variables": result.no_variables}
+        if lacking := [name for name, is_absent in absent.items() if is_absent]:
+            counts.append(f"no {' or '.join(lacking)} logged")
         return f"explained: {', '.join(counts)}"
     end = result.dead_end
     if result.verdict == "rejected":

@@ -166,6 +166,8 @@ class LogResult:
     explained  the number of events that were explained
     gaps       the number of events that are gaps or may not have happened
     skipped    the number of lines without a `step`
+    no_arguments  true if events have actions with parameters, but no event gives an argument
+    no_variables  true if no event gives a variable
     runs       the number of distinct keys; 1 without keys
     unlogged   the number of unlogged steps in the explaining runs
     states     the number of states that all searches visited
@@ -185,6 +187,8 @@ class LogResult:
     explained: int
     gaps: int = 0
     skipped: int = 0
+    no_arguments: bool = False
+    no_variables: bool = False
     runs: int = 1
     unlogged: int = 0
     states: int = 0

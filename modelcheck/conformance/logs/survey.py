@@ -10,10 +10,12 @@ import json
 import math
 from array import array
 from collections.abc import Callable, Sequence
+from typing import Any
 
 from modelcheck.conformance.json_lines import JsonLines, Line
 from modelcheck.conformance.logs.events import Event, EventParser, invalid_event
-from modelcheck.conformance.patterns import BadValue, Opaque, Patterns, SystemNames
+from modelcheck.conformance.patterns import BadValue, Opaque, Patterns, SystemNames, is_known
+from modelcheck.conformance.stray_fields import StrayFields
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Model
 
@@ -84,12 +86,17 @@ class Survey:
     events   the number of lines with a `step`
     gaps     the number of those that are gaps, or may not have happened
     skipped  the number of lines without a `step`
+    has_parameters, has_arguments, has_variables
+             true if some event's action has parameters, it gives an argument, or gives a variable
     """
 
     def __init__(self, model: Model, opaque: Sequence[str]) -> None:
         self.names = SystemNames()
         self.runs: dict[str | None, RunIndex] = {}
         self.events = self.gaps = self.skipped = 0
+        self.has_parameters = self.has_arguments = self.has_variables = False
+        self._with_parameters = {action.name for action in model.actions if action.binders}
+        self._stray = StrayFields(model)
         self._picked: list[Opaque] = []
         self._parser = EventParser(model, Patterns(model, self.names, opaque, self._picked.append))
 
@@ -102,16 +109,23 @@ class Survey:
                     if self.events % _LINES_BETWEEN_REPORTS == 0:
                         progress(self.events)
                 else:
+                    _check(self._stray.check_skipped, line)
                     self.skipped += 1
         if self.events == self.gaps:
-            headline = (
-                "the logs have only gaps" if self.gaps else "no line of the logs has a `step`"
-            )
+            headline = "no line of the logs has a `step`"
+            if self.gaps:
+                headline = "no event of the logs is certain: each has `maybe` or is a gap"
             advice = 'write a line such as {"step": "NAME"} for each step of the system'
             raise SpecError([Diagnostic("no-events", headline, help=(advice,))])
 
     def _add(self, log: JsonLines, line: Line) -> None:
         event = self._parser.parse(line)
+        _check(self._stray.check_event, line)
+        if not self.has_arguments:
+            self.has_parameters |= event.action in self._with_parameters
+            self.has_arguments = any(map(is_known, event.arguments.values()))
+        if not self.has_variables:
+            self.has_variables = any(is_known(fact.pattern) for fact in event.facts)
         run = self._run(line)
         if not run.files or run.files[-1].log is not log:
             run.files.append(FileIndex(log))
@@ -138,3 +152,10 @@ class Survey:
                 raise invalid_event(line, error, "key")
             run = self.runs[key] = RunIndex(key)
         return run
+
+
+def _check(check: Callable[[dict[str, Any]], None], line: Line) -> None:
+    try:
+        check(line.data)
+    except BadValue as error:
+        raise invalid_event(line, error) from None

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import signal
+import sqlite3
 import threading
+from contextlib import closing, contextmanager
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -74,7 +76,11 @@ def test_a_missing_guard_is_found_only_because_disabled_steps_are_tried(lock: Pa
     assert failure.inputs in [("acquire(c1)", "release(c2)"), ("acquire(c2)", "release(c1)")]
     assert modelcheck.drive(lock, "correct", AnyoneReleases, cover="random", steps=200).steps == 200
     trusting = type("Trusting", (AnyoneReleases,), {"only_if_enabled": ("release",)})
-    assert modelcheck.drive(lock, "correct", trusting).refusals > 0  # those of `acquire`
+    result = modelcheck.drive(lock, "correct", trusting)
+    assert result.refusals > 0  # those of `acquire`
+    assert result.untested_guards == ("`service.holder == c` of `release`",)
+    assert "guard not tested" in str(result)
+    assert result.coverage[0].covered == result.coverage[0].total - 1
 
 
 def test_a_failure_is_shown_as_a_table_and_a_picture(lock: Path, tmp_path: Path) -> None:
@@ -158,7 +164,21 @@ async def hangs_async(self, c):
     await asyncio.Event().wait()
 
 
-@pytest.mark.parametrize("method", [hangs, hangs_async])
+def hangs_and_catches_all(self, c):
+    while True:
+        try:
+            threading.Event().wait()
+        except:  # noqa: E722
+            continue
+
+
+def hangs_in_sqlite(self, c):
+    query = "with recursive c(x) as (select 1 union all select x + 1 from c) select count(*) from c"
+    with closing(sqlite3.connect(":memory:")) as db:
+        db.execute(query)
+
+
+@pytest.mark.parametrize("method", [hangs, hangs_async, hangs_and_catches_all, hangs_in_sqlite])
 def test_a_call_that_hangs_is_interrupted(lock: Path, method) -> None:
     handler = signal.getsignal(signal.SIGALRM)
     # Under load another call may time out first. That must not pass either.
@@ -203,6 +223,38 @@ def test_an_adapter_that_does_not_fit_is_rejected_before_any_run(lock, adapter, 
 @pytest.mark.parametrize("option", [{"cover": "all"}, {"steps": 0}, {"timeout": float("nan")}])
 def test_an_invalid_option_is_rejected(lock: Path, option) -> None:
     failing(ValueError, lock, Lock, **option)
+
+
+def yields(self, c):
+    yield
+
+
+async def yields_async(self, c):
+    yield
+
+
+@pytest.mark.parametrize("method", [yields, yields_async, contextmanager(yields)])
+def test_a_method_with_yield_is_an_error(lock: Path, method) -> None:
+    [diagnostic] = failing(SpecError, lock, variant(release=method)).diagnostics
+    assert "returned a generator" in diagnostic.headline
+    assert "def yields" in diagnostic.primary.span.text
+
+
+def test_a_coroutine_that_an_async_method_returns_is_awaited(lock: Path) -> None:
+    async def work(self, c):
+        Lock.release(self, c)
+
+    async def release(self, c):
+        return work(self, c)
+
+    assert modelcheck.drive(lock, "correct", variant(release=release), steps=50).status == "pass"
+
+
+def test_an_observation_with_a_cycle_is_an_error(lock: Path) -> None:
+    cycle = []
+    cycle.append(cycle)
+    error = failing(SpecError, lock, variant(observe=lambda _: {"service.holder": cycle}))
+    assert error.diagnostics[0].headline.startswith("`observe` returned a value that contains")
 
 
 class AsyncLock(Lock):

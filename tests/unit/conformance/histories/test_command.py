@@ -51,8 +51,34 @@ def test_files_with_times_are_one_history(tmp_path: Path) -> None:
     assert "not linearizable at 1.jsonl:2" in stale.out
 
 
-def test_files_without_times_are_separate_histories(tmp_path: Path) -> None:
-    ran = conform(tmp_path, write(1), read(1), read(0))
+@pytest.mark.parametrize(
+    "lines",
+    [
+        [read(0)[0], {"ret": 0, "client": 1}],
+        [read(0)[0], {"outcome": 0, "who": "worker"}],
+        [read(0)[0], {"fields": read(0)[1]}],
+        [read(0)[0], {"msg": json.dumps(read(0)[1])}],
+        [{**read(0)[0], "result": 0}],
+        [{"op": "read", "client": 1}, {"ret": 0, "client": 1}],
+        [read(0)[0], '{"return": 0, "by": 1, "return": 1}'],
+    ],
+)
+def test_a_misnamed_event_is_an_error(tmp_path: Path, lines: list[Any]) -> None:
+    assert conform(tmp_path, write(1) + lines).code == 2
+
+
+def test_foreign_lines_may_follow_a_call(tmp_path: Path) -> None:
+    call, foreign = read(0)[0], {"disk": "full"}
+    lines = [call, foreign, read(0)[1], call, foreign, {"abandon": 1}, call, {"msg": "bye"}]
+    assert conform(tmp_path, lines).code == 0
+
+
+def test_files_are_separate_histories_only_on_request(tmp_path: Path) -> None:
+    stale = conform(tmp_path, write(1), read(0))
+    assert stale.code == 2 and "--separately" in stale.out
+    separately = ("--separately",)
+    assert conform(tmp_path, write(1, time=1), read(0, time=2), options=separately).code == 0
+    ran = conform(tmp_path, write(1), read(1), read(0), options=separately)
     assert ran.code == 1
     assert "2 passed, 1 failed" in ran.out
     with pytest.raises(modelcheck.SpecError, match="one history"):

@@ -1,0 +1,138 @@
+"""Finds ignored fields and skipped lines that look like parts of events.
+
+A log may have lines and fields that are meant for other readers. But ignoring a misplaced argument
+or a misnamed event would weaken the check without notice, so these are errors.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any
+
+from modelcheck.conformance.patterns import BadValue
+from modelcheck.model.model import Model
+
+LOGGER_FIELDS = frozenset(
+    {"level", "levelname", "lvl", "severity", "msg", "message", "log", "logger", "name", "note"}
+    | {"time", "timestamp", "@timestamp", "ts", "host", "hostname", "pid", "thread", "source"}
+)
+"""The fields that logging libraries add to every line."""
+
+_EVENT_FIELDS = frozenset({"step", "args", "after", "time", "key", "maybe"})
+
+_MISSPELLED = {
+    **dict.fromkeys(("args", "arg", "arguments", "params", "parameters", "kwargs"), "args"),
+    **dict.fromkeys(("after", "afer", "aftr", "atfer"), "after"),
+}
+
+_NAMING_FIELDS = frozenset(
+    {"step", "steps", "setp", "stpe", "action", "fault", "event", "transition", "type", "kind"}
+    | {"call", "invoke", "op", "operation", "f", "method", "cmd", "command"}
+)
+"""The fields in which a system is likely to put the name of an action or operation."""
+
+_NAME_IN_TEXT = re.compile(r'"(?:step|call)"\s*:\s*"(\w+)"')
+
+
+def nested_fields(data: Mapping[str, Any]) -> Iterator[tuple[str, str, Any]]:
+    """Yield the fields of an object at any depth: the enclosing field or "", name and value."""
+    pending: list[tuple[str, Any]] = [("", data)]
+    for parent, container in pending:
+        if isinstance(container, list):
+            pending += [(parent, each) for each in container if isinstance(each, dict | list)]
+            continue
+        for name, value in container.items():
+            yield parent, name, value
+            if isinstance(value, dict | list):
+                pending.append((name, value))
+
+
+def reject_misnamed_event(data: Mapping[str, Any], field: str, names: Collection[str]) -> None:
+    """Raise BadValue if a line without `field` seems to be an event with one of these names."""
+    for parent, name, value in nested_fields(data):
+        if not isinstance(value, str):
+            continue
+        if value in names and (name.lower() in _NAMING_FIELDS or "args" in data or "after" in data):
+            advice = f'write "{field}": {json.dumps(value)} at the top level of the line'
+            where = f"`{name}` inside `{parent}`" if parent else f"`{name}`"
+            raise BadValue(f"the line has no `{field}`, but {where} names `{value}`", advice, name)
+        if (found := _NAME_IN_TEXT.search(value)) and found[1] in names:
+            advice = "write the event as a line of its own, and not as a string"
+            raise BadValue(f"the line has no `{field}`, but `{name}` holds an event", advice, name)
+
+
+class StrayFields:
+    """Checks the lines of logs for one model. The methods raise BadValue."""
+
+    def __init__(self, model: Model) -> None:
+        self._parameters = {a.name: {each.name for each in a.binders} for a in model.actions}
+        variables = model.visible_variables
+        self._full_names = {each.full_name for each in variables if each.owner.key is None}
+        self._of_members = {each.name for each in variables if each.owner.key is not None}
+        self._short_names = {each.name for each in variables} - LOGGER_FIELDS
+
+    def check_event(self, data: Mapping[str, Any]) -> None:
+        """Check the ignored fields of a line whose `step`, `args` and `after` are valid."""
+        missing = self._parameters.get(data["step"], set()).difference(data.get("args", ()))
+        for name in missing & data.keys() & {"key", "time"}:
+            raise _misplaced(name, f"a parameter of `{data['step']}`", "args", name)
+        if data.keys() <= _EVENT_FIELDS:
+            return
+        ignored = {name: value for name, value in data.items() if name not in _EVENT_FIELDS}
+        for name in ignored:
+            if (meant := _MISSPELLED.get(name.lower())) and meant not in data:
+                raise BadValue(f"an event has no field `{name}`", f"did you mean `{meant}`?", name)
+        after = data.get("after", {})
+        for parent, name, _ in nested_fields(ignored):
+            if name in missing:
+                raise _misplaced(name, f"a parameter of `{data['step']}`", "args", name)
+            if variable := self._variable(parent, name):
+                if variable not in after:
+                    raise _misplaced(name, "a variable of the model", "after", variable)
+            elif name in self._short_names and name not in self._parameters.get(data["step"], ()):
+                self._require_in(after, name)
+
+    def check_skipped(self, data: Mapping[str, Any]) -> None:
+        """Check a line without a `step`."""
+        reject_misnamed_event(data, "step", self._parameters)
+        advice = 'add "step" with the name of the action, or "step": "?" if that is unknown'
+        arguments = data.get("args")
+        if isinstance(arguments, dict) and any(
+            names & arguments.keys() for names in self._parameters.values()
+        ):
+            raise BadValue("the line has the `args` of an action, but no `step`", advice, "args")
+        for parent, name, value in nested_fields(data):
+            if not parent and name != "step" and name.strip().lower() == "step":
+                raise BadValue(f"an event has no field `{name}`", "did you mean `step`?", name)
+            if variable := self._variable(parent, name):
+                message = f"the line has the variable `{variable}`, but no `step`"
+                raise BadValue(message, advice, name)
+            if isinstance(value, str) and self._parameters.get(value, set()) & data.keys():
+                message = f"the line has `{value}` and its arguments, but no `step`"
+                raise BadValue(message, advice, name)
+
+    def _variable(self, parent: str, name: str) -> str | None:
+        """Return the variable that a field names, as in {"db.x": 1} or {"db": {"x": 1}}."""
+        if name in self._full_names:
+            return name
+        if (joined := f"{parent}.{name}") in self._full_names:
+            return joined
+        member, _, last = name.rpartition(".")
+        return name if member and last in self._of_members and last in self._short_names else None
+
+    def _require_in(self, after: Mapping[str, Any], name: str) -> None:
+        """Reject a field with the last part of a variable's name, unless `after` has that too."""
+        if not any(each.rpartition(".")[2] == name for each in after):
+            fitting = sorted(each for each in self._full_names if each.endswith(f".{name}"))
+            variable = fitting[0] if fitting else f"MEMBER.{name}"
+            raise _misplaced(name, "a variable of the model", "after", variable)
+
+
+def _misplaced(name: str, what: str, field: str, spelling: str) -> BadValue:
+    advice = (
+        f'write "{field}": {{"{spelling}": ...}}; if this field means something else, '
+        f'rename it or write "{field}": {{"{spelling}": "?"}}'
+    )
+    return BadValue(f"`{name}` is {what}, but it is not in `{field}`", advice, name)
