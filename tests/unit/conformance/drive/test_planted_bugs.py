@@ -35,8 +35,22 @@ def test_a_slow_machine_still_probes_for_hidden_state(monkeypatch: pytest.Monkey
         modelcheck.drive(*TWO_PHASE, Commit, "counts_votes_twice")
 
 
+class ObservedCounter(Counter):
+    """Also reports the last token, and the workers that are down, so that every goal shows."""
+
+    def observe(self):
+        names = ("n1", "n2")
+        idle = {f"{n}.role": "Idle" for n in names}
+        up = {f"{n}.up": n in self.workers for n in names}
+        seen = {**idle, **up, "service.granted": self.revision, **super().observe()}
+        for n, worker in self.workers.items():
+            if worker["role"] != "Idle":
+                seen[f"{n}.role"] = {worker["role"]: {"token": worker["token"]}}
+        return seen
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize(("model", "adapter"), [(FENCING, Counter), (TWO_PHASE, Commit)])
+@pytest.mark.parametrize(("model", "adapter"), [(FENCING, ObservedCounter), (TWO_PHASE, Commit)])
 def test_a_correct_implementation_passes_with_all_required_goals(model, adapter) -> None:
     result = modelcheck.drive(*model, adapter, steps=STEPS)
     assert not result.missed and not result.warnings
