@@ -36,7 +36,8 @@ def with_edge(outcome: Outcome) -> Outcome:
     for result in outcome.results:
         if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
             notes.append(
-                f"`{result.name}` may fail only because of the limit {listing(limits, 'or')}"
+                f"the failure of `{result.name}` may be a false alarm caused by the limit "
+                f"{listing(limits, 'or')}; see `modelcheck explain at-limit`"
             )
     held = [e.name for e in outcome.results if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from modelcheck.report.reasons import reason_text
+from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.report.status import INDENT
 from modelcheck.report.words import few, finding, unexpected_violations
 from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
+from modelcheck.results.reasons import Stopped
 
 _MOST_SHOWN = 3
 
@@ -41,4 +42,8 @@ def _why_skipped(why: str | Outcome) -> str:
     if isinstance(why, str):
         return why
     reasons = (each.reason for each in why.results if each.verdict is Verdict.UNDECIDED)
-    return f"{why.stats.distinct:,} states, and {reason_text(next(reasons, None))}"
+    reason = next(reasons, None)
+    if isinstance(reason, Stopped):
+        # The usual text says "a limit", which here would be mistaken for a `limit` line.
+        return f"the search was cut short ({', '.join(stop_texts(reason.stops))})"
+    return f"{why.stats.distinct:,} states, and {reason_text(reason)}"

@@ -55,7 +55,8 @@ def test_the_states_at_each_limit_are_counted() -> None:
     assert crashing.stats.at_limits == (2, 1, 2)
     assert tuple(each.headline for each in calm.warnings) == (
         "checked only within the limit `next <= MAX`, which 211 states reached",
-        "`Far` may fail only because of the limit `next <= MAX`",
+        "the failure of `Far` may be a false alarm caused by the limit `next <= MAX`; "
+        "see `modelcheck explain at-limit`",
     )
 
 
