@@ -186,3 +186,8 @@ def test_an_instance_that_is_rejected_has_no_verdict() -> None:
     result = grow(protocol(guard="node.term < MAX").replace("MAX: int", "MAX: 1..3"))
     assert result.return_value == 0
     assert "no verdict for MAX = 4 or larger" in result.output
+
+
+def test_an_instance_with_too_many_states_was_cut_short() -> None:
+    result = grow(protocol(guard="node.term < MAX"), "--states", "4")
+    assert "no verdict for MAX = 3 or larger: the search was cut short (states: 4)" in result.output
