@@ -32,7 +32,7 @@ def with_edge(outcome: Outcome) -> Outcome:
         else:
             parts = [f"`{text}`" for text in reached]
         states = plural(counts[0], "state")
-        notes.append(f"checked only within the limit {', '.join(parts)}, which {states} reached")
+        notes.append(f"checked only within the limit {', '.join(parts)}; {states} reached it")
     for result in outcome.results:
         if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
             notes.append(

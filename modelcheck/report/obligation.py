@@ -50,7 +50,7 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
     """
     trace = result.trace
     if result.verdict is Verdict.BLOCKS:
-        blocks = "it blocks: the goal can no longer be reached, unless a fault helps"
+        blocks = "it blocks: the goal can no longer be reached by any of the actions"
         return (blocks, *only_faults(model, trace))
     avoids = "it livelocks: the goal stays reachable, but this fair run avoids it forever"
     if trace is None or trace.loop is None:

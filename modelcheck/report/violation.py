@@ -252,7 +252,7 @@ def _property(model: Model, prop: Property, result: PropertyResult) -> Explanati
             )
         case AlwaysPossible(name, parts):
             headline = f"violated[{kind}]: {name}, unreachable {_after(result)}"
-            note = "it can no longer become true, unless a fault helps"
+            note = "no sequence of actions can make it true again"
             return evolve(
                 _plain(headline, _span_of(parts, whole)), notes=(note, *only_faults(model, trace))
             )

@@ -54,7 +54,7 @@ def test_the_states_at_each_limit_are_counted() -> None:
     assert calm.stats.at_limits == (3**5 - 2**5, 3**5 - 2**5, 0)
     assert crashing.stats.at_limits == (2, 1, 2)
     assert tuple(each.headline for each in calm.warnings) == (
-        "checked only within the limit `next <= MAX`, which 211 states reached",
+        "checked only within the limit `next <= MAX`; 211 states reached it",
         "the failure of `Far` may be a false alarm caused by the limit `next <= MAX`; "
         "see `modelcheck explain at-limit`",
     )

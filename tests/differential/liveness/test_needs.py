@@ -126,12 +126,14 @@ def test_what_is_said():
         == """\
       Enters holds thanks to fairness:
         swing  needed: without `fair`, the property livelocks, idling after 1 step
-        enter  strong fairness needed: with plain `fair`, the property livelocks, looping after 1 step
+        enter  strong fairness needed: with plain `fair`, the property livelocks, \
+looping after 1 step
         rest   not needed
       Rests holds thanks to fairness:
         swing  not needed
         enter  not needed
-        rest   weak fairness is enough: without `fair`, the property livelocks, looping after 2 steps
+        rest   weak fairness is enough: without `fair`, the property livelocks, \
+looping after 2 steps
       Swings holds without fairness:
         swing  not needed
         enter  not needed

@@ -120,7 +120,7 @@ def test_liveness_says_what_was_owed_since_when_and_how_it_fails() -> None:
         "  |   true in the initial state",
         "  |",
         "  = note: with n = n2",
-        ("  = note: it blocks: the goal can no longer be reached, unless a fault helps"),
+        ("  = note: it blocks: the goal can no longer be reached by any of the actions"),
     ]
 
 
