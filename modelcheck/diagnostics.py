@@ -164,7 +164,7 @@ _PATTERNS = {
     ),
     "chan": "a channel is a queue in the state: see `modelcheck explain fifo`",
     "active proctype goto": (
-        "model a process as variables and actions: see `modelcheck explain promela`"
+        "write a `process` with actions and loops: see `modelcheck explain promela`"
     ),
 }
 

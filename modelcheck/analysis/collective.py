@@ -16,7 +16,7 @@ def is_collective(action: Action) -> bool:
     That is so if the action's first write may be in a loop over the members of a sort. When the
     trace with the fewest context switches is chosen, all such steps count as one extra process.
     """
-    if action.process is not None:
+    if action.process is not None or action.control_guard is not None:
         return False
     for statement in action.updates:
         if not isinstance(statement, Choice | Repeat | Invoke):

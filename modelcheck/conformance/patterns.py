@@ -141,6 +141,11 @@ def show_pattern(type_: Type, pattern: Pattern) -> str:
     if pattern is UNKNOWN:
         return "_"
     match type_:
+        case types.Union(_, forms) if forms[pattern[0]].fields and type_.is_process:
+            form = forms[pattern[0]]
+            stored = zip(form.fields, pattern[1:], strict=True)
+            shown = (f"{each.name}={show_pattern(each.type, part)}" for each, part in stored)
+            return f"{form.name} ({', '.join(shown)})"
         case types.Union(_, forms) if forms[pattern[0]].fields:
             form = forms[pattern[0]]
             fields = map(show_pattern, (each.type for each in form.fields), pattern[1:])

@@ -11,6 +11,7 @@ from typing import TypeAlias
 
 from attrs import field
 
+from modelcheck.analysis.equations import variables_read
 from modelcheck.interpreter.choices import Selector, acceptance, selected_values
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import frozen
@@ -20,6 +21,7 @@ from modelcheck.model.statements import Bind, Guard
 from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.terms import And, Binder, Term
 from modelcheck.model.values import State, Value
+from modelcheck.model.variables import Variable
 from modelcheck.reference.semantics import Semantics
 
 
@@ -28,6 +30,19 @@ class BudgetSpent:
     """Reason why a fault is disabled: it has already happened the maximum of `most` times."""
 
     most: int
+
+
+@frozen
+class Elsewhere:
+    """Reason why a step of a `process` is disabled: the process is at another control point.
+
+    guard   the step's implicit guard, whose span is the name of the action
+    member  the member whose process it is; None for a single process
+    """
+
+    guard: Guard
+    variable: Variable
+    member: Value | None
 
 
 @frozen
@@ -80,6 +95,7 @@ class Changes:
 
 Answer: TypeAlias = (
     BudgetSpent
+    | Elsewhere
     | NothingToChoose
     | GuardFalse
     | NoValue
@@ -148,6 +164,14 @@ def _choose(
     semantics: Semantics, action: Action, frame: Frame, depth: int, select: Selector | None
 ) -> Iterator[Attempt]:
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
+    # The other parameters of a step of a process mean nothing while the process is elsewhere.
+    is_member_chosen = depth == (0 if action.process is None else 1)
+    control = action.control_guard if is_member_chosen else None
+    if control is not None and not semantics.evaluators.of(control.condition)(frame):
+        (variable,) = variables_read(control.condition)
+        member = arguments[0] if arguments else None
+        yield Attempt(arguments, depth - 1, Elsewhere(control, variable, member))
+        return
     if depth == len(action.binders):
         yield _guards(semantics, action, frame, arguments)
         return

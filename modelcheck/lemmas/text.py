@@ -177,6 +177,11 @@ class _Words:
             case Arithmetic(operator, left, right) | Combine(operator, left, right):
                 own = _PRODUCT if operator in ("*", "div", "mod") else _SUM
                 return f"{self.at_least(own, left)} {operator} {self.at_least(own + 1, right)}", own
+            case IsForm(Read(variable) as state, form) if variable.is_process:
+                assert isinstance(variable.type, Union)
+                return f"{self._atom(state)} {variable.type.forms[form].name}", _RELATION
+            case Not(IsForm(Read(variable)) as test) if variable.is_process:
+                return f"not {self.at_least(_RELATION, test)}", _NOT
             case Equal() | In() | IsForm() | IsPresent() | Compare() | Subset():
                 return self._relation(term, True), _RELATION
             case Not(Equal() | In() | IsForm() | IsPresent() as relation):
@@ -209,6 +214,9 @@ class _Words:
                 return self.items[option]
             case Read(variable, _) if variable.position in self._parameters:
                 return variable.name
+            case Read(variable, index) if variable.is_process:
+                # It occurs only before `at` or before the name of a local.
+                return variable.owner.name if index is None else self.at_least(_ATOM, index)
             case Read(variable, None):
                 return variable.full_name
             case Read(variable, index) if index is not None:

@@ -10,7 +10,7 @@ of another variable, and for `exists` and `majority`. Heavier atoms are tried la
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from itertools import combinations, islice, product
 from typing import TypeAlias
 
@@ -198,7 +198,7 @@ class Vocabulary:
     def operands(self, places: tuple[Place, ...]) -> list[Operand]:
         """Return the operand expressions that depend on exactly these quantified elements."""
         if places not in self._operands:
-            found = [part for root in self._roots(places) for part in _parts(root)]
+            found = [part for root in self._roots(places) for part in self._parts(root)]
             below = [each for some in _proper(places) for each in self.operands(some)]
             uses = _bits(places)
             done = 0
@@ -211,10 +211,22 @@ class Vocabulary:
                     holders = maps if number >= done else new
                     for each in self._lookups(key, holders, own=number >= done):
                         if each.uses == uses and each.weight <= 1:
-                            found += _parts(each)
+                            found += self._parts(each)
                 done = len(pool)
             self._operands[places] = found
         return self._operands[places]
+
+    def _parts(self, operand: Operand) -> Iterator[Operand]:
+        """Yield the operand and its components, except locals that no expression can denote.
+
+        `h.k` denotes a variable of `h` if there is one of that name, and not a local of a process.
+        """
+        hidden: set[str] = set()
+        if isinstance(operand.term, Read) and operand.term.variable.is_process:
+            owner = operand.term.variable.owner
+            own = (each for each in self.model.variables if each.owner == owner)
+            hidden = {each.name for each in own if not each.is_process}
+        return _parts(operand, hidden)
 
     def _roots(self, places: tuple[Place, ...]) -> Iterator[Operand]:
         if not places:
@@ -282,6 +294,8 @@ class Vocabulary:
             own = self.operands(places)
             uses = _bits(places)
             pool = [*(each for some in _proper(places) for each in self.operands(some)), *own]
+            # No expression denotes the whole state of a process, only `at` and its locals.
+            pool = [each for each in pool if not _is_process(each.type)]
             found = [atom for each in own for atom in self._about(each)]
             for left, right in combinations(pool, 2):
                 if right is pool[-1]:
@@ -300,7 +314,7 @@ class Vocabulary:
                 yield from _both_polarities(term, of, link=operand.uses.bit_count() > 1)
             case Union(_, forms) as union if len(forms) > 1:
                 for form in range(1 if len(forms) == 2 else len(forms)):
-                    if union.is_enum:
+                    if union.is_enum and not union.is_process:
                         yield from _equal(operand, Operand(Make(form, (), type=union)))
                     else:
                         yield from _both_polarities(IsForm(term, form), of)
@@ -412,8 +426,12 @@ class Vocabulary:
         ]
 
 
-def _parts(operand: Operand) -> Iterator[Operand]:
-    """Yield the operand and its components: option items, fields and lengths."""
+def _is_process(type_: Type) -> bool:
+    return isinstance(type_, Union) and type_.is_process
+
+
+def _parts(operand: Operand, hidden: Container[str] = ()) -> Iterator[Operand]:
+    """Yield the operand and its components: option items, lengths, and fields not in `hidden`."""
     yield operand
     term = operand.term
     guards = operand.guards
@@ -424,7 +442,7 @@ def _parts(operand: Operand) -> Iterator[Operand]:
         case Union(_, forms):
             shared = set(forms[0].fields).intersection(*(form.fields for form in forms))
             for number, form in enumerate(forms):
-                for field in form.fields:
+                for field in (each for each in form.fields if each.name not in hidden):
                     part = evolve(operand, term=Get(term, field.name, type=field.type))
                     if field not in shared:
                         yield from _parts(evolve(part, guards=(*guards, IsForm(term, number))))

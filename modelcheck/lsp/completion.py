@@ -23,8 +23,17 @@ from modelcheck.model.types import Type, Union
 from modelcheck.parse import tree
 from modelcheck.parse.parser import declaration
 from modelcheck.parse.tokens import scan
-from modelcheck.parse.words import CLOSERS, DECLARATIONS, OPENERS, RESERVED, STATEMENTS, words
+from modelcheck.parse.words import (
+    CLOSERS,
+    CONTROL,
+    DECLARATIONS,
+    OPENERS,
+    RESERVED,
+    STATEMENTS,
+    words,
+)
 from modelcheck.resolve.checks import CheckTable
+from modelcheck.resolve.expressions.processes import processes_of_member
 from modelcheck.resolve.symbols import names
 from modelcheck.resolve.symbols.builtins import BUILTINS
 from modelcheck.resolve.symbols.scope import Scope
@@ -92,6 +101,8 @@ def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[It
         after = re.sub(r"^\w+", "", text[offset : following.start() if following else None])
         known = _probe(workspace, analysis, text[begun[-1].start() : start], after)
         items = _in_term(analysis.module, head, *known)
+        if begun[-1][1] == "process" and not head.strip():
+            items = [*items, *_keywords(CONTROL | words("action fault fair strongly"))]
     return start, list({each.text: each for each in items}.values())
 
 
@@ -118,6 +129,9 @@ def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
         items = [Item(each, "check") for each in table.checks]
     elif inside in ("step", "fair", "strongly") and re.search(r" (on|one of) (?!.*\([^)]*$)", head):
         items = [Item(each, "action") for each in module.actions]
+    elif re.search(r"[\w)\]] at (\{[\w, ]*)?$", head) and not re.search(r"\bfault ", head):
+        points = (name for process in module.processes for name in process.points)
+        items = [Item(each, "action") for each in points]
     elif inside not in ("check", "proof") or _BEFORE_TERM.search(head.lstrip()):
         return None
     elif inside == "proof":
@@ -199,7 +213,10 @@ def _in_term(
         for form in subject.forms if isinstance(subject, Union) else ():
             yield from (Item(each.name, "field", written(each.type)) for each in form.fields)
         for each in member_variables(module, subject, None):
-            yield Item(each.name, "variable", written(each.type))
+            if not each.is_process:
+                yield Item(each.name, "variable", written(each.type))
+        for process in processes_of_member(scope, subject) if scope else ():
+            yield from (Item(name, "bound name") for name in process.locals)
     elif re.search(r"\bis (not )?$", head):
         yield from (each for each in _names(module) if each.kind == "form")
         yield from _keywords(words("some none not"))

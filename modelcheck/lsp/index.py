@@ -38,6 +38,7 @@ _KINDS: Final[dict[type, str]] = {
     tree.Variable: "variable",
     tree.Let: "let",
     tree.Action: "action",
+    tree.Process: "process",
     tree.Effect: "effect",
     tree.Operation: "operation",
     tree.Object: "object",
@@ -216,6 +217,15 @@ class _Tables:
                 entity = isinstance(claim, tree.Claim) and self.module.upper.get(claim.object.name)
                 if isinstance(entity, ObjectEntity):
                     self._among(operation, (each.name for each in entity.declaration.operations))
+            case tree.Process(name, None):
+                self._join(name.span, getattr(self.module.lower.get(name.name), "span", None))
+            case tree.Process(_, tree.Binder() as member):
+                for fairness in (each.fairness for each in node.actions if each.fairness):
+                    for each in fairness.per or ():
+                        self._among(each, [member.name])
+            case tree.At(_, actions):
+                for each in actions:
+                    self._named(each, "action", names)
             case tree.Action(fairness=tree.Fairness(per=per)):
                 for each in per or ():
                     self._among(each, (binder.name for binder in node.binders))

@@ -84,7 +84,7 @@ class Action(Documented, _Guarded):
     counter   the index in a State of the step counter of a bounded fault; None for other actions
     process   the position of the argument that is the acting process, None if no
               argument indexes an `each` group
-    group     the name of that group
+    group     the name of that group, or of the single `process` that the action belongs to
     """
 
     name: str
@@ -104,6 +104,12 @@ class Action(Documented, _Guarded):
         The first one represents the group.
         """
         return (self.fairness and self.fairness.among) or (self.name,)
+
+    @property
+    def control_guard(self) -> Guard | None:
+        """For a step of a `process`, the implicit guard that the process is at this step."""
+        first = self.body[0] if self.body else None
+        return first if isinstance(first, Guard) and first.is_control else None
 
     def call(self, arguments: Sequence[Value]) -> str:
         """Format the action with the arguments chosen so far: `accept(Write(n1, 1, 1))`."""

@@ -46,11 +46,13 @@ class Place(Typed):
 class Guard(Spanned):
     """The statement `when P`, a precondition of an action. It never occurs in a nested block.
 
-    limit  the text of P if the guard is a `limit P`, which only keeps the model finite
+    limit       the text of P if the guard is a `limit P`, which only keeps the model finite
+    is_control  true for the implicit first guard of a step of a process: the process is at the step
     """
 
     condition: Term
     limit: str | None = None
+    is_control: bool = field(default=False, kw_only=True)
 
 
 @frozen

@@ -82,10 +82,15 @@ class Field:
 
 @frozen
 class Form:
-    """One variant of a union type: a name, and fields in order."""
+    """One variant of a union type: a name, and fields in order.
+
+    is_control_point  true if it stands for a point at which a process waits. Its name is then the
+                      test for that point, such as `at charge`, and its fields are the stored locals
+    """
 
     name: str
     fields: tuple[Field, ...] = ()
+    is_control_point: bool = field(default=False, eq=False, repr=False, kw_only=True)
 
     def position(self, name: str) -> int | None:
         """Return the index of the field `name`; None if this variant has no such field."""
@@ -109,6 +114,11 @@ class Union:
     def is_enum(self) -> bool:
         """True if no variant of the union has fields."""
         return all(not form.fields for form in self.forms)
+
+    @property
+    def is_process(self) -> bool:
+        """True if this is the type of the variable that holds the state of a process."""
+        return any(form.is_control_point for form in self.forms)
 
     def form_index(self, name: str) -> int | None:
         """Return the index of the variant `name`; None if there is none."""

@@ -310,12 +310,14 @@ def show(type_: Type, value: Value, field_names: bool = False) -> str:
             form = forms[value[0]]  # type: ignore[index]
             if not form.fields:
                 return form.name
-            named = field_names and len(form.fields) > 1
+            named = form.is_control_point or (field_names and len(form.fields) > 1)
             shown = (
                 (f"{f.name}=" if named else "") + show(f.type, v, field_names)
                 for f, v in zip(form.fields, value[1:], strict=True)
             )
-            return f"{form.name}({', '.join(shown)})"
+            # Without the blank, the locals would look like the arguments of the action.
+            blank = " " if form.is_control_point else ""
+            return f"{form.name}{blank}({', '.join(shown)})"
         case Option(item):
             assert isinstance(value, tuple)
             return show(item, value[0], field_names) if value else "none"

@@ -7,7 +7,7 @@ from typing import Literal
 from attrs import field
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.types import Type
+from modelcheck.model.types import Type, Union
 from modelcheck.source import Documented, Spanned
 
 
@@ -40,6 +40,11 @@ class Variable(Documented):
     volatile: bool = False
     ghost: bool = False
     for_proofs: bool = False
+
+    @property
+    def is_process(self) -> bool:
+        """True if the variable holds the control point and the locals of a process."""
+        return isinstance(self.type, Union) and self.type.is_process
 
     @property
     def full_name(self) -> str:

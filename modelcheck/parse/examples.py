@@ -51,6 +51,16 @@ fault crash(n in Node) at most 2
 
 fault drop(m in network.requests)
   network.requests -= m""",
+    "process": """\
+process worker(w in Worker)
+  loop
+    fair action take(j in queue.jobs)
+      queue.jobs -= j
+    either
+      fair action finish
+        store.done += j
+    or
+      fault give_up at most 1""",
     "effect": """\
 effect retire(n: Node)
   n.up   := false

@@ -159,6 +159,8 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
     lines: list[Line] = []
     parts: list[PhysicalLine] = []
     open_brackets = 0
+    in_process = False
+    after_branch_header = False
 
     def finish() -> None:
         if parts:
@@ -171,9 +173,14 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
         # A declaration ends whatever came before it, or one missing bracket
         # would swallow the rest of the file.
         declares = part.indent == 0 and keyword_of(part.code) in DECLARATIONS
+        if declares:
+            in_process = first.text == "process"
+        # In a process, an `or` alone on its line begins a branch of `either`.
+        is_lone_or = [token.text for token in part.code] == ["or"]
+        is_branch_header = in_process and is_lone_or and open_brackets == 0
         goes_on = (
             bool(parts)
-            and not declares
+            and not (declares or is_branch_header or after_branch_header)
             and (
                 open_brackets > 0
                 or parts[-1].code[-1].text in LINE_GOES_ON_AFTER
@@ -185,6 +192,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
             finish()
             parts, open_brackets = [], 0
         parts.append(part)
+        after_branch_header = is_branch_header
         for token in part.code:
             if token.text in OPENERS:
                 open_brackets += 1

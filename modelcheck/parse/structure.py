@@ -13,7 +13,7 @@ from modelcheck.diagnostics import Collector, Label
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
 from modelcheck.parse.words import LARGEST_LITERAL, STATEMENTS
-from modelcheck.source import Span
+from modelcheck.source import Span, one_line
 
 
 @frozen
@@ -88,6 +88,43 @@ class Structure:
                 ],
                 help=[f"choose another name, such as `{name.name}s` or `the_{name.name}`"],
             )
+
+    def process_member(self, member: t.Binder) -> None:
+        """Report the parameter of a process unless it ranges over a whole named type."""
+        match member:
+            case t.Binder(_, t.InTerm(t.Upper()), None):
+                pass
+            case _:
+                self.collector.error(
+                    "process-member",
+                    "the parameter of a process must range over a named type",
+                    member.span,
+                    notes=["one process runs for each member of a sort, an enum or a named range"],
+                    help=[
+                        "write `process worker(w in Worker)`; to keep some members from acting, "
+                        "put a `when` line directly below it"
+                    ],
+                )
+
+    def guard_between_actions(self, guard: t.When) -> None:
+        """Report a `when` of a process that is neither in an action nor below the header."""
+        self.collector.error(
+            "outside-action",
+            "`when` is not allowed between the actions of a process",
+            _word(guard),
+            notes=["only a `when` directly below the `process` line applies to all actions"],
+            help=["move the guard into the action that has to wait for it"],
+        )
+
+    def branch_without_action(self, first: t.Node) -> None:
+        """Report a branch of `either` whose first statement is not an action or fault."""
+        self.collector.error(
+            "invalid-either",
+            "a branch of `either` must begin with an action or a fault",
+            one_line(first.span),
+            notes=["a process chooses a branch by taking its first action"],
+            help=["begin the branch with an action, which may have an empty body: `action skip`"],
+        )
 
     def bound_on_action(self, name: t.Identifier, bound: t.Term) -> None:
         """Report `at most` on an action: only a fault can have a budget."""

@@ -381,6 +381,14 @@ class Is(Node):
 
 
 @frozen
+class At(Node):
+    """A test of which action a process takes next: `h at charge`, `h at {charge, end}`."""
+
+    subject: Term
+    actions: tuple[Identifier, ...]
+
+
+@frozen
 class In(Node):
     """A membership test: `x in S`, `x not in S`."""
 
@@ -502,6 +510,7 @@ Term: TypeAlias = (
     | Binary
     | Compare
     | Is
+    | At
     | In
     | Subset
     | With
@@ -528,10 +537,11 @@ class When(MayBeRule):
 
 @frozen
 class LocalLet(MayBeRule):
-    """A local definition in a block of statements: `let x = t`."""
+    """A local definition in a block of statements: `let x = t`, `let x: T = t`."""
 
     name: Identifier
     value: Term
+    type: TypeRef | None = None
 
 
 @frozen
@@ -811,6 +821,62 @@ class Action(Declaration, MayBeRule):
     binders: tuple[Binder, ...]
     at_most: Term | None
     body: tuple[Statement, ...]
+
+
+@frozen
+class Branch(Node):
+    """An `if` between the actions of a process: its branches in order, and its `else` or None."""
+
+    branches: tuple[tuple[Term, ProcessBlock], ...]
+    otherwise: ProcessBlock | None
+
+
+@frozen
+class Loop(Node):
+    """A loop in a process: `while condition`, or `loop`, whose condition is None."""
+
+    condition: Term | None
+    body: ProcessBlock
+
+
+@frozen
+class Either(Node):
+    """A choice in a process, `either` ... `or` ...; the first action of a branch selects it."""
+
+    branches: tuple[ProcessBlock, ...]
+
+
+@frozen
+class Break(Node):
+    """The statement `break`, which leaves the innermost loop of a process."""
+
+
+@frozen
+class Continue(Node):
+    """The statement `continue`, which starts the next iteration of the innermost loop."""
+
+
+ProcessStatement: TypeAlias = Action | LocalLet | Branch | Loop | Either | Break | Continue
+ProcessBlock: TypeAlias = tuple[ProcessStatement, ...]
+
+
+@frozen
+class Process(Declaration):
+    """A `process` declaration: actions that are taken in order.
+
+    member  the `h in Handler` of `process handler(h in Handler)`; None for a single process
+    guards  the `when` lines directly under the header, which apply to every step
+    """
+
+    name: Identifier
+    member: Binder | None
+    guards: tuple[When, ...]
+    body: ProcessBlock
+
+    @property
+    def actions(self) -> list[Action]:
+        """The actions and faults of the process, in the order of the text."""
+        return [each for each in nodes(self.body) if isinstance(each, Action)]
 
 
 @frozen
@@ -1167,6 +1233,7 @@ AnyDeclaration: TypeAlias = (
     | State
     | Init
     | Action
+    | Process
     | FairGroup
     | Effect
     | Object

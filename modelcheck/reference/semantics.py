@@ -426,6 +426,8 @@ class _Steps:
         if position is not None and position < len(arguments):
             member: Value | None = arguments[position]
             return self.semantics.process(self.lane, member if member in self.members else None)
+        if self.action.control_guard is not None:
+            return self.semantics.process(self.lane)
         for owner, member in written.touched:
             if owner.kind != "channel":
                 return self.semantics.process(owner.name, member)

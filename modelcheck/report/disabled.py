@@ -14,6 +14,7 @@ from modelcheck.diagnose.disabled import (
     Changes,
     ChangesNothing,
     ChangesOnlyGhosts,
+    Elsewhere,
     GuardFalse,
     NothingToChoose,
     NotTaken,
@@ -24,9 +25,10 @@ from modelcheck.diagnose.disabled import (
 from modelcheck.diagnostics import listing
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.model import Action, Model
-from modelcheck.model.values import State
+from modelcheck.model.values import State, Value, key_positions, show
+from modelcheck.model.variables import Variable
 from modelcheck.reference.semantics import Semantics
-from modelcheck.report.trace.cells import call
+from modelcheck.report.trace.cells import Slot, call, member_name
 from modelcheck.results.trace import Trace
 
 OUTSIDE_CONSTRAINT = "the state violates the constraint, so the run ends here"
@@ -68,6 +70,8 @@ def obstacle(answer: Answer, state: State) -> str:
             return "its fault budget is 0"
         case BudgetSpent(most):
             return f"its fault budget of {most} is used up"
+        case Elsewhere(_, variable, member):
+            return _whereabouts(variable, member, state)
         case NothingToChoose(binder, ruled_out):
             if ruled_out:
                 return f"no `{binder.name}` satisfies its `where`"
@@ -86,3 +90,13 @@ def obstacle(answer: Answer, state: State) -> str:
             return "it can be taken"
         case _:
             assert_never(answer)
+
+
+def _whereabouts(variable: Variable, member: Value | None, state: State) -> str:
+    """Say where a process is: "h1 is at charge (k=k1)"."""
+    owner = variable.owner
+    name, slot = owner.name, Slot(variable)
+    if owner.key is not None and member is not None:
+        name = member_name(owner.name, owner.key, member)
+        slot = Slot(variable, key_positions(owner.key)[member])
+    return f"{name} is {show(variable.type, slot.value(state))}"

@@ -20,6 +20,7 @@ from modelcheck.diagnose.disabled import (
     Changes,
     ChangesNothing,
     ChangesOnlyGhosts,
+    Elsewhere,
     GuardFalse,
     NothingToChoose,
     NotTaken,
@@ -64,6 +65,8 @@ def _key(attempt: Attempt, state: State) -> Hashable:
         case GuardFalse(guard, names):
             span = blame(guard.condition, Frame(state, dict(names))).span
             return (span.start, span.end) if span is not None else id(guard)
+        case Elsewhere():
+            return obstacle(attempt.answer, state)
         case NothingToChoose(binder, ruled_out):
             return binder.name, ruled_out
         case NoValue(failure) | NotTaken(failure):
@@ -90,6 +93,8 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
             return excerpt(
                 headline, explanation.marks, footers, at=explanation.at, hanging=True, width=width
             )
+        case Elsewhere(guard):
+            return _plain(headline, obstacle(first.answer, state), guard.span, width)
         case NothingToChoose(binder):
             text = obstacle(first.answer, state)
             return _plain(headline, text, binder.domain.span or binder.span, width)
@@ -152,6 +157,8 @@ def hindrance(attempt: Attempt, state: State) -> tuple[str, Span | None]:
             if why.span is None:
                 return "a guard is false", None
             return f"{quoted(why.span)} is {'true' if why.value else 'false'}", why.span
+        case Elsewhere(guard):
+            return "its process is not at this action", guard.span
         case NothingToChoose(binder):
             return obstacle(attempt.answer, state), binder.domain.span
         case NoValue(failure):

@@ -219,6 +219,7 @@ _ONLY_IN_PROTOCOL: tuple[tuple[type, str], ...] = (
     (tree.State, "a `state` block"),
     (tree.Init, "an `init` block"),
     (tree.Action, "an action"),
+    (tree.Process, "a process"),
     (tree.FairGroup, "fairness"),
     (tree.Invariant, "an invariant"),
     (tree.Step, "a `step` property"),
@@ -259,7 +260,7 @@ def _validate_shape(file: tree.File, collector: Collector) -> None:
                     help=("merge the two into one",),
                 )
     if file.protocol is not None and not any(
-        isinstance(d, tree.State) or _names_part(d) for d in file.declarations
+        isinstance(d, tree.State | tree.Process) or _names_part(d) for d in file.declarations
     ):
         collector.error(
             "no-state",

@@ -64,8 +64,10 @@ def _guards(declarations: Sequence[tree.Node]) -> Iterator[tree.Node]:
 
 def _branch_conditions(declarations: Sequence[tree.Node]) -> Iterator[tree.Node]:
     for node in tree.nodes(tuple(declarations)):
-        if isinstance(node, tree.IfStatement):
+        if isinstance(node, tree.IfStatement | tree.Branch):
             yield from (condition for condition, _ in node.branches)
+        elif isinstance(node, tree.Loop) and node.condition is not None:
+            yield node.condition
 
 
 class _Polarity:

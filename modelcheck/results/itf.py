@@ -4,6 +4,7 @@
     sort's member    its name: "n1"
     record           an object of its fields
     union            {"tag": "Leading", "value": {"token": 1, "seen": 0}}
+    process          {"tag": "at charge", "value": {"k": "k1"}}: its next action and its locals
     option           {"tag": "None", "value": {}}, {"tag": "Some", "value": 3}
     set              {"#set": [...]}
     bag              {"#map": [[item, occurrences], ...]}
@@ -55,7 +56,8 @@ def encode(type_: Type, value: Value) -> Any:
             fields = {
                 f.name: encode(f.type, v) for f, v in zip(form.fields, value[1:], strict=True)
             }
-            return fields if len(forms) == 1 else {"tag": form.name, "value": fields}
+            is_record = len(forms) == 1 and not form.is_control_point
+            return fields if is_record else {"tag": form.name, "value": fields}
         case Option(item):
             assert isinstance(value, tuple)
             if not value:

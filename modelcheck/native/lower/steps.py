@@ -388,6 +388,8 @@ class _Writer:
         who: Operand = record.first_processes(c.model).get(lane, 0)
         if position is not None and position < len(arguments):
             who = f.add(self._member_number(lane, arguments[position]), who)
+        elif self.action.control_guard is not None:
+            pass  # the step of a single `process` is its own, whatever it writes
         elif step is not None and step.process is not None and step.channel is not None:
             channel, first = f.load(step.channel), f.load(step.process)
             who = f.select(f.icmp("slt", channel, 0), who, channel)

@@ -18,6 +18,7 @@ from modelcheck.parse.builder.base import present
 from modelcheck.parse.builder.behaviour import Protocol
 from modelcheck.parse.builder.claims import ClaimMaker
 from modelcheck.parse.builder.plain_rules import LIST_RULES, NODE_RULES
+from modelcheck.parse.builder.processes import ProcessMaker
 from modelcheck.source import Span
 
 __all__ = ["Builder", "Item", "Protocol"]
@@ -25,7 +26,7 @@ __all__ = ["Builder", "Item", "Protocol"]
 Item: TypeAlias = t.AnyDeclaration | Protocol
 
 
-class Builder(ClaimMaker):
+class Builder(ClaimMaker, ProcessMaker):
     """Builds the syntax nodes of one source file, and reports errors that the grammar accepts."""
 
     def build(self, root: Tree[Token], start: int) -> Item:

@@ -150,9 +150,10 @@ class BehaviourMaker(TermMaker):
         name: t.Identifier,
         binders: tuple[t.Binder, ...] | None,
         at_most: t.Term | None,
-        body: Block,
+        body: Block | None,
     ) -> t.Action:
         """Build the node for an action, and report misplaced guards or an `at most`."""
+        body = body or ()
         self.structure.guards(body)
         if at_most is not None:
             self.structure.bound_on_action(name, at_most)
@@ -167,9 +168,10 @@ class BehaviourMaker(TermMaker):
         name: t.Identifier,
         binders: tuple[t.Binder, ...] | None,
         at_most: t.Term | None,
-        body: Block,
+        body: Block | None,
     ) -> t.Action:
         """Build the node for a fault, and report misplaced guards or a fairness annotation."""
+        body = body or ()
         self.structure.guards(body)
         if fairness is not None:
             self.structure.fair_fault(name, fairness)
@@ -196,6 +198,12 @@ class BehaviourMaker(TermMaker):
         self.structure.place_name(name, "effect")
         self.structure.no_guards(body, "an effect")
         return t.Effect(name, parameters, body, doc=self._doc(span), span=span)
+
+    def local_let(
+        self, span: Span, name: t.Identifier, type: t.TypeRef | None, value: t.Term
+    ) -> t.LocalLet:
+        """Build the node for a `let` in an action or a process."""
+        return t.LocalLet(name, value, type, span=span)
 
     def limit(self, span: Span, word: Token, condition: t.Term) -> t.When:
         """Build the node for a `limit` statement."""

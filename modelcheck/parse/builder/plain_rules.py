@@ -25,6 +25,7 @@ NODE_RULES: Final[dict[str, type[t.Node]]] = {
     "seq_comprehension": t.SeqComprehension,
     "each": t.Each,
     "is_": t.Is,
+    "at_any": t.At,
     "in_": t.In,
     "subset": t.Subset,
     "get": t.Get,
@@ -50,11 +51,13 @@ NODE_RULES: Final[dict[str, type[t.Node]]] = {
     "function_parameter": t.FunctionParameter,
     "init": t.Init,
     "when": t.When,
-    "local_let": t.LocalLet,
     "lose": t.Lose,
     "return_value": t.ReturnMarker,
     "abandon": t.Abandon,
     "returns": t.Returns,
+    # processes
+    "break_": t.Break,
+    "continue_": t.Continue,
     # templates, properties and checks
     "upper_binding": t.TypeBinding,
     "value_binding": t.ValueBinding,
@@ -91,6 +94,7 @@ LIST_RULES: Final = frozenset(
         "mappings",
         "path",
         "pattern_arguments",
+        "process_block",
         "uppers",
         "variables",
     }

@@ -56,6 +56,10 @@ class TermMaker(Maker):
         """Build the node for the negated pattern test `v is not P`."""
         return t.Is(subject, pattern, True, span=span)
 
+    def at_one(self, span: Span, subject: t.Term, action: t.Identifier) -> t.At:
+        """Build the node for `h at charge`, which names a single action."""
+        return t.At(subject, (action,), span=span)
+
     def not_in(self, span: Span, element: t.Term, collection: t.Term) -> t.In:
         """Build the node for the negated membership test `x not in S`."""
         return t.In(element, collection, True, span=span)

@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import Final
 
 from modelcheck.diagnostics import Diagnostic
-from modelcheck.parse.mistakes import blocks, foreign, signs, starts, temporal, terms
+from modelcheck.parse.mistakes import blocks, foreign, processes, signs, starts, temporal, terms
 from modelcheck.parse.mistakes.situation import DEDENT, Rule, Situation, examples
 
 RULES: Final[tuple[Rule, ...]] = (
@@ -19,6 +19,8 @@ RULES: Final[tuple[Rule, ...]] = (
     temporal.unsupported_form,
     foreign.foreign,
     blocks.lone_else,
+    processes.incomplete_either,
+    processes.misplaced_line,
     blocks.indented_declaration,
     blocks.trailing,
     terms.temporal,

@@ -25,7 +25,7 @@ COMPARISONS: Final = frozenset(["==", "!=", "<", "<=", ">", ">="])
 RELATIONS: Final = COMPARISONS | {"is", "in", "subset"}
 UPDATES: Final = frozenset([":=", "+=", "-="])
 INFIX: Final = (INFIX_WORDS | INFIX_SYMBOLS | {"."}) - UPDATES
-BODIES: Final = frozenset(["action", "fault", "fair", "strongly", "effect", "object"])
+BODIES: Final = frozenset(["action", "fault", "fair", "strongly", "effect", "object", "process"])
 
 Where: TypeAlias = Literal["token", "line end", "indent", "dedent"]
 
@@ -87,7 +87,7 @@ class Situation:
 
     @property
     def in_body(self) -> bool:
-        """True if the error is in the body of an action, fault, effect or object."""
+        """True if the error is in the body of an action, fault, effect, object or process."""
         return self.declaration in BODIES and not self.in_header
 
     @property

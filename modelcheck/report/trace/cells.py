@@ -63,6 +63,10 @@ class Slot:
         name = self.variable.name
         type_ = self.variable.type
         new = self.value(after)
+        if self.variable.is_process:
+            # `handler at charge`. The lane of a single process already has its name.
+            label = "" if self.variable.owner.key is None else f"{name} "
+            return label + visible(show(type_, new, self.field_names))
         if before is None:
             return f"{name}={visible(show(type_, new, self.field_names))}"
         return _changed(name, type_, self.value(before), new, self.field_names)

@@ -77,6 +77,8 @@ class Part:
         made.owners = user.owners
         made.variables = user.variables
         made.initial = user.initial
+        made.processes = user.processes
+        made.observed = user.observed
         for each in self.members:
             Declarer(made, terms.collector).declare(each)
         self._validate_group(made, terms.collector)

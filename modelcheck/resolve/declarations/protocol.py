@@ -6,7 +6,7 @@ for each check or proof with its settings, to build its model.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, repeat, takewhile
 from typing import TypeAlias
 
@@ -26,6 +26,7 @@ from modelcheck.resolve.declarations.fairness import fairness_of, share_fairness
 from modelcheck.resolve.declarations.linearizable import Objects
 from modelcheck.resolve.declarations.markers import Markers
 from modelcheck.resolve.declarations.parts import Part, part_of
+from modelcheck.resolve.declarations.processes.expansion import Expansion, declare_processes
 from modelcheck.resolve.declarations.proof_ghosts import is_for_proofs
 from modelcheck.resolve.declarations.properties import Lines, Properties
 from modelcheck.resolve.declarations.state import StateBlock
@@ -95,6 +96,7 @@ class Protocol:
         self.module.owners.clear()
         self.module.variables.clear()
         self.module.initial.clear()
+        self.module.processes.clear()
         claims = {
             each.name.name: each for each in self.declarations if isinstance(each, tree.Claim)
         }
@@ -134,8 +136,11 @@ class Protocol:
             if isinstance(each, tree.State):
                 blocks.append(StateBlock(self.terms, self.collector, module))
                 blocks[-1].groups(each)
+        declared = [each for each, _ in placed if isinstance(each, tree.Process)]
+        processes = declare_processes(declared, self.module, self.statements)
         for block in blocks:
             block.begin(self.computed)
+        self.computed += filter(None, (each.initial_equation for each in processes.values()))
         for each, module in placed:
             match each:
                 case tree.Init():
@@ -149,6 +154,8 @@ class Protocol:
                     self.constraint = self.terms.condition(condition, scope).term
                 case tree.Action():
                     self.actions.append(self._action(each, module))
+                case tree.Process(name) if name.name in processes:
+                    self.actions += self._process_actions(processes[name.name])
         for each, _ in placed:
             if isinstance(each, tree.FairGroup):
                 share_fairness(each, self.actions, self.collector)
@@ -239,11 +246,29 @@ class Protocol:
 
     def _action(self, declared: tree.Action, module: Module) -> Action:
         scope = Scope(module, GUARD)
-        name = declared.name.name
         binders, inner = bind(self.terms, declared.binders, scope)
         written = BodyWrites()
         body = self.statements.body(declared.body, inner.at(Site("an action")), written)
-        if declared.rule is not None and self.terms.leaves_out(declared, scope.module):
+        return self._assemble(declared, module, binders, body, written)
+
+    def _process_actions(self, process: Expansion) -> Iterator[Action]:
+        """Yield the steps of a process as ordinary actions, in the order of the text."""
+        owner = process.entity.owner
+        for declared, binders, body, written in process.actions():
+            action = self._assemble(declared, self.module, binders, body, written)
+            yield evolve(action, process=None if owner.key is None else 0, group=owner.name)
+
+    def _assemble(
+        self,
+        declared: tree.Action,
+        module: Module,
+        binders: tuple[core.Binder, ...],
+        body: tuple[stmt.Statement, ...],
+        written: BodyWrites,
+    ) -> Action:
+        """Build an action from its elaborated parameters and body."""
+        name = declared.name.name
+        if declared.rule is not None and self.terms.leaves_out(declared, module):
             never = core.Truth(False, span=declared.rule.span)
             body = (stmt.Guard(never, span=never.span), *body)
         self.returns[name] = written.returns

@@ -68,6 +68,17 @@ def refine(
             ),
         )
         return None
+    if entity.module.processes:
+        process = entity.module.processes[0].declaration.name
+        collector.error(
+            "abstract-process",
+            f"cannot refine `{name}`, which has a process",
+            declared.protocol.span,
+            labels=(Label(process.span, "declared here"),),
+            notes=("a mapping cannot say at which action an abstract process is",),
+            help=(f"write `{name}` with plain actions; the refining protocol may have processes",),
+        )
+        return None
     before = len(collector.errors)
     elaborate = partial(_abstract, concrete, declared, entity.module, constant_value)
     abstract = elaborate(collector, None)

@@ -36,8 +36,8 @@ def validate_rule_name(
             rules,
             f"to declare it, put the name in front of a line: `{name.name}: when ...`",
         )
-        for each in module.file.declarations if module.file else ():
-            if isinstance(each, tree.Action) and each.name.name == name.name:
+        for each in module.actions.values():
+            if each.name.name == name.name and "." not in name.name:
                 help = (
                     "`without` removes named rules; name the action first: `some_name: action "
                     f"{name.name}`"

@@ -82,10 +82,11 @@ class StateBlock:
                 )
                 continue
             seen[name.name] = name.span
-            owner = self._owner(group)
+            owner = self.owner(group)
             self.variables(group.variables, owner, group.member)
 
-    def _owner(self, group: tree.Group) -> Owner:
+    def owner(self, group: tree.Group) -> Owner:
+        """Declare the owner of a group. All `each` groups with one name share their owner."""
         name = group.name
         if group.kind != "each":
             return self._add(Owner(name.name, group.kind, span=name.span))

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 from typing import assert_never
 
 from attrs import Factory, evolve
@@ -71,13 +72,23 @@ class Statements:
         written          output: the writes and returned values of the statements
         condition_ghost  where an enclosing condition reads a ghost; then only ghosts may be written
         """
+        elaborate = partial(self.statement, written=written, condition_ghost=condition_ghost)
+        return self.sequence(statements, scope, elaborate)[0]
+
+    def sequence(
+        self,
+        statements: Sequence[tree.Statement],
+        scope: Scope,
+        elaborate: Callable[[tree.Statement, Scope], tuple[list[stmt.Statement], Scope]],
+    ) -> tuple[tuple[stmt.Statement, ...], Scope]:
+        """Apply `elaborate` to each statement that the check keeps; also return the final scope."""
         done: list[stmt.Statement] = []
         for statement in statements:
             if self.terms.leaves_out(statement, scope.module):
                 if isinstance(statement, tree.IfStatement):
                     self.terms.record_removed(statement, "skipped")
                 continue
-            more, after = self.statement(statement, scope, written, condition_ghost)
+            more, after = elaborate(statement, scope)
             if statement.rule is None:
                 scope = after
             elif isinstance(statement, tree.When):
@@ -87,7 +98,7 @@ class Statements:
         reject_double_writes(done, self.collector)
         if not self.terms.closed:
             warn_of_old_values(done, self.collector)
-        return tuple(done)
+        return tuple(done), scope
 
     def statement(
         self,
@@ -106,9 +117,10 @@ class Statements:
                 binds = [stmt.Bind(name, value, span=span) for name, value in condition.lets]
                 limit = " ".join(tested.span.text.split()) if statement.limit else None
                 return [stmt.Guard(condition.term, limit, span=span), *binds], inner
-            case tree.LocalLet(name, value):
+            case tree.LocalLet(name):
                 with terms.watch() as reads:
-                    bound = terms.term(value, scope.at(_site(scope, "a `let`", ghosts=True)))
+                    site = _site(scope, "a `let`", ghosts=True)
+                    bound = self.let_value(statement, scope.at(site))
                 terms.reject_shadowing(name.name, name.span, scope)
                 ghost = reads.ghost is not None
                 inner = scope.bind(name.name, Bound(bound.type, name.span, ghost))
@@ -142,6 +154,18 @@ class Statements:
                 return self._returns(value, span, scope, written), scope
             case _:
                 assert_never(statement)
+
+    def let_value(self, let: tree.LocalLet, scope: Scope) -> core.Term:
+        """Elaborate the value of a `let`; a value outside a declared type is a runtime error."""
+        if let.type is None:
+            return self.terms.term(let.value, scope)
+        declared = self.terms.types.of(let.type, scope.module)
+        value = self.terms.wanted(let.value, scope, declared)
+        type_ = narrowed(declared, value.type)
+        # The argument of a function is checked against the type of its parameter.
+        name = let.name.span.text
+        identity = core.Function("let", ((name, type_),), type_, core.Name(name, type=type_))
+        return core.Call(identity, (value,), type=type_, span=let.value.span)
 
     def _reject_marker(self, statement: tree.Statement) -> None:
         word = statement.span.text.split()[0]
@@ -407,7 +431,9 @@ class Statements:
         written: BodyWrites,
         condition_ghost: Span | None,
     ) -> list[stmt.Statement]:
-        volatile = [v for v in module.variables if v.owner in owners and v.volatile]
+        volatile = [
+            v for v in module.variables if v.owner in owners and (v.volatile or v.is_process)
+        ]
         # This is no error if `without` may have made all variables durable, or in a module, which
         # does not know the variables of the protocol that uses it.
         if not volatile and (self.terms.closed or (module.file is None and self.markers)):
@@ -426,7 +452,12 @@ class Statements:
         if member is not None and not all_of_one_type(losing):
             ambiguous_member(self.collector, "`lose`", losing, at)
             return []
-        return [stmt.Lose(owner, member, span=span) for owner in losing]
+        restarts = [
+            each.restart(member, span)
+            for each in module.processes
+            if each.variable in volatile and not each.starts_with_constant
+        ]
+        return [*(stmt.Lose(owner, member, span=span) for owner in losing), *restarts]
 
     # --- effects --------------------------------------------------------------------
 

@@ -42,6 +42,7 @@ def warn_of_unused(protocol: Protocol) -> None:
     for variable in protocol.module.variables:
         if (
             variable not in read
+            and not variable.is_process
             and variable.span
             and variable.span.source is protocol.module.source
         ):
@@ -88,6 +89,8 @@ def _unused_names(
             if used.isdisjoint([name.name, *_forms(module, name.name)]):
                 yield what, name
         inside = {part.name for part in tree.nodes(each) if isinstance(part, tree.Name)}
+        if isinstance(each, tree.Process):
+            inside |= {local for process, _, local in module.observed if process == each.name.name}
         yield from ((what, name) for what, name in _bound(each) if name.name not in inside)
 
 

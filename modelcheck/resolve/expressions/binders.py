@@ -37,15 +37,19 @@ LARGEST_SUBSET_BASE = 16
 
 
 def bind(
-    e: ElaborationContext, binders: Sequence[tree.Binder], scope: Scope
+    e: ElaborationContext, binders: Sequence[tree.Binder], scope: Scope, *, rebinds: bool = False
 ) -> tuple[tuple[core.Binder, ...], Scope]:
-    """Elaborate binders such as `x in S where P` in order; return them and the extended scope."""
+    """Elaborate binders such as `x in S where P` in order; return them and the extended scope.
+
+    rebinds  whether the binders replace locals of a process, which is not shadowing
+    """
     done: list[core.Binder] = []
     for each in binders:
         name = each.name.name
         with e.watch() as reads:
             domain, type_ = domain_of(e, each.domain, scope)
-        e.reject_shadowing(name, each.name.span, scope)
+        if not rebinds:
+            e.reject_shadowing(name, each.name.span, scope)
         # Where ghosts may not be read, the read has been reported already. Do not report each use
         # of the bound name as well.
         ghost = reads.ghost is not None and scope.site.ghosts

@@ -232,6 +232,19 @@ class ElaborationContext(ABC):
             if not aside:
                 self.note(reads)
 
+    @contextmanager
+    def provisionally(self) -> Iterator[None]:
+        """Open a block whose elaborated `let`s are not reused afterwards.
+
+        They may contain placeholders for the state of a process whose type is still being inferred.
+        """
+        functions = self._functions
+        self._functions = dict(functions)
+        try:
+            yield
+        finally:
+            self._functions = functions
+
     def note(self, reads: Reads) -> None:
         """Add reads to the record of the innermost active `watch` block, if there is one."""
         if self._watchers:

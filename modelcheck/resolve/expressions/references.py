@@ -23,6 +23,12 @@ from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.calls import apply_let, wrong_count
 from modelcheck.resolve.expressions.context import ElaborationContext, Reads, bare, shortened
+from modelcheck.resolve.expressions.processes import (
+    processes_of_group,
+    processes_of_member,
+    reject_unavailable,
+    state_with_local,
+)
 from modelcheck.resolve.symbols.builtins import BUILTINS
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import (
@@ -32,6 +38,7 @@ from modelcheck.resolve.symbols.names import (
     LetEntity,
     OpaqueFunction,
 )
+from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.resolve.symbols.variables import (
@@ -62,7 +69,7 @@ def lower_word(e: ElaborationContext, term: tree.Name, scope: Scope) -> core.Ter
         e.uses.add(term.span, bound)
         if bound.ghost:
             e.ghost_read(term.span, scope, f"`{name}`, which depends on a ghost variable, is read")
-        return core.Name(name, type=bound.type, span=term.span)
+        return core.Name(bound.alias or name, type=bound.type, span=term.span)
     if name == "result" and scope.site.result is not None:
         e.note(Reads(result=term.span))
         return core.Result(type=scope.site.result, span=term.span)
@@ -86,6 +93,8 @@ def lower_word(e: ElaborationContext, term: tree.Name, scope: Scope) -> core.Ter
                 labels=(Label(entity.span, "declared here"),),
                 help=(f"read one of its variables: `{name}.{first_variable(entity)}`",),
             )
+        case None if name in scope.unavailable:
+            reject_unavailable(e, name, scope.unavailable[name], term.span)
         case None:
             unknown_name(e, name, term.span, scope)
         case _:
@@ -113,6 +122,7 @@ def unknown_name(
         )
         return
     variables = [each for each in all_variables(scope.module) if each.name == name]
+    variables = [each for each in variables if not each.is_process]
     upper = [each for each in scope.module.upper_names() if each.lower() == name.lower()]
     lower = scope.module.lower_names()
     if not scope.site.state:
@@ -259,8 +269,27 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
         ambiguous_member(e.collector, f"`{name}`", [v.owner for v in found], term.span)
     if found:
         return read(e, found[0], subject, term.span, scope)
+    if local := _process_local(e, processes_of_member(scope, type_), subject, term, scope):
+        return local
     _no_field(e, type_, term, scope)
     return e.wrong(term.span)
+
+
+def _process_local(
+    e: ElaborationContext,
+    processes: Sequence[ProcessEntity],
+    member: core.Term | None,
+    term: tree.Get,
+    scope: Scope,
+) -> core.Term | None:
+    """Elaborate `h.k` as a local of one of the processes; None if none has such a local."""
+    having = [each for each in processes if term.field.name in each.locals]
+    if not having:
+        return None
+    state = state_with_local(e, having, member, term, scope)
+    if not isinstance(state.type, Union):
+        return state
+    return _field(e, state, state.type, term, scope)
 
 
 def _group_variable(
@@ -269,7 +298,11 @@ def _group_variable(
     full_name = f"{entity.name}.{term.field.name}"
     for variable in all_variables(scope.module):
         if variable.owner.kind != "each" and variable.full_name == full_name:
+            if variable.is_process:
+                break
             return read(e, variable, None, term.span, scope)
+    if local := _process_local(e, processes_of_group(scope, entity), None, term, scope):
+        return local
     e.uses.miss(term.field.name, scope, entity)
     names = [variable.name.name for variable in entity.declaration.variables]
     if term.field.name in names and not scope.site.state:
@@ -284,7 +317,7 @@ def _group_variable(
         help=(
             f"did you mean {listing([f'{entity.name}.{c}' for c in close], 'or')}?"
             if close
-            else f"`{entity.name}` has {listing(names[:8])}",
+            else f"`{entity.name}` has {listing(names[:8]) or 'no variables'}",
         ),
     )
     return e.wrong(term.span)
@@ -364,7 +397,7 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
     names = (
         [f.name for form in type_.forms for f in form.fields] if isinstance(type_, Union) else []
     )
-    names += [v.name for v in member_variables(scope.module, type_, None)]
+    names += [v.name for v in member_variables(scope.module, type_, None) if not v.is_process]
     close = near(name, names)
     if close:
         help_ = f"did you mean {listing(close, 'or')}?"

@@ -38,6 +38,7 @@ from modelcheck.resolve.expressions.context import ElaborationContext, bare, is_
 from modelcheck.resolve.expressions.desugar import bound_by_both, extreme, seq_comprehension
 from modelcheck.resolve.expressions.operators import binary, compare, negative
 from modelcheck.resolve.expressions.patterns import match_pattern
+from modelcheck.resolve.expressions.processes import at
 from modelcheck.resolve.expressions.references import get, lower_word, next_state
 from modelcheck.resolve.symbols.intervals import narrowed
 from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
@@ -76,6 +77,8 @@ class Elaborator(ElaborationContext):
                 return Condition(core.Implies(premise.term, body, span=term.span))
             case tree.Is():
                 return self._is(term, scope)
+            case tree.At():
+                return at(self, term, scope)
             case _:
                 elaborated = self.term(term, scope)
                 if not isinstance(elaborated.type, Bool | Nothing):
@@ -168,7 +171,7 @@ class Elaborator(ElaborationContext):
                 return self._if(term, scope, hint)
             case tree.Each():
                 return map_term(self, term, scope, hint)
-            case tree.Not() | tree.And() | tree.Or() | tree.Implies() | tree.Is():
+            case tree.Not() | tree.And() | tree.Or() | tree.Implies() | tree.Is() | tree.At():
                 return self.condition(term, scope).term
             case _:
                 assert_never(term)

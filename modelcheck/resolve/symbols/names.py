@@ -22,6 +22,7 @@ from modelcheck.model.variables import Owner
 from modelcheck.model.variables import Variable as CoreVariable
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.source import Source, Span
 
 
@@ -192,6 +193,9 @@ class Module:
     upper, lower                the declarations with upper-case and with lower-case names
     owners, variables, initial  the groups, variables and initial values, once they are elaborated
     object_variables            the variables of an object, which are read without a group name
+    processes                   the processes, once they are declared
+    observed                    the locals that are read from outside their process, as in `h.k`:
+                                (process, control point, local). Type-checking the file fills it in
     """
 
     source: Source
@@ -204,6 +208,8 @@ class Module:
     variables: list[CoreVariable] = Factory(list)
     initial: list[Initial] = Factory(list)
     object_variables: dict[str, CoreVariable] = Factory(dict)
+    processes: list[ProcessEntity] = Factory(list)
+    observed: set[tuple[str, int, str]] = Factory(set)
 
     def find_upper(self, name: str) -> UpperEntity | None:
         """Look up an upper-case name in this table and its parents; None if it is undeclared."""
@@ -245,6 +251,9 @@ def declare(file: tree.File, source: Source, collector: Collector) -> Module:
     declarer = Declarer(module, collector)
     for declaration in file.declarations:
         declarer.declare(declaration)
+    for declaration in file.declarations:
+        if isinstance(declaration, tree.Process):
+            declarer.process_group(declaration)
     return module
 
 
@@ -286,6 +295,9 @@ class Declarer:
                 self.lower(EffectEntity(d.name.name, module, d, d.name.span))
             case tree.Action():
                 self.action(d)
+            case tree.Process():
+                for action in d.actions:
+                    self.action(action)
             case _:
                 pass
 
@@ -311,6 +323,13 @@ class Declarer:
         if group.kind == "each":
             return
         self.lower(GroupEntity(group.name.name, group, group.name.span))
+
+    def process_group(self, d: tree.Process) -> None:
+        """Enter the group of a single process, unless the `state` block declares it."""
+        old = self.module.lower.get(d.name.name)
+        is_declared = isinstance(old, GroupEntity) and old.declaration.kind == "single"
+        if d.member is None and not is_declared:
+            self.group(tree.Group("single", d.name, (), span=d.name.span))
 
     def action(self, d: tree.Action) -> None:
         """Enter an action or fault into the symbol table, and report a duplicate name."""

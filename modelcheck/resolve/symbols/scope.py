@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TypeAlias
+from typing import Literal, TypeAlias
 
 from attrs import evolve, field
 
@@ -26,12 +26,22 @@ class Bound:
 
     ghost   whether its value comes from a ghost variable
     places  the positions of the name itself, if `span` does not begin with it
+    alias   its name in the model, if that differs because a process binds the name several times
     """
 
     type: Type
     span: Span = field(repr=False)
     ghost: bool = False
     places: tuple[Span, ...] = field(default=(), repr=False)
+    alias: str | None = None
+
+
+@frozen
+class Unavailable:
+    """A local of a process that cannot be read at some place: where it is bound, and why not."""
+
+    span: Span = field(repr=False)
+    reason: Literal["some paths", "different types", "ghost", "named rule"]
 
 
 @frozen
@@ -58,12 +68,16 @@ class Site:
 
 @frozen
 class Scope:
-    """The environment of an expression: symbol table, site, local names and known variants."""
+    """The environment of an expression: symbol table, site, local names and known variants.
+
+    unavailable  inside a process, its locals that are not among `names`
+    """
 
     module: Module = field(repr=False)
     site: Site
     names: Mapping[str, Bound] = field(factory=dict)
     facts: Facts = field(factory=dict)
+    unavailable: Mapping[str, Unavailable] = field(factory=dict)
 
     def bind(self, name: str, bound: Bound) -> Scope:
         """Return a copy of the scope with one more local name."""

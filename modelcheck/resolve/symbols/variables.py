@@ -25,7 +25,10 @@ def member_variables(module: Module, type_: Type, name: str | None) -> list[Vari
     own = [variable for variable, key in keyed if is_member(type_, key)]
     if not own and is_number(type_):
         own = [variable for variable, key in keyed if is_number(key)]
-    return [variable for variable in own if name is None or variable.name == name]
+    if name is None:
+        return own
+    # The state of a process is read with `at`, and never by its name.
+    return [variable for variable in own if variable.name == name and not variable.is_process]
 
 
 def all_of_one_type(owners: Sequence[Owner]) -> bool:

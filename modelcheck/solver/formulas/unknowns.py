@@ -157,7 +157,7 @@ def _with_empty_sequences(type_: Type) -> Type:
 
 def _form_with_empty_sequences(form: Form) -> Form:
     fields = (evolve(each, type=_with_empty_sequences(each.type)) for each in form.fields)
-    return Form(form.name, tuple(fields))
+    return evolve(form, fields=tuple(fields))
 
 
 _HANDLES: WeakKeyDictionary[Collection, tuple[Type, Any]] = WeakKeyDictionary()

@@ -9,6 +9,14 @@ from __future__ import annotations
 from typing import Final
 
 MISTAKES: Final[tuple[tuple[str, str], ...]] = (
+    # processes
+    ("process-member", "process p(«n in 1..3»)\n  action a\n"),
+    ("outside-action", "process p\n  action a\n  «store».n := 1\n"),
+    ("outside-action", "process p\n  action a\n  «when» true\n"),
+    ("inside-action", "process p\n  loop\n    action a\n      «break»\n"),
+    ("invalid-either", "process p\n  either\n    action a\n  «action» b\n"),
+    ("invalid-either", "process p\n  action a\n  «or»\n    action b\n"),
+    ("invalid-either", "process p\n  either\n    action a\n  or\n    «let x = 1»\n"),
     # characters
     ("empty-file", "«»# nothing but a comment\n"),
     ("control-character", "sort Node # a«\x07»b\n"),

@@ -153,6 +153,8 @@ class Run:
         """Guess which of the lanes that a step touches is its actor; earlier signs weigh more."""
         action = step.action
         process = self._head(step.process.owner, step.process.member)
+        if action.control_guard is not None:
+            return process
         domain = () if action.process is None else action.binders[action.process].domain
         choosers = {each.variable.owner.name for each in walk(domain) if isinstance(each, Read)}
 

@@ -1,0 +1,58 @@
+"""Builds the syntax nodes for processes and for the control statements between their actions."""
+
+from __future__ import annotations
+
+from itertools import takewhile
+from typing import Any
+
+from modelcheck.parse import tree as t
+from modelcheck.parse.builder.base import Maker
+from modelcheck.source import Span
+
+Lines = tuple[t.ProcessStatement | t.When, ...]
+"""A block as the grammar accepts it, which may still contain misplaced guards."""
+
+
+class ProcessMaker(Maker):
+    """Builder methods for the grammar rules of processes."""
+
+    def process(
+        self, span: Span, name: t.Identifier, member: t.Binder | None, lines: Lines
+    ) -> t.Process:
+        """Build the node for a `process`, separating its leading guards from its body."""
+        self.structure.place_name(name, "group")
+        if member is not None:
+            self.structure.process_member(member)
+        leading = takewhile(lambda line: isinstance(line, t.When), lines)
+        guards = tuple(line for line in leading if isinstance(line, t.When))
+        body = self._without_guards(lines[len(guards) :])
+        return t.Process(name, member, guards, body, doc=self._doc(span), span=span)
+
+    def branch(self, span: Span, condition: t.Term, block: Lines, *rest: Any) -> t.Branch:
+        """Build the node for an `if` between actions; `rest` is its `elif`s, then its `else`."""
+        *elifs, otherwise = rest
+        written = ((condition, block), *elifs)
+        branches = tuple((test, self._without_guards(lines)) for test, lines in written)
+        return t.Branch(branches, otherwise and self._without_guards(otherwise), span=span)
+
+    def loop(self, span: Span, body: Lines) -> t.Loop:
+        """Build the node for a `loop`, which only `break` ends."""
+        return t.Loop(None, self._without_guards(body), span=span)
+
+    def while_(self, span: Span, condition: t.Term, body: Lines) -> t.Loop:
+        """Build the node for a `while` loop."""
+        return t.Loop(condition, self._without_guards(body), span=span)
+
+    def either(self, span: Span, *branches: Lines) -> t.Either:
+        """Build the node for an `either`, and report a branch that begins with no action."""
+        for first, *_ in branches:
+            if not isinstance(first, t.Action | t.When):
+                self.structure.branch_without_action(first)
+        return t.Either(tuple(map(self._without_guards, branches)), span=span)
+
+    def _without_guards(self, lines: Lines) -> t.ProcessBlock:
+        """Report and drop the guards among the lines between actions."""
+        for line in lines:
+            if isinstance(line, t.When):
+                self.structure.guard_between_actions(line)
+        return tuple(line for line in lines if not isinstance(line, t.When))

@@ -1,0 +1,448 @@
+"""Declares the state variable of each process, and turns its steps into ordinary actions.
+
+The variable has a variant for each control point, whose fields are the live locals. Each action
+gains a guard, that the process is at the action's control point, and an update, which computes the
+next control point. The statements between actions become functions that this update calls:
+
+    action claim(h in Handler)
+      when h.handler is `at claim`(k)
+      let found = db.row[k]
+      h.handler := if found == Started then `at accept` else `at charge`(k)
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final, assert_never
+
+from attrs import Factory, evolve, field
+
+from modelcheck.analysis.equations import any_value, of_all, read_of
+from modelcheck.analysis.members import types_in
+from modelcheck.analysis.possible_errors import errors_of
+from modelcheck.diagnostics import Collector, Label
+from modelcheck.lazy_attrs import define
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Initial
+from modelcheck.model.subtypes import agree, covers, join
+from modelcheck.model.types import Bag, Field, Form, Nothing, Seq, Set, Type, Union
+from modelcheck.model.variables import Owner, Variable
+from modelcheck.model.visit import read_in, walk
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.processes.flow import (
+    Define,
+    Edge,
+    LoopHead,
+    Node,
+    Point,
+    Test,
+    bound_in,
+    build_graph,
+)
+from modelcheck.resolve.declarations.processes.live_locals import live_locals
+from modelcheck.resolve.declarations.processes.local_types import (
+    Locals,
+    LocalTypes,
+    Step,
+    places_of,
+)
+from modelcheck.resolve.declarations.processes.sequential import reject_reads_below_writes
+from modelcheck.resolve.declarations.state import StateBlock, evaluate
+from modelcheck.resolve.declarations.statements import BodyWrites, Statements
+from modelcheck.resolve.expressions.binders import bind
+from modelcheck.resolve.expressions.processes import reject_unavailable
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.builtins import literal
+from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.names import Declarer, Module
+from modelcheck.resolve.symbols.processes import ProcessEntity
+from modelcheck.resolve.symbols.scope import Lets, Scope, Site, wrap
+from modelcheck.source import Span, one_line
+
+SINGLE: Final = "process"
+"""The name of the variable of a single process, whose group already has the process's name."""
+
+Expanded = tuple[tree.Action, tuple[core.Binder, ...], tuple[stmt.Statement, ...], BodyWrites]
+"""An action's declaration and its parameters, both with the member, its body, and its writes."""
+
+
+def declare_processes(
+    declarations: Sequence[tree.Process], module: Module, statements: Statements
+) -> dict[str, Expansion]:
+    """Add the processes and their variables to a symbol table whose `state` has been declared.
+
+    Return the processes by name. Raises SpecError if the control flow of one is invalid, because
+    every `at` that refers to it would be reported as well.
+    """
+    terms = statements.terms
+    expansions: dict[str, Expansion] = {}
+    for declared in declarations:
+        name = declared.name
+        if name.name in expansions:
+            first = expansions[name.name].entity.declaration.name.span
+            Declarer(module, terms.collector).twice(
+                "duplicate-name", "process", name.name, name.span, first
+            )
+            continue
+        graph = build_graph(declared, lambda node: terms.leaves_out(node, module), terms.collector)
+        if graph is None:
+            terms.collector.raise_if_errors()
+            continue
+        points = {action: point.number for point in graph.points for action in point.names}
+        first_bindings = dict(reversed(list(bound_in(declared.body))))
+        entity = ProcessEntity(declared, _owner(declared, module, terms), points, first_bindings)
+        module.processes.append(entity)
+        expansions[name.name] = Expansion(LocalTypes(entity, graph, module, statements))
+    # An action may test where any process is, so all types are inferred before any is used.
+    with terms.provisionally():
+        for each in expansions.values():
+            each.infer_locals()
+    for each in expansions.values():
+        each.declare_variable()
+    return expansions
+
+
+def _owner(declared: tree.Process, module: Module, terms: Elaborator) -> Owner:
+    """Return the group that a process belongs to, and declare it if `state` has not."""
+    name = declared.name
+    group = tree.Group("single", name, (), span=name.span)
+    if declared.member is not None:
+        key = declared.member.domain.span
+        group = tree.Group("each", tree.Identifier(key.text, span=key), (), span=key)
+    known = (each for each in module.owners if each.name == group.name.name)
+    return next(known, None) or StateBlock(terms, terms.collector, module).owner(group)
+
+
+@define(eq=False)
+class Expansion:
+    """The expansion of one process. Its methods are called in the order in which they appear.
+
+    initial_equation  the `init` line that computes the first state, if that is not a constant
+    """
+
+    locals: LocalTypes
+    initial_equation: core.Term | None = None
+    _member: tuple[core.Binder, ...] = ()
+    _outer: Scope = field(init=False)
+    _live: Mapping[Node, set[str]] = field(init=False)
+    _type: Union = field(init=False)
+    _functions: dict[Node, core.Function] = Factory(dict)
+
+    @property
+    def entity(self) -> ProcessEntity:
+        """The symbol table entry of the process."""
+        return self.locals.entity
+
+    @property
+    def _terms(self) -> Elaborator:
+        return self.locals.terms
+
+    @property
+    def _collector(self) -> Collector:
+        return self.locals.terms.collector
+
+    def _is_removed(self, node: tree.Node) -> bool:
+        return self._terms.leaves_out(node, self.locals.module)
+
+    def infer_locals(self) -> None:
+        """Infer the types of the locals, and where each is live."""
+        member = self.entity.declaration.member
+        module = self.locals.module
+        scope = Scope(module, Site("a guard"))
+        self._member, self._outer = bind(self._terms, (member,) if member else (), scope)
+        self.locals.infer(self._outer)
+        visible = {node: here.scope.names for node, here in self.locals.at_node.items()}
+        observed = [(n, local) for name, n, local in module.observed if name == self.entity.name]
+        graph = self.locals.graph
+        self._live = live_locals(graph, visible, observed, self.locals.member, self._is_removed)
+        self.entity.visible = [
+            {n: places_of(bound) for n, bound in visible[point].items() if n != self.locals.member}
+            for point in graph.points
+        ]
+
+    # --- the variable ---------------------------------------------------------------
+
+    def declare_variable(self) -> None:
+        """Declare the variable that holds the state of the process, with its initial value."""
+        entity = self.entity
+        module = self.locals.module
+        graph = self.locals.graph
+        span = entity.declaration.name.span
+        self._type = Union(entity.name, tuple(map(self._variant, graph.points)))
+        parameters = self._parameters(graph.start.target, self._live[graph.start.target])
+        first = self._follow(graph.start)
+        entity.start = core.Function(entity.name, parameters, self._type, first, span=span)
+        # In a proof, a parameter that is a set or a map is read from the state.
+        is_constant = not parameters and not (self._terms.general and read_in(first))
+        name = SINGLE if entity.owner.key is None else entity.name
+        self._reject_variable_named(name)
+        entity.variable = variable = Variable(
+            name, entity.owner, self._type, len(module.variables), is_constant, span=span
+        )
+        module.variables.append(variable)
+        read = read_of(variable, self.locals.member)
+        value = entity.first_state(read.index)
+        if is_constant:
+            module.initial.append(Initial(value))
+            if not self._collector.errors and self._terms.closed and not self._terms.general:
+                evaluate(value, self._collector, span)
+        else:
+            module.initial.append(Initial(choice=any_value(self._type)))
+            equation = core.Equal(read, value, span=span)
+            self.initial_equation = of_all(variable, self.locals.member or "", equation)
+
+    def _variant(self, point: Point) -> Form:
+        names = point.names
+        test = f"at {names[0]}" if len(names) == 1 else f"at {{{', '.join(names)}}}"
+        fields = (Field(*each) for each in self._parameters(point, self._stored(point)))
+        return Form(test, tuple(fields), is_control_point=True)
+
+    def _stored(self, point: Point) -> set[str]:
+        """Return the locals that are stored at a control point."""
+        if not self._terms.closed:
+            # Which locals are read from outside is known only after the file has been type-checked.
+            return set(self.entity.visible[point.number])
+        if point.is_skipped:
+            # The process never waits here, but `h at action implies h.k` must still have a type.
+            observed = self.locals.module.observed
+            return {
+                local
+                for name, n, local in observed
+                if (name, n) == (self.entity.name, point.number)
+            }
+        return self._live[point]
+
+    def _parameters(self, node: Node, names: set[str]) -> tuple[tuple[str, Type], ...]:
+        """Return some of a node's locals with their types, in the order in which they are bound."""
+        visible = self.locals.at_node[node].scope.names
+        return tuple((name, bound.type) for name, bound in visible.items() if name in names)
+
+    def _reject_variable_named(self, name: str) -> None:
+        owner = self.entity.owner
+        for other in self.locals.module.variables:
+            if (other.owner, other.name) == (owner, name) and other.span is not None:
+                self._collector.error(
+                    "duplicate-variable",
+                    f"duplicate variable `{name}` in `{owner.name}`",
+                    self.entity.declaration.name.span,
+                    label="the state of this process is shown under that name",
+                    labels=(Label(other.span, "first declared here"),),
+                    help=("rename the variable",),
+                )
+
+    # --- from one control point to the next -----------------------------------------
+
+    def _follow(self, edge: Edge, leaving: Locals | None = None) -> core.Term:
+        """Build the expression for the state in which the process waits after following an edge.
+
+        leaving  the locals at the start of the edge; by default, those that were inferred for it
+        """
+        node = edge.target
+        leaving = leaving or self.locals.on_edge[edge]
+        span = self.entity.declaration.name.span
+        if isinstance(node, Point) and not node.is_skipped:
+            fields = self._type.forms[node.number].fields
+            values = tuple(self._passed(e.name, e.type, edge, leaving) for e in fields)
+            return core.Make(node.number, values, type=self._type, span=span)
+        if node not in self._functions:
+            parameters = self._parameters(node, self._live[node])
+            body = self._body(node)
+            self._functions[node] = core.Function(
+                self.entity.name, parameters, self._type, body, span=span
+            )
+        function = self._functions[node]
+        values = tuple(self._passed(*each, edge, leaving) for each in function.parameters)
+        return core.Call(function, values, type=self._type, span=span)
+
+    def _body(self, node: Node) -> core.Term:
+        """Build the expression for the state that follows a node at which no step is taken."""
+        match node:
+            case Point():
+                assert node.skip is not None
+                return self._follow(node.skip)
+            case Test():
+                condition = self.locals.conditions[node]
+                then = wrap(condition.lets, self._follow(node.then))
+                otherwise = self._follow(node.otherwise)
+                span = node.condition.span
+                return core.If(condition.term, then, otherwise, type=self._type, span=span)
+            case Define():
+                name = node.let.name.name
+                bound = self.locals.on_edge[node.next].scope.names[name]
+                let = (bound.alias or name, self.locals.values[node])
+                return wrap((let,), self._follow(node.next))
+            case LoopHead():
+                return self._follow(node.next)
+            case _:
+                assert_never(node)
+
+    def _passed(self, name: str, type_: Type, edge: Edge, leaving: Locals) -> core.Term:
+        """Build the value of a local that an edge passes to its target, where it has `type_`."""
+        bound = leaving.scope.names.get(name)
+        is_live = name in self._live[edge.target]
+        if bound is None:
+            # A loop needs the local in its next round, but has bound it to a ghost's value.
+            why = leaving.scope.unavailable[name]
+            reject_unavailable(self._terms, name, why, why.span)
+            return self._terms.wrong(why.span)
+        at = places_of(bound)[-1]
+        value = core.Name(bound.alias or name, type=bound.type, span=at)
+        if not is_live:
+            return value
+        inferred = self.locals.on_edge[edge].scope.names[name].type
+        # The inferred type is too small if the value comes from a local of a process.
+        is_inferred = agree(inferred, bound.type) and covers(inferred, bound.type)
+        is_stored = isinstance(edge.target, Point)
+        if not is_inferred or (is_stored and _is_incomplete(type_)):
+            self._reject_untyped(name, self.entity.locals[name] if is_inferred else at)
+            return self._terms.wrong(at)
+        return self._terms.fit(value, type_, at)
+
+    def _reject_untyped(self, name: str, span: Span) -> None:
+        if not self._collector.errors:  # otherwise the type may be unknown because of that error
+            self._collector.error(
+                "local-needs-type",
+                f"cannot infer the type of the local `{name}`",
+                span,
+                notes=("a local that is kept after its action needs a complete type",),
+                help=(f"declare the type: `let {name}: set of Node = ...`",),
+            )
+
+    # --- actions --------------------------------------------------------------------
+
+    def actions(self) -> Iterator[Expanded]:
+        """Yield the actions of the process, in the order of the text."""
+        graph = self.locals.graph
+        steps = [(action, point, edge) for point in graph.points for action, edge in point.steps]
+        guards = self._guards()
+        member = self.entity.declaration.member
+        for action, point, edge in sorted(steps, key=lambda step: step[0].span.start):
+            step = self.locals.step(action, self.locals.at_node[point], updates=True)
+            self._validate(step)
+            declared = evolve(action, binders=(member, *action.binders)) if member else action
+            if self._is_removed(action):
+                # It is never enabled, and the locals that only it reads are not stored.
+                binders = tuple(self._unchosen(each) for each in step.binders)
+                yield declared, (*self._member, *binders), (), step.written
+            else:
+                yield declared, *self._expanded(action, point, edge, step, guards), step.written
+
+    def _guards(self) -> list[stmt.Statement]:
+        """Elaborate the guards that apply to every step. The names that they bind are their own."""
+        guards: list[stmt.Statement] = []
+        for each in self.entity.declaration.guards:
+            guards += self.locals.statements.body((each,), self._outer, BodyWrites())[:1]
+        # They are evaluated inside each action, where its parameters are already bound.
+        for part in walk(tuple(guards), called=False):
+            if isinstance(part, core.Binder | core.Let | core.MapOf) and part.span is not None:
+                matched = (name for name, _ in getattr(part, "lets", ()))
+                for name in {part.name, *matched} & self.entity.locals.keys():
+                    also = self.entity.locals[name]
+                    self._terms.reject_shadowing(name, part.span, self._outer, also=also)
+        return guards
+
+    def _validate(self, step: Step) -> None:
+        if self._terms.closed:
+            return
+        reject_reads_below_writes(step.body, self.locals.module.variables, self._collector)
+        for part in walk(step.body):
+            if isinstance(part, stmt.Lose) and part.owner == self.entity.owner and part.span:
+                self._collector.error(
+                    "lose-in-process",
+                    f"an action of `{self.entity.name}` cannot apply `lose` to its own group",
+                    one_line(part.span),
+                    notes=("`lose` restarts the process, but the action also moves it forward",),
+                    help=(
+                        "declare the crash as a fault outside the process; a guard with `at` "
+                        "restricts where it can happen",
+                    ),
+                )
+
+    def _expanded(
+        self,
+        action: tree.Action,
+        point: Point,
+        edge: Edge,
+        step: Step,
+        guards: Sequence[stmt.Statement],
+    ) -> tuple[tuple[core.Binder, ...], tuple[stmt.Statement, ...]]:
+        """Add the member, the control guard, the stored locals and the move to an action."""
+        assert self.entity.variable is not None
+        span = action.name.span
+        state = evolve(read_of(self.entity.variable, self.locals.member), span=span)
+        is_here = core.IsForm(state, point.number, span=span)
+        stored = tuple(
+            (step.before[each.name], core.Get(state, each.name, type=each.type, span=span))
+            for each in self._type.forms[point.number].fields
+        )
+        binders = tuple(_only_if(is_here, stored, each) for each in step.binders)
+        place = stmt.Place(state.variable, state.index, type=self._type, span=span)
+        body = (
+            stmt.Guard(is_here, is_control=True, span=span),
+            *guards,
+            *(stmt.Bind(name, value, span=span) for name, value in stored),
+            *step.body,
+            stmt.Assign(place, self._follow(edge, step.after), span=span),
+        )
+        return (*self._member, *binders), body
+
+    @staticmethod
+    def _unchosen(binder: core.Binder) -> core.Binder:
+        """Replace a parameter of a removed action by one that reads no locals."""
+        domain = binder.domain
+        if not (isinstance(domain, core.Values) and isinstance(domain.term, core.Universe)):
+            domain = core.Values(core.SetOf((), type=Set(binder.type)), span=domain.span)
+        return evolve(binder, domain=domain, where=None, lets=())
+
+
+def _is_incomplete(type_: Type) -> bool:
+    """Return true for the types of `{}`, `[]` and `none`, which do not say what they may hold."""
+    return any(isinstance(each, Nothing) for each in types_in(type_))
+
+
+def _only_if(is_here: core.Term, stored: Lets, binder: core.Binder) -> core.Binder:
+    """Make a parameter read the stored locals, and have no effect while the process is elsewhere.
+
+    Parameters are chosen before any guard is tested. At another control point, their expressions
+    could read a local that is not stored, or be undefined for other reasons.
+    """
+
+    def with_locals(term: core.Term) -> core.Term:
+        read = {each.name for each in walk(term, called=False) if isinstance(each, core.Name)}
+        return wrap(tuple(each for each in stored if each[0] in read), term)
+
+    def or_else(term: core.Term, default: core.Term) -> core.Term:
+        type_ = join(term.type, default.type) if is_number(term.type) else term.type
+        return core.If(is_here, with_locals(term), default, type=type_ or term.type, span=term.span)
+
+    def or_empty(term: core.Term) -> core.Term:
+        if with_locals(term) is term and not errors_of(term):
+            return term
+        match term.type:
+            case Bag():
+                return or_else(term, core.BagOf((), type=term.type))
+            case Seq():
+                return or_else(term, core.SeqOf((), type=term.type))
+            case _:
+                return or_else(term, core.SetOf((), type=term.type))
+
+    domain = binder.domain
+    match domain:
+        case core.Values(term):
+            domain = evolve(domain, term=or_empty(term))
+        case core.Subsets(of):
+            domain = evolve(domain, of=or_empty(of))
+        case core.Interval(low, high):
+            ends = (low, high)
+            if any(with_locals(each) is not each or errors_of(each) for each in ends):
+                domain = evolve(
+                    domain, low=or_else(low, literal(1)), high=or_else(high, literal(0))
+                )
+        case _:
+            assert_never(domain)
+    where = binder.where
+    if where is not None:
+        where = core.And((is_here, with_locals(where)), span=where.span)
+    lets = tuple((name, with_locals(value)) for name, value in binder.lets)
+    return evolve(binder, domain=domain, where=where, lets=lets)

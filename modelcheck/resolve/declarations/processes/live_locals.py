@@ -1,0 +1,97 @@
+"""Finds the live locals of a process: those that a later line can read.
+
+The analysis reads the syntax tree, so the result is the same in a check and in a proof with the
+same named rules, whichever updates and properties each of them elaborates.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator, Mapping
+from typing import assert_never
+
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.processes.flow import (
+    Define,
+    Graph,
+    LoopHead,
+    Node,
+    Point,
+    Test,
+)
+
+IsRemoved = Callable[[tree.Node], bool]
+
+
+def live_locals(
+    graph: Graph,
+    visible: Mapping[Node, Collection[str]],
+    observed: Collection[tuple[int, str]],
+    member: str | None,
+    is_removed: IsRemoved,
+) -> dict[Node, set[str]]:
+    """Return the names that are needed on entering each node.
+
+    visible   the names that have a value at each node
+    observed  (control point, local) for the locals that are read from outside the process
+    member    the parameter of the process. It is never stored, so it is live at no control point
+
+    Cost: one backward pass over the graph for each level of nested loops, and two more.
+    """
+    live: dict[Node, set[str]] = {node: set() for node in graph.nodes}
+
+    def before(node: Node) -> set[str]:
+        match node:
+            case Point() if node.skip and node.is_skipped:
+                return live[node.skip.target]
+            case Point():
+                names = {name for number, name in observed if number == node.number}
+                for action, edge in node.steps:
+                    if not is_removed(action):
+                        names |= _before_action(action, live[edge.target], is_removed)
+                return names - {member}
+            case Test():
+                after = live[node.then.target] | live[node.otherwise.target]
+                return after | set(_read(node.condition, is_removed))
+            case Define():
+                after = live[node.next.target] - {node.let.name.name}
+                return after | set(_read(node.let.value, is_removed))
+            case LoopHead():
+                return live[node.next.target]
+            case _:
+                assert_never(node)
+
+    has_changed = True
+    while has_changed:
+        has_changed = False
+        for node in reversed(graph.nodes):
+            # Shadowing is rejected, so a name that is not visible here is bound further on.
+            names = {name for name in before(node) if name in visible[node]}
+            has_changed |= names != live[node]
+            live[node] = names
+    return live
+
+
+def _before_action(action: tree.Action, after: set[str], is_removed: IsRemoved) -> set[str]:
+    """Return the names that an action reads before it binds them, or passes on unchanged."""
+    names = set(after)
+    for line in reversed(action.body):
+        if isinstance(line, tree.LocalLet):
+            names.discard(line.name.name)
+        names.update(_read(line, is_removed))
+    for binder in reversed(action.binders):
+        if binder.where is not None:
+            names.update(_read(binder.where, is_removed))
+        names.discard(binder.name.name)
+        names.update(_read(binder.domain, is_removed))
+    return names
+
+
+def _read(root: tree.Node, is_removed: IsRemoved) -> Iterator[str]:
+    """Yield the lower-case names in a syntax tree, except in the rules that the check removes."""
+    stack = [root]
+    while stack:
+        node = stack.pop()
+        if isinstance(node, tree.Name):
+            yield node.name
+        elif not is_removed(node):
+            stack += tree.children(node)

@@ -1,0 +1,255 @@
+"""Type-checks the expressions that look at a process from outside: `h at charge` and `h.k`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from modelcheck.diagnostics import Label, hint, listing
+from modelcheck.model import terms as core
+from modelcheck.model.types import BOOL, Nothing, Type, Union
+from modelcheck.parse import tree
+from modelcheck.resolve.expressions.context import ElaborationContext, Reads, bare, shortened
+from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.names import GroupEntity, Module
+from modelcheck.resolve.symbols.processes import END, ProcessEntity
+from modelcheck.resolve.symbols.scope import Condition, Scope, Unavailable
+from modelcheck.resolve.symbols.types import describe
+from modelcheck.resolve.symbols.variables import is_member
+from modelcheck.source import Span
+
+_WHY_UNAVAILABLE: Final = {
+    "some paths": (
+        "a local can be read only where every path through the process has bound it",
+        "bind it on every path, for example with a `let` above the `if` or the loop",
+    ),
+    "different types": (
+        "the paths that lead here bind it to values of different types",
+        "bind it to the same type on every path, or use different names",
+    ),
+    "ghost": (
+        "its value depends on a ghost variable, so it is not kept after its action",
+        "store the value in a ghost variable instead",
+    ),
+    "named rule": (
+        "it is bound by an action that is a named rule, which a check may skip",
+        "give it a default value with a `let` above that action",
+    ),
+}
+"""The note and the help for each reason why a local cannot be read."""
+
+
+def reject_unavailable(e: ElaborationContext, name: str, why: Unavailable, span: Span) -> None:
+    """Report a read, inside a process, of a local that may have no value at that place."""
+    note, help_ = _WHY_UNAVAILABLE[why.reason]
+    e.collector.error(
+        "local-without-value",
+        f"the local `{name}` may have no value here",
+        span,
+        labels=(Label(why.span, "bound here"),),
+        notes=(note,),
+        help=(help_,),
+    )
+
+
+def _protocol_table(scope: Scope) -> Module:
+    """Return the innermost symbol table that has processes; without any, the outermost one."""
+    module = scope.module
+    while not module.processes and module.parent is not None:
+        module = module.parent
+    return module
+
+
+def processes_of_group(scope: Scope, group: GroupEntity) -> list[ProcessEntity]:
+    """Return the single process that belongs to a named group, if there is one."""
+    single = (each for each in _protocol_table(scope).processes if each.owner.key is None)
+    return [each for each in single if each.owner.name == group.name]
+
+
+def processes_of_member(scope: Scope, type_: Type) -> list[ProcessEntity]:
+    """Return the processes that each value of a type runs.
+
+    As with variables, a number whose type has no process may be a member of any range.
+    """
+    keyed = [(p, p.owner.key) for p in _protocol_table(scope).processes if p.owner.key is not None]
+    own = [process for process, key in keyed if is_member(type_, key)]
+    if not own and is_number(type_):
+        return [process for process, key in keyed if is_number(key)]
+    return own
+
+
+def at(e: ElaborationContext, term: tree.At, scope: Scope) -> Condition:
+    """Elaborate `h at charge` or `h at {charge, record}` to a test of the process's variable."""
+    processes, member = _subject(e, term.subject, scope)
+    process = _process_named(e, processes, term) if processes else None
+    if process is None:
+        return Condition(e.wrong(term.span))
+    state = _state(e, process, member, term.subject.span, scope)
+    if not isinstance(state.type, Union):
+        return Condition(core.Parameter("at", type=BOOL, span=term.span))
+    points = frozenset(process.points[each.name] for each in term.actions)
+    tests = tuple(core.IsForm(state, point, span=term.span) for point in sorted(points))
+    test = tests[0] if len(tests) == 1 else core.Or(tests, span=term.span)
+    others = frozenset(range(len(state.type.forms))) - points
+    return Condition(test, (), {state: points}, {state: others})
+
+
+def _subject(
+    e: ElaborationContext, subject: tree.Term, scope: Scope
+) -> tuple[list[ProcessEntity], core.Term | None]:
+    """Return the processes of the group or member before `at`, and the member if it is one."""
+    written = bare(subject)
+    member: core.Term | None = None
+    is_global = isinstance(written, tree.Name) and written.name not in scope.names
+    group = scope.module.find_lower(written.span.text) if is_global else None
+    if isinstance(group, GroupEntity):
+        e.uses.add(written.span, group)
+        processes = processes_of_group(scope, group)
+        what = f"the group `{group.name}`"
+    else:
+        member = e.term(subject, scope)
+        if isinstance(member.type, Nothing):
+            return [], None
+        processes = processes_of_member(scope, member.type)
+        what = describe(member.type)
+    if not processes:
+        e.collector.error(
+            "invalid-at",
+            f"{what} has no process",
+            subject.span,
+            notes=("`at` tests which action of a `process` comes next",),
+            help=("before `at`, write the name of a single process, or a member that runs one",),
+        )
+    return processes, member
+
+
+def _process_named(
+    e: ElaborationContext, processes: Sequence[ProcessEntity], term: tree.At
+) -> ProcessEntity | None:
+    """Return the one process that has all the actions after `at`; None after an error."""
+    known = list(dict.fromkeys(name for each in processes for name in each.points))
+    unknown = [each for each in term.actions if each.name not in known]
+    for each in unknown:
+        e.collector.error(
+            "invalid-at",
+            f"{listing([p.name for p in processes], 'or')} "
+            + ("never ends" if each.name == END else f"has no action `{each.name}`"),
+            each.span,
+            help=(hint(each.name, known),),
+        )
+    if unknown:
+        return None
+    having = [p for p in processes if all(each.name in p.points for each in term.actions)]
+    if len(having) == 1:
+        return having[0]
+    e.collector.error(
+        "invalid-at",
+        f"this `at` does not identify one of {listing([p.name for p in processes])}",
+        term.span,
+        notes=(f"`{shortened(term.subject.span)}` runs several processes",),
+        help=(
+            "name the actions of one process only; to test that it has ended, write "
+            "`not x at {...}` with all its actions",
+        ),
+    )
+    return None
+
+
+def _state(
+    e: ElaborationContext,
+    process: ProcessEntity,
+    member: core.Term | None,
+    span: Span,
+    scope: Scope,
+) -> core.Term:
+    """Build the read of a process's variable; a placeholder if it has no type yet."""
+    e.note(Reads(state=span))
+    if not scope.site.state:
+        e.collector.error(
+            "state-in-constant",
+            f"the state of the process `{process.name}` cannot be read in {scope.site.word}",
+            span,
+            notes=("only parameters and literals can be used here",),
+            help=("move what depends on the state into a guard, an update or a property",),
+        )
+    if process.variable is None or not scope.site.state:
+        return e.wrong(span)
+    return core.Read(process.variable, member, type=process.variable.type, span=span)
+
+
+def state_with_local(
+    e: ElaborationContext,
+    processes: Sequence[ProcessEntity],
+    member: core.Term | None,
+    term: tree.Get,
+    scope: Scope,
+) -> core.Term:
+    """For `h.k`, build the read of the process's variable, and record that `k` must be stored.
+
+    Return a placeholder after an error, and while the types of locals are being inferred.
+
+    processes  the processes of `h` that have a local `k`; at least one
+    """
+    name = term.field.name
+    found: list[tuple[ProcessEntity, core.Term, frozenset[int]]] = []
+    for process in processes:
+        state = _state(e, process, member, term.subject.span, scope)
+        if not isinstance(state.type, Union):
+            return state
+        possible = scope.facts.get(state, frozenset(range(len(state.type.forms))))
+        if all(name in process.visible[point] for point in possible):
+            found.append((process, state, possible))
+    if len(found) != 1:
+        _reject_local(e, processes, term, is_ambiguous=bool(found))
+        return e.wrong(term.span)
+    process, state, possible = found[0]
+    assert isinstance(state.type, Union)
+    for point in possible:
+        for place in process.visible[point][name]:
+            e.uses.add(term.field.span, place)
+        if not e.closed:
+            _protocol_table(scope).observed.add((process.name, point, name))
+        elif state.type.forms[point].position(name) is None:
+            # Only an expression from the command line can get here.
+            e.collector.error(
+                "local-without-value",
+                f"the local `{name}` is not stored {state.type.forms[point].name}",
+                term.span,
+                notes=("a local is stored only where the model can still read it",),
+                help=("read it at that action in a property of the file, which keeps it stored",),
+            )
+            return e.wrong(term.span)
+    return state
+
+
+def _reject_local(
+    e: ElaborationContext, processes: Sequence[ProcessEntity], term: tree.Get, *, is_ambiguous: bool
+) -> None:
+    name = term.field.name
+    subject = shortened(term.subject.span)
+    if is_ambiguous:
+        e.collector.error(
+            "local-without-value",
+            f"`{name}` is a local of {listing([each.name for each in processes])}",
+            term.span,
+            help=("rename the local in one of the processes",),
+        )
+        return
+    actions = [
+        action
+        for each in processes
+        for action, point in each.points.items()
+        if name in each.visible[point]
+    ]
+    e.collector.error(
+        "local-without-value",
+        f"the local `{name}` may have no value here",
+        term.span,
+        labels=(Label(processes[0].locals[name], "bound here"),),
+        notes=(f"it has a value at {listing(actions)}",) if actions else (),
+        help=(
+            f"test where the process is first: `{subject} at {actions[0]} implies ...`"
+            if actions
+            else "no later action can read it; store the value in a state variable instead",
+        ),
+    )

@@ -1,0 +1,61 @@
+"""A model with a `process` has the results of its hand-written twin, and no more states."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from modelcheck import api
+from modelcheck.results.outcome import Outcome
+from modelcheck.solver.queries import Settings
+
+HERE = Path(__file__).parent
+ROOT = HERE.parents[2]
+
+TWINS = {
+    "queue": HERE / "queue_by_hand.model",
+    "payment": HERE / "payment_by_hand.model",
+    "reconcile": HERE / "reconcile_by_hand.model",
+    "ticket_lock": ROOT / "docs" / "examples" / "ticket_lock.model",
+    "log_from_counter": ROOT / "protocols" / "registers" / "log_from_counter.model",
+    "quorum_register": ROOT / "protocols" / "registers" / "quorum_register.model",
+}
+LARGE = ("log_from_counter", "quorum_register")
+
+
+def findings(outcome: Outcome) -> dict[str, tuple[str, int | None]]:
+    """Return the verdict on each property, with the length of its trace."""
+    return {each.name: (each.verdict.value, each.steps) for each in outcome.results}
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(n, marks=pytest.mark.slow) if n in LARGE else n for n in TWINS]
+)
+def test_a_process_has_the_verdicts_and_trace_lengths_of_its_twin(name: str) -> None:
+    file = api.load_file(HERE / f"{name}.model")
+    twin = api.load_file(TWINS[name])
+    assert file.warnings == ()
+    for check in file:
+        ours, theirs = api.check(file[check]), api.check(twin[check])
+        assert ours.as_expected, (check, ours.unmet_expectations)
+        assert findings(ours) == findings(theirs), check
+        assert ours.complete == theirs.complete, check
+        if ours.complete:
+            assert ours.stats.distinct <= theirs.stats.distinct, check
+
+
+@pytest.mark.parametrize(
+    ("name", "proof", "is_proved"),
+    [
+        ("ticket_lock", "NoStarving", True),
+        ("ticket_lock", "WrongRank", False),
+        ("payment", "AnySize", True),
+    ],
+)
+def test_a_proof_about_a_process_has_the_result_of_its_twin(
+    name: str, proof: str, is_proved: bool
+) -> None:
+    file = api.load_file(HERE / f"{name}.model")
+    (result,) = api.prove(file, proof, Settings(suggest=False))
+    assert (result.status.name == "PROVED") == is_proved
