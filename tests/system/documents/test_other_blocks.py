@@ -30,6 +30,13 @@ def test_the_axes_are_those_of_the_shipped_matrix() -> None:
     assert set(block("how-to/matrix.md", "model").splitlines()) <= set(shipped.splitlines())
 
 
+def test_the_process_in_the_tutorial_is_that_of_the_queue_starter() -> None:
+    page = (ROOT / "docs/tutorial/tutorial.md").read_text("utf-8")
+    shown = page.partition("```model file=mailer.model\n")[2].partition("```")[0]
+    starter = (ROOT / "modelcheck/starters/queue.model").read_text("utf-8")
+    assert shown and all(piece in starter for piece in shown.split("\n\n"))
+
+
 def test_the_proof_goes_through(tmp_path: Path) -> None:
     protocol = (ROOT / "tests/unit/solver/tokens.model").read_text("utf-8").partition("lemma ")[0]
     (path := tmp_path / "tokens.model").write_text(
