@@ -1,0 +1,1 @@
+"""Random processes, compared with an interpreter that runs them statement by statement."""
