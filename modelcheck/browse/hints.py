@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from modelcheck.model.model import Model
+from modelcheck.model.types import Union
+from modelcheck.model.variables import Variable
 from modelcheck.report import words
 from modelcheck.report.trace.cells import lanes
 
@@ -13,7 +15,7 @@ def hints(model: Model) -> dict[str, str]:
     faults = (f"{action.name} = 1" for action in model.actions if action.fault)
     # A lane such as `Process 2` has no name that an expression could use.
     variables = (
-        f"{lane.head}.{slot.variable.name}"
+        _expression(lane.head, slot.variable)
         for lane in lanes(model)
         if lane.head.isidentifier()
         for slot in lane.slots
@@ -23,3 +25,10 @@ def hints(model: Model) -> dict[str, str]:
         "faults": next(faults, ""),
         "show": next(variables, ""),
     }
+
+
+def _expression(head: str, variable: Variable) -> str:
+    """Return an expression about a variable of a lane: `n1.role`, or `h1 at charge`."""
+    if variable.is_process and isinstance(variable.type, Union):
+        return f"{head} {variable.type.forms[0].name}"
+    return f"{head}.{variable.name}"

@@ -154,8 +154,22 @@ class Observer(Evaluators):
 
     def _chosen(self, binder: core.Binder, frame: Frame) -> list[Heard]:
         domain = binder.domain
-        box = self._mailbox(domain.term, frame) if isinstance(domain, core.Values) else None
+        if not isinstance(domain, core.Values):
+            return []
+        box = self._mailbox(self._as_written(domain.term, frame), frame)
         return [] if box is None else [(box, frame.names[binder.name])]
+
+    def _as_written(self, domain: core.Term, frame: Frame) -> core.Term:
+        """Strip what a process adds to the domain of a parameter: a test of `at`, and locals."""
+        match domain:
+            case core.If(core.IsForm(core.Read(variable)) as is_here, inner) if (
+                variable.is_process and self._plain(is_here)(frame)
+            ):
+                while isinstance(inner, core.Let):
+                    frame.names[inner.name] = self._plain(inner.value)(frame)
+                    inner = inner.body
+                return inner
+        return domain
 
     def _mailbox(self, term: core.Term, frame: Frame) -> Mailbox | None:
         match term:

@@ -53,7 +53,7 @@ from modelcheck.model.terms import (
     Universe,
     Values,
 )
-from modelcheck.model.types import Int, Option, Range, Sort, Type, Union
+from modelcheck.model.types import END, Int, Option, Range, Sort, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt, walk
 
@@ -148,6 +148,7 @@ class _Words:
     def __init__(self, proof: Proof) -> None:
         self._names = set(proof.names)
         self._parameters = proof.fixed
+        self._processes = [each.owner for each in proof.model.variables if each.is_process]
         self.items: dict[Term, str] = {}
         self.declared: set[str] = set()
 
@@ -178,10 +179,9 @@ class _Words:
                 own = _PRODUCT if operator in ("*", "div", "mod") else _SUM
                 return f"{self.at_least(own, left)} {operator} {self.at_least(own + 1, right)}", own
             case IsForm(Read(variable) as state, form) if variable.is_process:
-                assert isinstance(variable.type, Union)
-                return f"{self._atom(state)} {variable.type.forms[form].name}", _RELATION
-            case Not(IsForm(Read(variable)) as test) if variable.is_process:
-                return f"not {self.at_least(_RELATION, test)}", _NOT
+                return self._at(state, form, positive=True)
+            case Not(IsForm(Read(variable) as state, form)) if variable.is_process:
+                return self._at(state, form, positive=False)
             case Equal() | In() | IsForm() | IsPresent() | Compare() | Subset():
                 return self._relation(term, True), _RELATION
             case Not(Equal() | In() | IsForm() | IsPresent() as relation):
@@ -201,6 +201,19 @@ class _Words:
                 return f"{word} {self._binders(binders)}: {self.at_least(_OPEN, body)}", _OPEN
             case _:
                 return self._atom(term), _ATOM
+
+    def _at(self, state: Read, form: int, *, positive: bool) -> tuple[str, int]:
+        """Format the test that a process is at a control point, or that it is not."""
+        assert isinstance(state.variable.type, Union)
+        forms = state.variable.type.forms
+        test = forms[form].name
+        if END in forms[form].next_actions and self._processes.count(state.variable.owner) > 1:
+            # `at end` would not say which of the member's processes is meant.
+            actions = (name for each in forms for name in each.next_actions if name != END)
+            test = f"at {{{', '.join(actions)}}}"
+            positive = not positive
+        words = f"{self._atom(state)} {test}"
+        return (words, _RELATION) if positive else (f"not {words}", _NOT)
 
     def _atom(self, term: Term) -> str:
         match term:

@@ -219,13 +219,19 @@ class Vocabulary:
     def _parts(self, operand: Operand) -> Iterator[Operand]:
         """Yield the operand and its components, except locals that no expression can denote.
 
-        `h.k` denotes a variable of `h` if there is one of that name, and not a local of a process.
+        `h.k` denotes a variable of `h` if there is one of that name. It can be ambiguous if several
+        processes of `h` have such a local.
         """
         hidden: set[str] = set()
         if isinstance(operand.term, Read) and operand.term.variable.is_process:
-            owner = operand.term.variable.owner
-            own = (each for each in self.model.variables if each.owner == owner)
-            hidden = {each.name for each in own if not each.is_process}
+            process = operand.term.variable
+            for each in self.model.variables:
+                if each.owner != process.owner or each == process:
+                    continue
+                if each.is_process and isinstance(each.type, Union):
+                    hidden |= {field.name for form in each.type.forms for field in form.fields}
+                else:
+                    hidden.add(each.name)
         return _parts(operand, hidden)
 
     def _roots(self, places: tuple[Place, ...]) -> Iterator[Operand]:

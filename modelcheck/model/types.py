@@ -15,6 +15,9 @@ from attrs import field
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 
+END = "end"
+"""The name, after `at`, of the point at which a process has finished."""
+
 Bound: TypeAlias = Any
 """A `Term` used as a bound. `terms.py` imports this module, so the type cannot be named here."""
 
@@ -84,13 +87,19 @@ class Field:
 class Form:
     """One variant of a union type: a name, and fields in order.
 
-    is_control_point  true if it stands for a point at which a process waits. Its name is then the
-                      test for that point, such as `at charge`, and its fields are the stored locals
+    next_actions  if it stands for a point at which a process waits, the actions that can come next,
+                  or `end`. Its name is then the test for that point, such as `at charge`, and its
+                  fields are the stored locals
     """
 
     name: str
     fields: tuple[Field, ...] = ()
-    is_control_point: bool = field(default=False, eq=False, repr=False, kw_only=True)
+    next_actions: tuple[str, ...] = field(default=(), eq=False, repr=False, kw_only=True)
+
+    @property
+    def is_control_point(self) -> bool:
+        """True if the variant stands for a point at which a process waits."""
+        return bool(self.next_actions)
 
     def position(self, name: str) -> int | None:
         """Return the index of the field `name`; None if this variant has no such field."""

@@ -7,12 +7,12 @@ from typing import Final
 
 from modelcheck.diagnostics import Label, hint, listing
 from modelcheck.model import terms as core
-from modelcheck.model.types import BOOL, Nothing, Type, Union
+from modelcheck.model.types import BOOL, END, Nothing, Type, Union
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.context import ElaborationContext, Reads, bare, shortened
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import GroupEntity, Module
-from modelcheck.resolve.symbols.processes import END, ProcessEntity
+from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.scope import Condition, Scope, Unavailable
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.resolve.symbols.variables import is_member

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Final
 
 from attrs import Factory
 
@@ -13,9 +12,6 @@ from modelcheck.model import terms as core
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.parse import tree
 from modelcheck.source import Span
-
-END: Final = "end"
-"""The name, after `at`, of the point at which a process has finished."""
 
 
 @define(eq=False)

@@ -18,6 +18,10 @@ from modelcheck.resolve.symbols.builtins import BUILTINS
 from tests import corpus
 
 SHIPPED = corpus.sweep(corpus.ALL)
+PROCESSES = Path(__file__).parents[2] / "differential" / "processes"
+WITH_PROCESSES = [
+    pytest.param(PROCESSES / f"{name}.model", id=name) for name in ("reconcile", "quorum_register")
+]
 
 
 def assert_alike(old: Any, new: Any, seen: set[tuple[int, int]]) -> None:
@@ -38,7 +42,7 @@ def assert_alike(old: Any, new: Any, seen: set[tuple[int, int]]) -> None:
             assert_alike(getattr(old, name), getattr(new, name), seen)
 
 
-@pytest.mark.parametrize("path", SHIPPED)
+@pytest.mark.parametrize("path", [*SHIPPED, *WITH_PROCESSES])
 def test_a_shipped_file_means_the_same_with_all_its_names_renamed(path: Path) -> None:
     api.allow_deep_recursion()
     old = Workspace().analysis(str(path))
@@ -50,7 +54,9 @@ def test_a_shipped_file_means_the_same_with_all_its_names_renamed(path: Path) ->
         for word in WORD.finditer(source.text, node.span.start, node.span.end):
             symbol = old.index.at(source, word.start())
             if symbol is None:
-                assert word[0] in (*BUILTINS, "_", "with", "without", "result"), node.span.line
+                assert word[0] in (*BUILTINS, "_", "end", "with", "without", "result"), (
+                    node.span.line
+                )
                 continue
             first = symbol.declared[0]
             agrees = first.kind in ("form", "field") or isinstance(first.node, tree.Union)

@@ -123,6 +123,48 @@ proof AnySize
   Short by induction
 """
 
+PROCESSES = """\
+protocol Processes
+
+sort Node, Key
+
+state
+  store
+    done: set of Key = {}
+  each Node
+    tries: 0..1 = 0
+
+process writer(n in Node)
+  action pick(k in Key, peer in Node)
+    let tries = n.tries
+  either
+    action write
+      store.done += k
+      peer.tries := 1 - tries
+  or
+    action skip
+
+process reader(n in Node)
+  action look(peer in Node)
+    let seen = store.done
+  action report
+    when seen subset store.done and peer != n
+
+process cleaner
+  loop
+    action find(old in store.done)
+    action remove
+      store.done -= old
+
+invariant Few
+  forall n in Node: n.tries <= 1
+
+proof AnySize
+  for any Node, Key
+  Few by induction
+"""
+"""Two processes of one sort that both end, and locals whose names `n.x` cannot denote."""
+
 
 @cache
 def loaded(text: str) -> api.File:

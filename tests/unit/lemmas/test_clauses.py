@@ -19,10 +19,11 @@ from modelcheck.model.visit import walk
 from tests.differential.solver import corpus
 from tests.differential.solver.agreement import Specimen
 
-from .files import EVERYTHING, TICKETS, small, text_of
+from .files import EVERYTHING, PROCESSES, TICKETS, small, text_of
 
 TEXTS = {
     "everything": EVERYTHING,
+    "processes": PROCESSES,
     "hbase_region": text_of("protocols/fencing/hbase_region"),
     "raft_election": text_of("protocols/consensus/raft_election"),
     "stored_results": text_of("protocols/eomp/stored_results"),

@@ -196,7 +196,7 @@ class Expansion:
         names = point.names
         test = f"at {names[0]}" if len(names) == 1 else f"at {{{', '.join(names)}}}"
         fields = (Field(*each) for each in self._parameters(point, self._stored(point)))
-        return Form(test, tuple(fields), is_control_point=True)
+        return Form(test, tuple(fields), next_actions=tuple(names))
 
     def _stored(self, point: Point) -> set[str]:
         """Return the locals that are stored at a control point."""

@@ -9,8 +9,8 @@ from attrs import Factory, field
 
 from modelcheck.diagnostics import Collector
 from modelcheck.lazy_attrs import define
+from modelcheck.model.types import END
 from modelcheck.parse import tree
-from modelcheck.resolve.symbols.processes import END
 from modelcheck.source import Span, one_line
 
 MOST_PATHS: Final = 256

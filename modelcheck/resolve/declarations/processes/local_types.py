@@ -202,6 +202,8 @@ class LocalTypes:
             old = scope.names.get(binder.name.name)
             replaces = old is not None and old.alias == f"{binder.name.name}#0"
             (made,), scope = bind(self.terms, (binder,), scope, rebinds=replaces)
+            if replaces:
+                self.terms.uses.add(binder.name.span, old)
             binders.append(made)
             declared.pop(binder.name.name, None)
         written = BodyWrites()
@@ -233,7 +235,8 @@ class LocalTypes:
         name = let.name.name
         if let.type is not None:
             declared[name] = let.type
-        unique = f"{name}#{let.span.start}" if name in scope.names else name
+        old = scope.names.get(name)
+        unique = name if old is None else f"{old.alias or name}#"
         return evolve(let, name=evolve(let.name, name=unique), type=declared.get(name))
 
     def _rebound(self, scope: Scope, name: tree.Identifier, bound: Bound) -> Scope:
