@@ -52,6 +52,22 @@ Claim: TypeAlias = int | Clause
 """A goal or a given lemma, by its number, or a candidate."""
 
 
+def with_lemmas(
+    instance: Proof | None, sizes: Mapping[str, int], lemmas: tuple[Invariant, ...]
+) -> Proof | None:
+    """Add candidate lemmas to the properties of a finite instance; None if there is no instance.
+
+    An instance with larger inferred bounds is built from the file again, so it gets them as well.
+    """
+    if instance is None:
+        return None
+    properties = (*instance.model.properties, *Instance(sizes, instance).closed(lemmas))
+    made = evolve(instance, model=evolve(instance.model, properties=properties))
+    if (resized := instance.resized) is None:
+        return made
+    return evolve(made, resized=lambda bounds: with_lemmas(resized(bounds), sizes, lemmas))
+
+
 class Search:
     """The search for lemmas that make the goals of one proof argument inductive.
 
@@ -201,16 +217,12 @@ class Search:
     def _has_example(self, argument: Argument, query: Query) -> bool:
         """Add a new instance that has a counterexample to the query; false if none is found."""
 
-        def with_lemmas(sizes: Mapping[str, int]) -> Proof | None:
-            proof = self._instances(sizes)
-            if proof is None:
-                return None
-            properties = (*proof.model.properties, *Instance(sizes, proof).closed(argument.lemmas))
-            return evolve(proof, model=evolve(proof.model, properties=properties))
+        def instance(sizes: Mapping[str, int]) -> Proof | None:
+            return with_lemmas(self._instances(sizes), sizes, argument.lemmas)
 
         induction = Induction(self._proof, argument, self._known)
         quick = self._settings.within(_QUICK)
-        found = example(induction, query, with_lemmas, quick)
+        found = example(induction, query, instance, quick)
         return found is not None and self._solve_in(dict(found.sizes))
 
     # --- in the instances ---

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.lemmas.search import with_lemmas
 from modelcheck.lemmas.separate import Clause, Rows, Sample, Separator, Shape
 from modelcheck.lemmas.text import declaration, term_of
 from modelcheck.lemmas.vocabulary import Vocabulary
+from modelcheck.model.capacities import AMPLE
 from modelcheck.model.model import Invariant
-from modelcheck.model.terms import Majority
+from modelcheck.model.terms import Majority, Truth
 from modelcheck.results.proof import ProofStatus
+from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import Settings
 from modelcheck.solver.steps import NoAnswer, Steps
 
@@ -110,6 +113,16 @@ def test_any_clauses_can_be_pasted(state: str, more: str) -> None:
     vocabulary = Vocabulary(proof)
     lines = (term_of(each, vocabulary, proof.names) for each in some_clauses(vocabulary, 200))
     loaded(f"{text}\n{declaration(Invariant('Pasted', tuple(lines)), proof)}\n")
+
+
+def test_an_instance_keeps_the_candidates_when_its_inferred_bounds_grow() -> None:
+    instance = small(alarm("s.armed", "    rings: int = 0\n"), False)[1]
+    candidate = Invariant("#0", (Truth(True),))
+    proof = with_lemmas(instance.proof, instance.sizes, (candidate,))
+    assert proof is not None
+    larger = with_capacities(proof, AMPLE)
+    assert larger.capacities != proof.capacities
+    assert larger.model.property("#0") == candidate
 
 
 def test_a_named_range_has_a_majority() -> None:
