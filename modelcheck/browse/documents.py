@@ -120,13 +120,22 @@ def _declaration(name: Span) -> tuple[int, int]:
     source = name.source
     first = name.line
     last = name.line
-    while first > 1 and source.line(first - 1).startswith("##"):
+    own = _indent(source.line(first))
+    while first > 1 and source.line(first - 1).lstrip().startswith("##"):
         first -= 1
     for number in range(last + 1, source.line_count + 1):
-        if source.line(number)[:1] not in ("", " ", ")"):
+        line = source.line(number)
+        if not line.strip():
+            continue
+        # An action of a process or a module ends at the next line that is indented no further.
+        if _indent(line) <= own and not line.lstrip().startswith(")"):
             break
-        last = number if source.line(number).strip() else last
+        last = number
     return first, last
+
+
+def _indent(line: str) -> int:
+    return len(line) - len(line.lstrip(" "))
 
 
 def _others(

@@ -168,10 +168,14 @@ class Graph:
 
     def false_conditions(self, move: Move) -> list[str]:
         """Quote the conjuncts of a move's `when` guards that are false."""
+        false = [each for each, truth in self._truths(move) if truth is False]
+        if any(guard.is_control for guard, _ in false):
+            # The other guards mean nothing while the process is at another action.
+            return [f"`at {move.action.name}`"]
         return [
             quoted(term.span) if term.span else "a guard"
-            for (guard, term), truth in self._truths(move)
-            if truth is False and not guard.limit
+            for guard, term in false
+            if not guard.limit
         ]
 
     def _truths(self, move: Move) -> Iterator[tuple[tuple[Any, Any], bool | None]]:

@@ -199,7 +199,9 @@ def _head(action: Action) -> Span | None:
     """Return the span from the action's name to its last guard."""
     head = action.span
     last = action.guards[-1].span if action.guards else None
-    return head.to(last) if head and last and last.source is head.source else head
+    # The guard of a whole process is written above its actions.
+    is_below = head and last and last.source is head.source and last.start > head.start
+    return head.to(last) if head and last and is_below else head
 
 
 def _flow(picture: Picture, places: list[Span]) -> Iterator[Label]:

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
+from modelcheck.browse.documents import _source_lines
 from modelcheck.browse.hints import hints
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.workspace import Workspace
@@ -157,6 +158,26 @@ def test_an_adapter_may_observe_a_process() -> None:
         modelcheck.drive("door.model", "small", Door, True, steps=200)
     [difference] = raised.value.result.failure.differences
     assert (difference.model, difference.system) == ("at open", "at shut (width=1)")
+
+
+class EagerDoor(Door):
+    """An adapter for `DOOR` that opens again while it is open."""
+
+    def open(self, width: int) -> None:
+        self.state = {"at shut": {"width": width}}
+
+
+def test_a_step_out_of_turn_is_explained_by_at() -> None:
+    Path("door.model").write_text(DOOR, "utf-8")
+    with pytest.raises(modelcheck.Mismatch) as raised:
+        modelcheck.drive("door.model", "small", EagerDoor, False, steps=200)
+    assert raised.value.result.failure.false_guard.endswith("is disabled by `at open`")
+
+
+def test_the_browser_shows_the_lines_of_one_action_of_a_process() -> None:
+    file = modelcheck.load("jobs.model")
+    take = file["small"].model.actions[0]
+    assert _source_lines(take, take.span.source)[0] == (6, 9)
 
 
 def test_an_editor_completes_the_actions_after_at() -> None:
