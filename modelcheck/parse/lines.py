@@ -185,7 +185,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
                 open_brackets > 0
                 or parts[-1].code[-1].text in LINE_GOES_ON_AFTER
                 or first.text in LINE_GOES_ON_BEFORE
-                or (first.text == "else" and _lacks_else(parts))
+                or (first.text in ("else", "elif") and _lacks_else(parts))
             )
         )
         if not goes_on:
@@ -203,8 +203,11 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
 
 
 def _lacks_else(parts: Sequence[PhysicalLine]) -> bool:
+    """Return true if the line has a `then` that no `else` or `elif` has followed yet."""
     words = [token.text for part in parts for token in part.code]
-    return words.count("then") > words.count("else")
+    # `elif` is not reserved. It can also begin a statement, or be the name of a field.
+    elifs = sum(word == "elif" and before != "." for before, word in pairwise(words))
+    return words.count("then") > words.count("else") + elifs
 
 
 def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[Line]) -> str:

@@ -455,7 +455,7 @@ class Quantified(Node):
 
 @frozen
 class If(Node):
-    """A conditional expression: `if a then b else c`."""
+    """A conditional expression: `if a then b else c`. An `elif` is an `If` in `otherwise`."""
 
     condition: Term
     then: Term

@@ -47,6 +47,10 @@ class TermMaker(Maker):
         """Build the node for `max x in S by key` or `min x in S by key`."""
         return t.Extreme(str(word), binder, key, span=span)
 
+    def else_term(self, span: Span, value: t.Term) -> t.Term:
+        """Return the last branch of a conditional expression; its span does not include `else`."""
+        return value
+
     def compare(self, span: Span, left: t.Term, operator: Token, right: t.Term) -> t.Compare:
         """Build the node for a comparison such as `a <= b`."""
         sign: Any = str(operator)

@@ -266,6 +266,8 @@ def missing_words(s: Situation) -> Diagnostic | None:
             help="add an operator between them, or start a new line",
         )
     accepted = {steps(s.before)} if s.accepted == STEPS else s.accepted
+    if accepted == {"elif", "else"}:  # a conditional expression needs `else` in any case
+        accepted = {"else"}
     words = [a for a in accepted if a.isidentifier()]
     if len(accepted) == 1 and len(words) == 1:
         return s.report(

@@ -262,11 +262,12 @@ class Elaborator(ElaborationContext):
             then, otherwise = self.as_bag(then), self.as_bag(otherwise)
         joined = join(then.type, otherwise.type)
         if joined is None:
+            keyword = "elif" if term.span.text.startswith("elif") else "if"
             self.collector.error(
                 "branches-differ",
                 f"`if` branches have different types: {describe(then.type)} and "
                 f"{describe(otherwise.type)}",
-                Span(term.span.source, term.span.start, term.span.start + len("if")),
+                Span(term.span.source, term.span.start, term.span.start + len(keyword)),
                 labels=(
                     Label(term.then.span, describe(then.type)),
                     Label(term.otherwise.span, describe(otherwise.type)),

@@ -87,8 +87,10 @@ def negation(operand: Expr) -> Expr:
 
 
 def choice(condition: Expr, then: Expr, otherwise: Expr) -> Expr:
-    """`if c then a else b`"""
-    text = f"if {condition.text} then {then.text} else {otherwise.text}"
+    """`if c then a else b`, with `elif` if `b` is a conditional expression too."""
+    is_chain = otherwise.text.startswith("if ")
+    rest = f"el{otherwise.text}" if is_chain else f"else {otherwise.text}"
+    text = f"if {condition.text} then {then.text} {rest}"
     low, high = min(then.low, otherwise.low), max(then.high, otherwise.high)
     return Expr(text, Level.OPEN, low, high)
 

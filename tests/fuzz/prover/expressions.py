@@ -411,7 +411,10 @@ def condition(scope: Scope, depth: int) -> str:
 
     def cases() -> str:
         test, inner = pattern(scope)
-        return f"(if {test} then {condition(inner, depth - 1)} else {condition(scope, depth - 1)})"
+        then, otherwise = condition(inner, depth - 1), condition(scope, depth - 1)
+        if otherwise.startswith("(if "):
+            return f"(if {test} then {then} el{otherwise.removeprefix('(')}"
+        return f"(if {test} then {then} else {otherwise})"
 
     def call() -> str:
         name, type_ = scope.pick(scope.tests)
