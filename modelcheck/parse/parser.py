@@ -213,6 +213,7 @@ _CLASSES: Final = {
     "BASIC": ("int", "bool"),
     "MODIFIER": ("volatile", "durable", "ghost", "proof"),
     "ONLY": ("only",),
+    "RULE": ("rule",),
     "LIMIT": ("limit",),
     "EXTREME": ("max", "min"),
     "MAPS": ("map",),

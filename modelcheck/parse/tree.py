@@ -299,6 +299,11 @@ class Parenthesized(MayBeRule):
 
 
 @frozen
+class RuleTest(MayBeRule):
+    """The condition `rule name`: it declares a named rule, and is true unless that is removed."""
+
+
+@frozen
 class Comprehension(Node):
     """A set comprehension: `{head | x in D where P, ...}`."""
 
@@ -501,6 +506,7 @@ Term: TypeAlias = (
     | SeqLiteral
     | TupleTerm
     | Parenthesized
+    | RuleTest
     | Comprehension
     | Get
     | Next

@@ -126,6 +126,10 @@ class TermMaker(Maker):
         """Build the node for a parenthesized expression that is a named rule."""
         return t.Parenthesized(inner, rule=rule, span=span)
 
+    def rule_test(self, span: Span, word: Token, rule: t.Identifier) -> t.RuleTest:
+        """Build the node for the condition `rule name`."""
+        return t.RuleTest(rule=rule, span=span)
+
     def tuple_term(self, span: Span, first: t.Term, rest: tuple[t.Term, ...]) -> t.TupleTerm:
         """Build the node for a tuple such as `(a, b)`."""
         return t.TupleTerm((first, *rest), span=span)

@@ -111,6 +111,11 @@ class Elaborator(ElaborationContext):
                 return self.within_64_bits(number, term.span)
             case tree.BoolLiteral(truth):
                 return core.Truth(truth, span=term.span)
+            case tree.RuleTest():
+                is_removed = self.leaves_out(term, scope.module)
+                if is_removed:
+                    self.record_removed(term, "false")
+                return core.Truth(not is_removed, span=term.span)
             case tree.NoneLiteral():
                 type_ = hint if isinstance(hint, Option) else Option(NOTHING)
                 return core.Absent(type=narrowed(type_, Option(NOTHING)), span=term.span)

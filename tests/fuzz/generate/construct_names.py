@@ -75,6 +75,7 @@ _RULES = {
     tree.When: "rule: guard",
     tree.Update: "rule: update",
     tree.Parenthesized: "rule: condition",
+    tree.RuleTest: "rule: tested",
     tree.Action: "rule: action",
 }
 

@@ -46,4 +46,6 @@ def _statement(d: Draft, line: str) -> str:
             return line
         if d.chance.roll(0.4):
             return f"{indent}{word} ({_name(d)}: {rest})"
+        if d.chance.roll(0.5):
+            return f"{indent}{word} rule {_name(d)} implies {rest}"
     return f"{indent}{_name(d)}: {text}"
