@@ -425,7 +425,7 @@ class Let(Typed):
     body: Term
 
 
-@frozen
+@frozen(cache_hash=True)
 class Function(Spanned):
     """A function defined with `let`. The bounds of its arguments and result are checked.
 

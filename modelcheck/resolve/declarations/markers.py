@@ -94,7 +94,7 @@ class Markers:
 
         A number without a named type is taken as a member of the only `each` group over a range.
         """
-        who = self.terms.term(written, scope)
+        who = self.terms.plain(written, scope)
         # A caller is identified by its type and value. Options and collections are rejected because
         # equal values of these can have different types.
         if isinstance(who.type, Option):

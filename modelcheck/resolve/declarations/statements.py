@@ -399,7 +399,7 @@ class Statements:
                 return self._lose_owners(
                     owners, None, owner.name, owner.span, span, module, written, condition_ghost
                 )
-        member = self.terms.term(owner, scope)
+        member = self.terms.plain(owner, scope)
         if isinstance(member.type, Nothing):
             return []
         found = member_variables(module, member.type, None)

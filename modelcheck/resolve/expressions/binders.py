@@ -70,7 +70,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
     """Elaborate the domain that a binder ranges over; return it and its element type."""
     match domain:
         case tree.InTerm(term):
-            collection = e.term(term, scope)
+            collection = e.plain(term, scope)
             type_ = collection.type
             if not isinstance(type_, Set | Bag | Seq | Nothing):
                 e.collector.error(

@@ -156,7 +156,7 @@ def _some_as_function(e: ElaborationContext, term: tree.Call) -> None:
 
 
 def _apply_builtin(e: ElaborationContext, name: str, term: tree.Call, scope: Scope) -> core.Term:
-    arguments = tuple(e.term(each, scope) for each in term.arguments)
+    arguments = tuple(e.plain(each, scope) for each in term.arguments)
     example = f"for example `{BUILTINS[name].example}`"
     counts = tuple(map(len, BUILTINS[name].takes))
     if len(arguments) not in counts:

@@ -233,7 +233,7 @@ def wrong_arguments(
 
 def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Term:
     """Elaborate a `with` expression, which copies a record and replaces some of its fields."""
-    subject = e.term(term.subject, scope)
+    subject = e.plain(term.subject, scope)
     type_ = subject.type
     if not isinstance(type_, Union):
         if not isinstance(type_, Nothing):

@@ -117,7 +117,7 @@ def is_sequence(e: ElaborationContext, term: core.Term, span: Span, what: str) -
 
 def slice_of(e: ElaborationContext, term: tree.Slice, scope: Scope) -> core.Term:
     """Elaborate a slice of a sequence between two positions, of which the last is optional."""
-    subject = e.term(term.subject, scope)
+    subject = e.plain(term.subject, scope)
     sliced = is_sequence(e, subject, term.subject.span, "cannot be sliced")
     low = e.number(term.low, scope)
     high = None if term.high is None else e.number(term.high, scope)
@@ -128,7 +128,7 @@ def slice_of(e: ElaborationContext, term: tree.Slice, scope: Scope) -> core.Term
 
 def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term:
     """Elaborate `x[i]`: a map lookup, a sequence element, or the multiplicity in a bag."""
-    subject = e.term(term.subject, scope)
+    subject = e.plain(term.subject, scope)
     type_ = subject.type
     match type_:
         case Map(key, value):
@@ -161,7 +161,7 @@ def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
     items = getattr(bare(term.collection), "items", ())
     shared = any(is_shared_form(each, scope.module) for each in items)
     hint = Set(e.term(term.element, scope).type) if shared else None
-    collection = e.term(term.collection, scope, hint)
+    collection = e.plain(term.collection, scope, hint)
     if not isinstance(collection.type, Set | Bag | Seq | Nothing):
         e.collector.error(
             "not-a-collection",
@@ -184,7 +184,7 @@ def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
 
 def subset(e: ElaborationContext, term: tree.Subset, scope: Scope) -> core.Term:
     """Elaborate a subset test, `a subset b`."""
-    left, right = e.operands(term.left, term.right, scope)
+    left, right = e.plain_operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
             e.collector.error(
@@ -206,7 +206,7 @@ def combine(
     scope: Scope,
 ) -> core.Term:
     """Elaborate the `union`, `minus` or `intersect` of two sets."""
-    left, right = e.operands(term.left, term.right, scope)
+    left, right = e.plain_operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
             e.collector.error(

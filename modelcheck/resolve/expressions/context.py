@@ -37,6 +37,7 @@ from modelcheck.model.values import is_finite
 from modelcheck.model.visit import dependence, read_in
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.mismatch import help_for_comparison, help_for_mismatch
+from modelcheck.resolve.expressions.narrowing import unwrapped
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.builtins import size_interval
 from modelcheck.resolve.symbols.intervals import is_number
@@ -160,9 +161,20 @@ class ElaborationContext(ABC):
         """Elaborate an expression and coerce it to `type_`, reporting a type mismatch."""
         return self.fit(self.term(term, scope, type_), type_, term.span)
 
+    def plain(self, term: tree.Term, scope: Scope, hint: Type | None = None) -> core.Term:
+        """Elaborate an expression where no option is allowed; unwrap one that cannot be `none`."""
+        return unwrapped(self.term(term, scope, hint), scope)
+
+    def plain_operands(
+        self, left: tree.Term, right: tree.Term, scope: Scope
+    ) -> tuple[core.Term, core.Term]:
+        """Elaborate two operands as `operands` does, for an operator that takes no options."""
+        first, second = self.operands(left, right, scope)
+        return unwrapped(first, scope), unwrapped(second, scope)
+
     def number(self, term: tree.Term, scope: Scope) -> core.Term:
         """Elaborate an expression that must be a number, and report an error if it is not."""
-        elaborated = self.term(term, scope)
+        elaborated = self.plain(term, scope)
         if is_number(elaborated.type) or isinstance(elaborated.type, Nothing):
             return elaborated
         self.collector.error(

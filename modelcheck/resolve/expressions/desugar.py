@@ -62,7 +62,7 @@ def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Ter
     written = bare(term.key)
     keys = list[core.Term]()
     for each in written.items if isinstance(written, tree.TupleTerm) else (written,):
-        key = e.term(each, inner)
+        key = e.plain(each, inner)
         numbers = numbers_of(key)
         if not numbers:
             is_ordered(e, key, each.span, term.which)

@@ -60,7 +60,7 @@ def binary(e: ElaborationContext, term: tree.Binary, scope: Scope) -> core.Term:
         case "+" | "-" | "*" | "div" | "mod":
             return _arithmetic(e, operator, term, scope)
         case "++":
-            left, right = e.operands(term.left, term.right, scope)
+            left, right = e.plain_operands(term.left, term.right, scope)
             what = "cannot be concatenated with `++`"
             if not is_sequence(e, left, term.left.span, what):
                 return e.wrong(term.span)
@@ -87,9 +87,9 @@ def _arithmetic(
     scope: Scope,
 ) -> core.Term:
     # Elaborate both sides first, then report only the first operand of a wrong type.
-    left = e.term(term.left, scope)
+    left = e.plain(term.left, scope)
     divides = operator in ("div", "mod")
-    right = _constant(e, term.right, scope) if divides else e.term(term.right, scope)
+    right = _constant(e, term.right, scope) if divides else e.plain(term.right, scope)
     if not _is_operand(e, left, term.left.span, operator, scope):
         return e.wrong(term.span)
     if not _is_operand(e, right, term.right.span, operator, scope):
@@ -211,7 +211,7 @@ def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Ter
             return e.wrong(term.span)
         equal = core.Equal(*pair, span=term.span)
         return core.Not(equal, span=term.span) if operator == "!=" else equal
-    first, second = e.term(term.left, scope), e.term(term.right, scope)
+    first, second = e.plain(term.left, scope), e.plain(term.right, scope)
     if isinstance(first.type, Union) and agree(first.type, second.type) and numbers_of(first):
         return core.Compare(operator, numbers_of(first), numbers_of(second), span=term.span)
     if not is_ordered(e, first, term.left.span, operator):
@@ -301,8 +301,8 @@ def _compare_tuples(
             equals.append(core.Equal(*pair, span=a.span))
         whole = core.And(tuple(equals), span=term.span)
         return core.Not(whole, span=term.span) if operator == "!=" else whole
-    firsts = tuple(e.term(each, scope) for each in left.items)
-    seconds = tuple(e.term(each, scope) for each in right.items)
+    firsts = tuple(e.plain(each, scope) for each in left.items)
+    seconds = tuple(e.plain(each, scope) for each in right.items)
     for a, b, first, second in zip(left.items, right.items, firsts, seconds, strict=True):
         if not is_ordered(e, first, a.span, operator):
             return e.wrong(term.span)

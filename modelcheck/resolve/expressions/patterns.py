@@ -19,7 +19,7 @@ from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Option, Range, 
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.builtins import literal, size_interval
 from modelcheck.resolve.symbols.intervals import is_number
-from modelcheck.resolve.symbols.scope import Condition
+from modelcheck.resolve.symbols.scope import PRESENT, Condition
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Span
@@ -65,6 +65,8 @@ def match_pattern(
         if isinstance(union, Union):
             every = frozenset(range(len(union.forms)))
             excluded[term.subject] = every - {term.form}
+    if isinstance(term, core.Not) and isinstance(term.operand, core.IsPresent):
+        excluded[subject] = PRESENT  # the pattern is `none`
     lets = tuple((name, value) for name, value, _ in matched.lets)
     return Condition(term, lets, matched.facts, excluded), matched.lets
 
@@ -112,6 +114,8 @@ class _Matcher:
         if self.matched.tests:
             self.matched.refutable += 1
         self.matched.tests.append(term)
+        if isinstance(term, core.IsPresent):
+            self.matched.facts[term.option] = PRESENT
 
     def bind(self, name: str, subject: core.Term, span: Span) -> None:
         """Bind a pattern variable to the matched value; report a name that is bound twice."""

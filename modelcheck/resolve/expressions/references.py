@@ -258,7 +258,7 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
             if scope.module.find_lower(qualified):
                 return lower_word(e, tree.Name(qualified, span=term.span), scope)
             return _group_variable(e, entity, term, scope)
-    subject = e.term(term.subject, scope)
+    subject = e.plain(term.subject, scope)
     type_ = subject.type
     if isinstance(type_, Nothing):
         return e.wrong(term.span)

@@ -36,13 +36,14 @@ from modelcheck.resolve.expressions.containers import (
 )
 from modelcheck.resolve.expressions.context import ElaborationContext, bare, is_literal
 from modelcheck.resolve.expressions.desugar import bound_by_both, extreme, seq_comprehension
+from modelcheck.resolve.expressions.narrowing import unwrapped_for, with_option_facts
 from modelcheck.resolve.expressions.operators import binary, compare, negative
 from modelcheck.resolve.expressions.patterns import match_pattern
 from modelcheck.resolve.expressions.processes import at
 from modelcheck.resolve.expressions.references import get, lower_word, next_state
 from modelcheck.resolve.symbols.intervals import narrowed
 from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
-from modelcheck.resolve.symbols.scope import Condition, Scope, both, either, wrap
+from modelcheck.resolve.symbols.scope import Condition, Scope, both, either, outside, wrap
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
@@ -69,7 +70,8 @@ class Elaborator(ElaborationContext):
             case tree.Not(operand):
                 inside = self.condition(operand, scope)
                 negation = core.Not(inside.term, span=term.span)
-                return Condition(negation, (), inside.when_false, inside.when_true)
+                when_false = outside(inside.lets, inside.when_true)
+                return Condition(negation, (), inside.when_false, when_false)
             case tree.Implies(left, right):
                 premise = self.condition(left, scope)
                 conclusion = self.condition(right, self.after(premise, scope, left.span))
@@ -80,7 +82,7 @@ class Elaborator(ElaborationContext):
             case tree.At():
                 return at(self, term, scope)
             case _:
-                elaborated = self.term(term, scope)
+                elaborated = self.plain(term, scope)
                 if not isinstance(elaborated.type, Bool | Nothing):
                     self.collector.error(
                         "not-a-condition",
@@ -89,14 +91,17 @@ class Elaborator(ElaborationContext):
                         help=("write an explicit test: `x == y`, `x is Variant`, `x in S`",),
                     )
                     elaborated = self.wrong(term.span)
-                return Condition(elaborated)
+                return with_option_facts(elaborated)
 
     def term(self, term: tree.Term, scope: Scope, hint: Type | None = None) -> core.Term:
         """Type-check an expression and build its typed form.
 
         `hint` is the expected type. It gives literals such as `{}` and `none` a type, and is not
-        enforced.
+        enforced. It also unwraps an option that is known not to be `none`.
         """
+        return unwrapped_for(hint, self._term(term, scope, hint), scope)
+
+    def _term(self, term: tree.Term, scope: Scope, hint: Type | None) -> core.Term:
         match term:
             case tree.Parenthesized(inner):
                 return (
@@ -202,10 +207,11 @@ class Elaborator(ElaborationContext):
         first = left.term.operands if isinstance(left.term, core.Or) else (left.term,)
         disjunction = core.Or((*first, right.term), span=term.span)
         lets = bound_by_both(left, right)
+        hidden = tuple(each for each in left.lets + right.lets if each[0] not in dict(lets))
         return Condition(
             disjunction,
             lets,
-            either(left.when_true, right.when_true),
+            outside(hidden, either(left.when_true, right.when_true)),
             both(left.when_false, right.when_false),
             tuple(each for each in left.places + right.places if each.text in dict(lets)),
         )
@@ -263,6 +269,8 @@ class Elaborator(ElaborationContext):
         otherwise = self.term(term.otherwise, otherwise_scope, hint or then.type)
         if is_literal(term.then) and hint is None:
             then = self.term(term.then, then_scope, otherwise.type)
+        if hint is None:  # `if x != none then x else 0` is a number
+            then = unwrapped_for(otherwise.type, then, then_scope)
         if {type(then.type), type(otherwise.type)} == {Set, Bag}:
             then, otherwise = self.as_bag(then), self.as_bag(otherwise)
         joined = join(then.type, otherwise.type)

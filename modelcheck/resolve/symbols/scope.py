@@ -8,13 +8,20 @@ from typing import Literal, TypeAlias
 from attrs import evolve, field
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.terms import Let, Term
+from modelcheck.model.terms import Let, Name, Term
 from modelcheck.model.types import Type
+from modelcheck.model.visit import walk
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.source import Span
 
 Facts: TypeAlias = Mapping[Term, frozenset[int]]
-"""For each expression of a union type, the indices of the variants that it may have here."""
+"""For each expression of a union type, the indices of the variants that it may have here.
+
+An option has an entry, `PRESENT`, only if it is known not to be `none`.
+"""
+
+PRESENT = frozenset({1})
+"""The fact that an option has a value."""
 
 Lets: TypeAlias = tuple[tuple[str, Term], ...]
 """Names bound by matching, with the matched parts, in order; later ones may use earlier ones."""
@@ -103,6 +110,19 @@ def both(left: Facts, right: Facts) -> Facts:
 def either(left: Facts, right: Facts) -> Facts:
     """Combine two sets of variant facts of which at least one holds, by uniting the variants."""
     return {term: left[term] | right[term] for term in left if term in right}
+
+
+def outside(lets: Lets, facts: Facts) -> Facts:
+    """Drop the facts that mention a name in `lets`, for use where these names are out of scope.
+
+    Such a name may be bound again, to another value.
+    """
+    names = dict(lets)
+    return {
+        term: forms
+        for term, forms in facts.items()
+        if not any(isinstance(e, Name) and e.name in names for e in walk(term, called=False))
+    }
 
 
 @frozen

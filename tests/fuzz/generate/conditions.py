@@ -61,6 +61,7 @@ def condition(t: Terms, scope: Scope, depth: int) -> Condition:
             "implies": (1.5, lambda: _implies(t, scope, depth)),
             "forall": (1.5, lambda: _quantified(t, "forall", scope, depth)),
             "exists": (1.5, lambda: _quantified(t, "exists", scope, depth)),
+            "narrowed option": (1.5, lambda: _narrowed(t, scope, depth)),
             "is not": (1.0, lambda: _is_not(t, scope)),
             "tuples": (0.8, lambda: _tuples(t, scope, depth)),
             "records ordered": (0.8, lambda: _records(t, scope, depth)),
@@ -146,6 +147,27 @@ def _either(t: Terms, scope: Scope, depth: int) -> Condition:
     either = disjunction(conjunction(left.expr, t.test(left.then, 0)), right.expr)
     last = t.condition(then, 0)
     return Condition(conjunction(either, last.expr), last.then, scope)
+
+
+def _narrowed(t: Terms, scope: Scope, depth: int) -> Condition:
+    """A test of an option, and a use of it that needs its value."""
+    option = _one(t, scope, Opt)
+    assert isinstance(option.kind, Opt)
+    item, x = option.kind.item, option.text
+    if isinstance(item, Num):
+        use = compare(t.chance.pick(_ORDER), Expr(x), t.number(scope, depth - 1))
+    elif isinstance(item, Data) and len(item.forms) == 1 and not item.is_enum:
+        field, kind = t.chance.pick(item.forms[0].fields)
+        use = compare("==", Expr(f"{x}.{field}"), t.value(kind, scope, depth - 1))
+    elif isinstance(item, Sort):
+        use = compare("in", Expr(x), Expr(item.ref))
+    else:
+        raise Stuck
+    if t.chance.roll(0.5):
+        test = t.chance.pick(["!= none", "is some(_)", "is not none"])
+        return _plain(conjunction(Expr(f"{x} {test}", Level.COMPARE), use), scope)
+    test = t.chance.pick(["== none", "is none", "is not some(_)"])
+    return _plain(disjunction(Expr(f"{x} {test}", Level.COMPARE), use), scope)
 
 
 def _is_not(t: Terms, scope: Scope) -> Condition:

@@ -357,6 +357,10 @@ def pattern(scope: Scope) -> tuple[str, Scope]:
     text, type_ = named(scope, has_variants)
     if isinstance(type_, Option):
         name, inner = scope.binding(type_.item)
+        if isinstance(type_.item, Number) and name.endswith(tuple("02468")):
+            # Half of the optional numbers are narrowed. Adding 0 makes each use a plain number.
+            narrowed = Typed(f"({text} + 0)", type_.item)
+            return f"{text} != none", evolve(scope, bound=(*scope.bound, narrowed))
         return f"{text} is some({name})", inner
     assert isinstance(type_, Union)
     variant = scope.pick(type_.variants)

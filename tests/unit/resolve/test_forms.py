@@ -73,6 +73,7 @@ def test_an_option_of_a_union_is_matched_by_form_at_once() -> None:
     base = ELECTION.replace("holder: Node? = none", "holder: Node? = none\n    last: Role? = none")
     assert ids(invariant("service.last is Elected(t) implies t <= MAX", base)) == []
     assert ids(invariant("service.last is some(Elected(t)) implies t <= MAX", base)) == []
-    assert ids(invariant("service.last is Elected implies service.last.term <= MAX", base)) == [
+    assert ids(invariant("service.last is Elected implies service.last.term <= MAX", base)) == []
+    assert ids(invariant("service.last is Elected or service.last.term <= MAX", base)) == [
         "field-of-option"
     ]
