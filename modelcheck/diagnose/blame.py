@@ -255,10 +255,11 @@ def _whole(term: Term) -> Term:
     """Return the expression that the source text at `term`'s span denotes.
 
     A pattern is translated into tests on fields of its subject, which all have the subject's span.
+    The position of a value of an ordered enum is a `Let` with the span of that value.
     """
     while True:
         match term:
-            case Get(inner) | Item(inner) if inner.span == term.span:
+            case Get(inner) | Item(inner) | Let(_, inner) if inner.span == term.span:
                 term = inner
             case _:
                 return term

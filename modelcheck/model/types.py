@@ -114,10 +114,13 @@ class Union:
     """A tagged union type. A record has one variant; an enum has only variants without fields.
 
     Two unions are equal if their variants are. The name is only for display.
+
+    ordered  whether the file may compare values of this enum with `<`; only the resolver reads it
     """
 
     name: str = field(eq=False)
     forms: tuple[Form, ...]
+    ordered: bool = field(default=False, eq=False, repr=False, kw_only=True)
 
     @property
     def is_enum(self) -> bool:
@@ -201,7 +204,9 @@ Type: TypeAlias = Bool | Int | Range | Sort | Union | Option | Set | Bag | Seq |
 
 
 def identity(type_: Type) -> object:
-    """Return a comparison key for a type that also tells differently named ranges apart."""
+    """Return a comparison key for a type that includes a range's name and an enum's order."""
+    if isinstance(type_, Union):
+        return type_, type_.ordered
     return type_, type_.declared if isinstance(type_, Int | Range) else None
 
 

@@ -712,10 +712,13 @@ class Union(Declaration):
     """A declaration of a union type: `type T = A | B(x: X)`, `type T = A(x: X)`.
 
     The record `type T(x: X)` is a union whose only variant is also named `T`.
+
+    ordered  true for an ordered enum, `type T = A < B`
     """
 
     name: Identifier
     forms: tuple[Form, ...]
+    ordered: bool = False
 
 
 @frozen

@@ -69,6 +69,10 @@ class BehaviourMaker(TermMaker):
         """Build the node for the declaration of a union type."""
         return t.Union(name, forms, doc=self._doc(span), span=span)
 
+    def ordered_enum(self, span: Span, name: t.Identifier, *forms: t.Form) -> t.Union:
+        """Build the node for `type T = A < B < C`."""
+        return t.Union(name, forms, True, doc=self._doc(span), span=span)
+
     def record(
         self, span: Span, name: t.Identifier, fields: tuple[t.FieldDeclaration, ...]
     ) -> t.Union:

@@ -28,6 +28,7 @@ from modelcheck.resolve.expressions.constructors import (
 from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.builtins import element_type, number_of_values, size_interval
+from modelcheck.resolve.symbols.ordered_enums import is_ordered_enum, variants_between
 from modelcheck.resolve.symbols.scope import Bound, Lets, Scope
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
@@ -85,7 +86,14 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
                 type_ = NOTHING
             return core.Values(collection, span=domain.span), element_type(type_)
         case tree.InRange(low, high):
-            lowest, highest = e.number(low, scope), e.number(high, scope)
+            lowest, highest = e.plain_operands(low, high, scope)
+            if is_ordered_enum(lowest.type):
+                highest = e.fit(highest, lowest.type, high.span)
+                if isinstance(highest.type, Nothing):
+                    return core.Values(highest, span=domain.span), NOTHING
+                variants = variants_between(lowest, highest, domain.span)
+                return core.Values(variants, span=domain.span), lowest.type
+            lowest, highest = e.as_number(lowest, low.span), e.as_number(highest, high.span)
             return (
                 core.Interval(lowest, highest, span=domain.span),
                 _interval_type(e, lowest.type, highest.type, domain.span, may_be_wide(e, scope)),

@@ -174,16 +174,19 @@ class ElaborationContext(ABC):
 
     def number(self, term: tree.Term, scope: Scope) -> core.Term:
         """Elaborate an expression that must be a number, and report an error if it is not."""
-        elaborated = self.plain(term, scope)
-        if is_number(elaborated.type) or isinstance(elaborated.type, Nothing):
-            return elaborated
+        return self.as_number(self.plain(term, scope), term.span)
+
+    def as_number(self, term: core.Term, span: Span) -> core.Term:
+        """Return an expression if it is a number; otherwise report an error at `span`."""
+        if is_number(term.type) or isinstance(term.type, Nothing):
+            return term
         self.collector.error(
             "not-a-number",
-            f"expected a number, found {describe(elaborated.type)}",
-            term.span,
+            f"expected a number, found {describe(term.type)}",
+            span,
             help=("to get a number from a collection, use `size`, `len`, `count` or `sum`",),
         )
-        return self.wrong(term.span)
+        return self.wrong(span)
 
     def conjunction(
         self, lines: Sequence[tree.Term], scope: Scope

@@ -27,6 +27,7 @@ from modelcheck.resolve.expressions.equated import match_meant
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import BoundType
+from modelcheck.resolve.symbols.ordered_enums import is_ordered_enum, position_of
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
@@ -211,8 +212,8 @@ def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Ter
             return e.wrong(term.span)
         equal = core.Equal(*pair, span=term.span)
         return core.Not(equal, span=term.span) if operator == "!=" else equal
-    first, second = e.plain(term.left, scope), e.plain(term.right, scope)
-    if isinstance(first.type, Union) and agree(first.type, second.type) and numbers_of(first):
+    first, second = e.plain_operands(term.left, term.right, scope)
+    if _have_one_order(first, second):
         return core.Compare(operator, numbers_of(first), numbers_of(second), span=term.span)
     if not is_ordered(e, first, term.left.span, operator):
         return e.wrong(term.span)
@@ -223,11 +224,21 @@ def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Ter
     return core.Compare(operator, (first,), (second,), span=term.span)
 
 
+def _have_one_order(first: core.Term, second: core.Term) -> bool:
+    """Return true if two expressions are records or enums of the same type, which is ordered."""
+    if not isinstance(first.type, Union) or not agree(first.type, second.type):
+        return False
+    return bool(numbers_of(first) and numbers_of(second))
+
+
 def numbers_of(term: core.Term) -> tuple[core.Term, ...]:
     """Return the numbers by which a value is ordered lexicographically; () if it has no order.
 
-    These are the value itself for a number, and the fields, recursively, for a record.
+    These are the value itself for a number, its position for an ordered enum, and the fields,
+    recursively, for a record.
     """
+    if is_ordered_enum(term.type):
+        return (position_of(term),)
     match term.type:
         case Union(_, (form,)):
             fields = (core.Get(term, f.name, type=f.type, span=term.span) for f in form.fields)
@@ -267,11 +278,14 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
             help=("unwrap the value first with `v is some(x)`, and compare `x`",),
         )
     else:
+        help_ = "only numbers, ordered enums, and tuples or records of these, are ordered"
+        if is_ordered_enum(type_):
+            help_ = f"compare it with another value of {describe(type_)}"
+        elif isinstance(type_, Union) and type_.is_enum and len(type_.forms) > 1:
+            variants = " < ".join(form.name for form in type_.forms)
+            help_ = f"to order the enum, declare it with `<`: `type {type_.name} = {variants}`"
         e.collector.error(
-            "not-ordered",
-            f"cannot apply `{operator}` to {describe(type_)}",
-            span,
-            help=("only numbers, and tuples or records of numbers, are ordered",),
+            "not-ordered", f"cannot apply `{operator}` to {describe(type_)}", span, help=(help_,)
         )
     return False
 
@@ -301,9 +315,13 @@ def _compare_tuples(
             equals.append(core.Equal(*pair, span=a.span))
         whole = core.And(tuple(equals), span=term.span)
         return core.Not(whole, span=term.span) if operator == "!=" else whole
-    firsts = tuple(e.plain(each, scope) for each in left.items)
-    seconds = tuple(e.plain(each, scope) for each in right.items)
-    for a, b, first, second in zip(left.items, right.items, firsts, seconds, strict=True):
+    firsts: tuple[core.Term, ...] = ()
+    seconds: tuple[core.Term, ...] = ()
+    for a, b in zip(left.items, right.items, strict=True):
+        first, second = e.plain_operands(a, b, scope)
+        if is_ordered_enum(first.type) and _have_one_order(first, second):
+            first, second = position_of(first), position_of(second)
+        firsts, seconds = (*firsts, first), (*seconds, second)
         if not is_ordered(e, first, a.span, operator):
             return e.wrong(term.span)
         if not is_ordered(e, second, b.span, operator):

@@ -28,6 +28,12 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.resolve.symbols.intervals import HIGHEST, is_number, larger, smaller
+from modelcheck.resolve.symbols.ordered_enums import (
+    is_ordered_enum,
+    position_of,
+    positions_in,
+    variant_at,
+)
 from modelcheck.source import Span
 
 
@@ -117,10 +123,13 @@ class Builtin:
             if not _KINDS[kind](each.type):
                 unnamed = kind == _VOTERS and is_number(element_type(each.type))
                 return Unfit(position, kind, _NAME_THE_RANGE if unnamed else "")
+        if kinds == (_ORDERED, _ORDERED) and not agree(arguments[0].type, arguments[1].type):
+            return Unfit(1, "two values of the same type")
         return self.build(span, *arguments)
 
 
 _NUMBER = "a number"
+_ORDERED = "a number, or a value of an ordered enum"
 _SEQUENCE = "a sequence"
 _COLLECTION = "a set, a bag or a sequence"
 _NUMBERS = "a set of numbers, or two numbers"
@@ -129,9 +138,12 @@ _NAME_THE_RANGE = "build the set from that type: `{d | d in Disk where ...}`"
 
 _KINDS: dict[str, Callable[[Type], bool]] = {
     _NUMBER: is_number,
+    _ORDERED: lambda t: is_number(t) or is_ordered_enum(t),
     _SEQUENCE: lambda t: isinstance(t, Seq),
     _COLLECTION: lambda t: isinstance(t, Set | Bag | Seq),
-    _NUMBERS: lambda t: isinstance(t, Set | Bag | Seq) and agree(t.element, INT),
+    _NUMBERS: lambda t: (
+        isinstance(t, Set | Bag | Seq) and (agree(t.element, INT) or is_ordered_enum(t.element))
+    ),
     _VOTERS: lambda t: isinstance(t, Set) and counted_against(t.element) is not None,
 }
 
@@ -141,6 +153,10 @@ def _size(span: Span, of: core.Term) -> core.Term:
 
 
 def _extreme(which: Literal["min", "max"], span: Span, *of: core.Term) -> core.Term:
+    if is_ordered_enum(enum := of[0].type):
+        return variant_at(_extreme(which, span, *map(position_of, of)), enum, span)
+    if is_ordered_enum(enum := element_type(of[0].type)):
+        return variant_at(_extreme(which, span, positions_in(of[0], enum)), enum, span)
     if len(of) == 1:
         return core.Extreme(which, *of, type=element_type(of[0].type), span=span)
     bounds = (smaller if which == "min" else larger)(of[0].type, of[1].type)
@@ -168,8 +184,8 @@ BUILTINS = {
     "empty": Builtin(
         "empty(network.writes)", [(_COLLECTION,)], lambda at, c: core.IsEmpty(c, span=at)
     ),
-    "min": Builtin("min(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "min")),
-    "max": Builtin("max(a, b)", [(_NUMBERS,), (_NUMBER, _NUMBER)], partial(_extreme, "max")),
+    "min": Builtin("min(a, b)", [(_NUMBERS,), (_ORDERED, _ORDERED)], partial(_extreme, "min")),
+    "max": Builtin("max(a, b)", [(_NUMBERS,), (_ORDERED, _ORDERED)], partial(_extreme, "max")),
     "first": Builtin("first(n.log)", [(_SEQUENCE,)], partial(_end, "first")),
     "last": Builtin("last(n.log)", [(_SEQUENCE,)], partial(_end, "last")),
     "rest": Builtin("rest(n.log)", [(_SEQUENCE,)], _rest),

@@ -352,9 +352,8 @@ class TypeTable:
                     return evolve(type_, declared=DeclaredRange(entity.name, type_))
                 return type_
             case tree.Union():
-                return Union(
-                    entity.name, tuple(self._form(form, entity) for form in declaration.forms)
-                )
+                forms = tuple(self._form(form, entity) for form in declaration.forms)
+                return Union(entity.name, forms, ordered=declaration.ordered)
             case _:
                 assert_never(declaration)
 

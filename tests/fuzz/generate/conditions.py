@@ -62,6 +62,7 @@ def condition(t: Terms, scope: Scope, depth: int) -> Condition:
             "forall": (1.5, lambda: _quantified(t, "forall", scope, depth)),
             "exists": (1.5, lambda: _quantified(t, "exists", scope, depth)),
             "narrowed option": (1.5, lambda: _narrowed(t, scope, depth)),
+            "ordered enum": (1.5, lambda: _enums(t, scope)),
             "is not": (1.0, lambda: _is_not(t, scope)),
             "tuples": (0.8, lambda: _tuples(t, scope, depth)),
             "records ordered": (0.8, lambda: _records(t, scope, depth)),
@@ -120,6 +121,24 @@ def _records(t: Terms, scope: Scope, depth: int) -> Condition:
     kind = t.chance.pick([k for k in t.world.kinds if isinstance(k, Data) and is_ordered(k)])
     left, right = (t.value(kind, scope, depth - 1) for _ in range(2))
     return _plain(compare(t.chance.pick(_ORDER), left, right), scope)
+
+
+def _enums(t: Terms, scope: Scope) -> Condition:
+    """A use of the order of an enum."""
+    reads = [r for r in t.world.reads(scope) if isinstance(r.kind, Data) and r.kind.ordered]
+    found = t.chance.pick_by(telling, reads)
+    assert isinstance(found.kind, Data)
+    left, name = t.as_term(found, scope), t.world.local(found.kind, scope)
+    right = t.chance.pick([r for r in reads if r.kind == found.kind]).text
+    variant = t.chance.pick(found.kind.forms).name
+    which, order = t.chance.pick(["min", "max"]), t.chance.pick(_ORDER)
+    texts = [
+        f"{left.text} {order} {variant}",
+        f"{which}({left.text}, {right}) {order} {variant}",
+        f"{which}({{{left.text}, {right}}}) {order} {variant}",
+        f"(exists {name} in {left.text}..{variant}: {name} {order} {right})",
+    ]
+    return _plain(Expr(t.chance.pick(texts), Level.COMPARE), scope)
 
 
 # --- patterns ----------------------------------------------------------------------

@@ -124,7 +124,7 @@ def _declaration(node: Any) -> Iterator[str]:
             if len(forms) == 1:
                 yield "type: record"
             elif all(not form.fields for form in forms):
-                yield "type: enum"
+                yield "type: ordered enum" if node.ordered else "type: enum"
             else:
                 yield "type: union"
         case tree.RangeType(_, high) if not isinstance(high, tree.IntLiteral):
@@ -299,6 +299,7 @@ ALL: tuple[str, ...] = (
     "param", "axis", "default of a parameter", "several parameters of one type",
     "param: bool", "param: int", "param: other types",
     "type: alias", "type: record", "type: enum", "type: union", "type: range up to a parameter",
+    "type: ordered enum",
     "type: option", "type: set", "type: set up to", "map of maps", "options as elements",
     "let", "let with parameters", "let with a type", "let applied",
     "group: single", "group: each", "group: channel", "volatile", "ghost",

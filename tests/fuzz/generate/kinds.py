@@ -51,6 +51,7 @@ class Data:
 
     ref: str
     forms: tuple[Form, ...]
+    ordered: bool = False
 
     @property
     def is_enum(self) -> bool:

@@ -111,7 +111,9 @@ def _enum(d: Draft) -> None:
     kind = Data(
         d.world.new_upper([name]), tuple(Form(d.world.new_upper([f])) for f in forms[:count])
     )
-    _declared(d, kind, [f"type {kind.ref} = {' | '.join(f.name for f in kind.forms)}"])
+    kind = evolve(kind, ordered=d.chance.roll(0.5))
+    between = " < " if kind.ordered else " | "
+    _declared(d, kind, [f"type {kind.ref} = {between.join(f.name for f in kind.forms)}"])
 
 
 def _record(d: Draft) -> None:

@@ -395,7 +395,10 @@ def condition(scope: Scope, depth: int) -> str:
     def equality() -> str:
         text, type_ = named(scope, lambda each: each != BOOL)
         other = other_than(text, lambda: value(scope, type_, depth - 1))
-        return f"({text} {scope.pick(('==', '!='))} {other})"
+        operator = scope.pick(("==", "!="))
+        if type_ == KIND and operator == "!=":  # the ordered enum
+            return f"(min({text}, {other}) < max({{{other}, Left}}))"
+        return f"({text} {operator} {other})"
 
     def about_collection() -> str:
         text, type_ = _collection(scope, depth - 1, "set", "bag", "seq")

@@ -103,7 +103,8 @@ def declaration(type_: Type) -> str:
         case Union(name, (record,)):
             return f"type {_variant(record)}"
         case Union(name, variants):
-            return f"type {name} = {' | '.join(map(_variant, variants))}"
+            between = " < " if type_ == KIND else " | "
+            return f"type {name} = {between.join(map(_variant, variants))}"
         case Collection(name, kind, element, capacity):
             bound = "" if capacity is None else f" up to {capacity}"
             return f"type {name} = {kind} of {element.name}{bound}"
