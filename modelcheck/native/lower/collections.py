@@ -34,6 +34,7 @@ from modelcheck.native.lower.parts import (
     bit_count,
     bits_value,
     copy_elements,
+    each_rank,
     element_at,
     length_of,
     list_of,
@@ -162,6 +163,20 @@ def as_bag(c: Context, members: Value) -> Value:
     to = Bag(type_.element, most_of(type_))
     base, count = empty_list(c, to)
     each_element(c, members, partial(_append, c, base, count, to))
+    return finish_list(c, base, count, to)
+
+
+def elements_at(c: Context, elements: Value, positions: Value, to: Set) -> Value:
+    """Emit the set of some elements of a sorted list without duplicates.
+
+    positions  a bit set of indexes into the list, from 0
+    """
+    if is_bit_set(to):
+        words = new_buffer(c, to)
+        each_rank(c, positions, lambda i: set_bit(c, words, rank_of(c, element_at(c, elements, i))))
+        return bits_value(c, words, to)
+    base, count = empty_list(c, to)
+    each_rank(c, positions, lambda i: _append(c, base, count, to, element_at(c, elements, i)))
     return finish_list(c, base, count, to)
 
 

@@ -14,10 +14,10 @@ from modelcheck.model.terms import Binder, Domain, Interval, Subsets, Term, Univ
 from modelcheck.model.types import INT, Bag, Range, Seq, Set, Type
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.ir import Operand, signed
-from modelcheck.native.layout import Unsupported, capacity, is_bit_set, is_dense, is_small
+from modelcheck.native.layout import WORD, Unsupported, capacity, is_bit_set, is_dense, is_small
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.code_size import most_values
-from modelcheck.native.lower.collections import bit_at
+from modelcheck.native.lower.collections import as_bag, bit_at, elements_at, most_of
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.enumeration import looked_up, unrank
 from modelcheck.native.lower.parts import each_rank, element_at, length_of
@@ -253,7 +253,8 @@ def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight
     type_ = whole.type
     assert isinstance(type_, Set)
     if not (is_bit_set(type_) and is_small(type_)):
-        raise Unsupported("the subsets of a set with this many possible elements")
+        _each_subset_by_position(c, whole, body)
+        return
     assert isinstance(whole, Word)
     to = Set(type_.element)
     count = cardinality(type_.element)
@@ -267,6 +268,27 @@ def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight
                 f.when(inside, lambda code=code: body(Word(to, code)))  # type: ignore[misc]
             return
     _loop_over_subsets(c, whole.operand, to, body)
+
+
+def _each_subset_by_position(c: Context, whole: Value, body: Callable[[Value], None]) -> None:
+    """Emit a loop over the subsets of a set that has few elements of a type with many values.
+
+    It enumerates the subsets of the elements' positions. The elements are sorted, so the subsets
+    are in canonical order too.
+    """
+    f = c.f
+    type_ = whole.type
+    assert isinstance(type_, Set)
+    most = most_of(type_)
+    if most >= WORD:
+        raise Unsupported("the subsets of a set with this many possible elements")
+    elements = as_bag(c, whole)
+    positions = f.sub(f.shl(1, length_of(c, elements)), 1)
+
+    def one(chosen: Value) -> None:
+        body(elements_at(c, elements, chosen, type_))
+
+    _loop_over_subsets(c, positions, Set(Range(0, max(0, most - 1))), one)
 
 
 def _loop_over_subsets(c: Context, whole: Operand, to: Set, body: Callable[[Value], None]) -> None:

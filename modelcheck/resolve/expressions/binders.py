@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
+from attrs import evolve
+
 from modelcheck.model import terms as core
 from modelcheck.model.types import (
     BOOL,
@@ -135,17 +137,37 @@ def _subsets(
     e: ElaborationContext, domain: tree.InSubsets, scope: Scope
 ) -> tuple[core.Domain, Type]:
     of, element = domain_of(e, domain.of, scope)
-    count = number_of_values(element)
-    if count is not None and count > LARGEST_SUBSET_BASE:
+    whole = _as_set(of, element)
+    values = number_of_values(element)
+    if values is None or values <= LARGEST_SUBSET_BASE:
+        return core.Subsets(whole, span=domain.span), Set(element)
+    if not e.closed and isinstance(of, core.Values) and not isinstance(of.term, core.Universe):
+        # The capacity may be a parameter, or be inferred. Each check decides.
+        return core.Subsets(whole, span=domain.span), Set(element)
+    most = _most_elements(e, whole)
+    count = values if most is None else min(values, most)
+    if count > LARGEST_SUBSET_BASE:
         e.collector.error(
             "too-many-subsets",
             f"too many subsets: the set has up to {big(count)} elements",
             domain.of.span,
             notes=(f"`subset of` supports sets of at most {LARGEST_SUBSET_BASE} elements",),
-            help=("choose one element at a time, or make the set smaller in the check",),
+            help=("choose one element at a time, or give the set a smaller capacity (`up to`)",),
         )
         return core.Subsets(e.wrong(domain.span), span=domain.span), NOTHING
-    return core.Subsets(_as_set(of, element), span=domain.span), Set(element)
+    # The capacity lets the native engine store these sets as short lists.
+    type_ = Set(element, count)
+    if isinstance(whole, core.Collect):
+        whole = evolve(whole, type=type_)
+    return core.Subsets(whole, span=domain.span), type_
+
+
+def _most_elements(e: ElaborationContext, whole: core.Term) -> int | None:
+    """Return an upper bound on the size of a set expression; None if it is unknown."""
+    if isinstance(whole, core.Collect):
+        return _choices(e, whole.binders)
+    sizes = size_interval(whole)
+    return sizes.high if isinstance(sizes, Range) else None
 
 
 def _as_set(domain: core.Domain, element: Type) -> core.Term:
@@ -221,7 +243,10 @@ def _choices(e: ElaborationContext, binders: Sequence[core.Binder]) -> int | Non
                 count = number_of_values(binder.type)
             case core.Subsets(of):
                 members = number_of_values(element_type(of.type))
-                count = None if members is None else 1 << min(members, 64)
+                if members is not None and members > LARGEST_SUBSET_BASE:
+                    # `_subsets` has accepted the set because of its capacity, or leaves it open.
+                    members = binder.type.bound if isinstance(binder.type, Set) else None
+                count = None if members is None else 1 << members
             case _:
                 assert_never(binder.domain)
         if count is None:

@@ -1,0 +1,57 @@
+"""`subset of` a set with a small capacity, whose element type has many values."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck import api
+
+from .small import loaded, refused, verdicts
+
+BATCH = """
+sort Node
+param CAP: int
+type Letter(from: Node, number: 1..{numbers})
+state
+  box
+    inbox: {kind} of Letter up to CAP = {empty}
+    taken: set of Letter up to CAP = {{}}
+action send(n in Node, k in {{1, {numbers}}})
+  when size(box.inbox) < 3 and Letter(n, k) not in box.inbox
+  box.inbox += Letter(n, k)
+action take(part in subset of box.inbox)
+  box.taken := part
+invariant Counted
+  (count p in subset of box.inbox: true) == [1, 2, 4, 8][size(box.inbox) + 1]
+  exists p in subset of {{m | m in box.inbox where m.number > 0}}: p == box.taken
+reachable Three
+  size(box.taken) == 3
+check only
+  Node = 2, CAP = {capacity}
+  expect holds
+"""
+
+
+def batch(numbers: int, capacity: int = 3, kind: str = "set") -> str:
+    return BATCH.format(numbers=numbers, capacity=capacity, kind=kind, empty="{}")
+
+
+# A bit set in one word, a bit set in two words, a list in one word, a wide list, a bag.
+@pytest.mark.parametrize(
+    "text",
+    [batch(32), batch(33, 16), batch(33), batch(10**6, 4), batch(1000, kind="bag")],
+    ids=range(5),
+)
+def test_both_engines_choose_every_subset(text: str) -> None:
+    outcomes = [api.check(loaded(text)["only"], engine=each, least=True) for each in api.ENGINES]
+    for outcome in outcomes:
+        assert verdicts(outcome) == {"Counted": "holds", "Three": "holds"}
+        # An inbox has up to 3 of 4 letters, and any subset of it may have been taken.
+        assert outcome.stats.distinct == 1 + 4 * 2 + 6 * 4 + 4 * 8
+    assert outcomes[0].stats.generated == outcomes[1].stats.generated
+    assert outcomes[0]["Three"].trace == outcomes[1]["Three"].trace
+
+
+def test_the_capacity_is_at_most_16() -> None:
+    assert refused(batch(1000, 16)) == []
+    assert set(refused(batch(1000, 17))) == {"too-many-subsets"}
