@@ -20,9 +20,10 @@ from attrs import Factory, evolve
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.lazy_attrs import define
-from modelcheck.model.capacities import SIZES, Inferred
+from modelcheck.model.capacities import LONGEST_RUN, MODERATE, SIZES, Inferred
 from modelcheck.model.limits import INTERRUPTION, StopReason
 from modelcheck.model.model import Check, ExpectHolds, Model
+from modelcheck.model.types import Bag, Range, Seq, Set
 from modelcheck.results.expectations import check_expectations, matters
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
@@ -66,8 +67,8 @@ class _Sizing:
 
     def run(self) -> Outcome:
         """Search until the bounds suffice, or until it is clear that this cannot be known."""
+        model = self.resized(self.sizes)
         while True:
-            model = self.resized(self.sizes)
             guessed = tuple(each for each in model.inferred if each.kind not in self.real)
             outcome = self.search(evolve(self.check, model=evolve(model, inferred=guessed)))
             error = self._suspect(outcome)
@@ -84,9 +85,35 @@ class _Sizing:
                 self.real.add(error.kind)
                 continue
             self.growing = _growing(small[0], error)
-            if so_far.verdict == "violated" and not all(e.after(self.sizes[e]) for e in small):
+            enlarged = self._enlarged(small, error)
+            if isinstance(enlarged, Model):
+                model = enlarged
+            elif so_far.verdict == "violated":
                 return self._finished(so_far, still_small=True)
-            self.sizes |= {each: _larger(each, self.sizes[each], error) for each in small}
+            else:
+                raise SpecError([enlarged])
+
+    def _enlarged(self, small: list[Inferred], error: PropertyResult) -> Model | Diagnostic:
+        """Raise the bounds in `small` and return the new model, or else the `keeps-growing` error.
+
+        Raises SpecError if the model has another error with moderate bounds.
+        """
+        sizes = dict(self.sizes)
+        for each in small:
+            if (size := _next_size(each, sizes[each], error)) is None:
+                return _keeps_growing(each, error)
+            sizes[each] = size
+        try:
+            model = self.resized(sizes)
+        except SpecError as rejected:
+            # A number that doubles without end gets too large for the arithmetic on it first.
+            wide = next((each for each in small if sizes[each] > MODERATE[each.kind]), None)
+            if wide is None or error.failure is None:
+                raise
+            why = f"a wider range is not possible: {rejected.diagnostics[0].headline}"
+            return _keeps_growing(wide, error, why)
+        self.sizes = sizes
+        return model
 
     def _errors(self, outcome: Outcome) -> list[PropertyResult]:
         """The findings for the kinds of error that an inferred bound can cause."""
@@ -177,10 +204,19 @@ def _too_small(error: PropertyResult, sizes: Mapping[Inferred, int]) -> list[Inf
 
     An error without a trace names no bound: then all of its kind that can still be raised.
     """
+    raisable = [each for each in sizes if _next_size(each, sizes[each], error)]
     if error.failure is None:
-        return [each for each in sizes if each.kind == error.kind and each.after(sizes[each])]
+        return [each for each in raisable if each.kind == error.kind]
     assert error.failure.overflow is not None
-    return too_small(error.failure.overflow.type, sizes)
+    exceeded = error.failure.overflow.type
+    named = exceeded.inferred if isinstance(exceeded, Range | Set | Bag | Seq) else None
+    return [each for each in too_small(exceeded, sizes) if each == named or each in raisable]
+
+
+def _next_size(each: Inferred, size: int, error: PropertyResult) -> int | None:
+    """Return the size to try for a bound that `error` exceeds; None if the value keeps growing."""
+    is_long = error.steps is None or error.steps > LONGEST_RUN
+    return None if is_long and size >= MODERATE[each.kind] else each.after(size)
 
 
 def _steps_claimed(result: PropertyResult) -> int:
@@ -236,16 +272,14 @@ def _by(error: PropertyResult) -> str:
     return f" in `{error.trace.steps[-1].action.name}`"
 
 
-def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
-    """Return the next larger size of an inferred bound. Raises SpecError if there is none."""
-    if larger := each.after(size):
-        return larger
+def _keeps_growing(each: Inferred, error: PropertyResult, *notes: str) -> Diagnostic:
+    """Build the error for an inferred bound that cannot be raised any further."""
     assert error.failure is not None
-    diagnostic = Diagnostic(
+    return Diagnostic(
         "keeps-growing",
         f"`{each.owner}.{each.name}` keeps growing{_by(error)}",
         Label(error.failure.span) if error.failure.span else None,
-        notes=(f"after {error.steps:,} steps {error.failure.reason}",),
+        notes=(f"after {error.steps:,} steps {error.failure.reason}", *notes),
         help=(
             (
                 "add a `limit` to the action; or, "
@@ -254,4 +288,3 @@ def _larger(each: Inferred, size: int, error: PropertyResult) -> int:
             "see `modelcheck explain bounds`, and for time `modelcheck explain clock`",
         ),
     )
-    raise SpecError([diagnostic])

@@ -6,9 +6,19 @@ from typing import NamedTuple
 
 SIZES: dict[str, tuple[int, ...]] = {
     "capacity": (3, 7, 15, 31, 63, 127, 255),
-    "range": tuple(4**n for n in range(1, 9)),
+    "range": tuple(4**n for n in range(1, 25)),
 }
 """The sizes to try in turn, by kind of bound. A range of size n is -n..n - 1."""
+
+MODERATE = {"capacity": 255, "range": 4**8}
+"""The sizes up to which a bound is raised however long the run is that exceeds it."""
+
+LONGEST_RUN = 4096
+"""A larger bound than `MODERATE` is raised only for a run of at most this many steps.
+
+Numbers in real units, such as milliseconds, get large in a few steps and take few values. A counter
+that grows without end takes a new value in step after step.
+"""
 
 AMPLE = {"capacity": 15, "range": 1024}
 """Generous sizes, by kind of bound, for commands that take steps without a search."""

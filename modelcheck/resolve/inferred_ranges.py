@@ -13,7 +13,7 @@ from attrs import evolve
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.model.capacities import Inferred
 
-_COUNTING_ERRORS = ("too-many-subsets", "domain-too-large")
+_COUNTING_ERRORS = ("too-many-subsets", "domain-too-large", "number-too-large")
 
 
 def with_inferred_ranges(
@@ -31,7 +31,7 @@ def with_inferred_ranges(
     if error.id not in _COUNTING_ERRORS:
         return error
     # Arithmetic on a range loses track of where it came from. So each range is doubled in turn:
-    # it is a cause if the error, whose headline has the count, then changes.
+    # it is a cause if the error, whose text has the count or interval, then changes.
     causes = [
         each
         for each, size in sizes.items()

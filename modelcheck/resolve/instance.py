@@ -9,7 +9,7 @@ from attrs import evolve, field
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnostics import Collector, Diagnostic, SpecError
 from modelcheck.lazy_attrs import define, frozen
-from modelcheck.model.capacities import SIZES, Inferred
+from modelcheck.model.capacities import MODERATE, SIZES, Inferred
 from modelcheck.model.model import Action, Check, Model, Property
 from modelcheck.model.terms import Let, Number, Term
 from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
@@ -186,10 +186,10 @@ class _Instance:
         """
         errors = Collector()
         closing = Closing(self.module, self.declared, self.closing.settings, errors)
-        # No search enlarges the capacities of `proof` variables, so they get the largest at once.
+        # No search enlarges the capacities of `proof` variables, so they get large ones at once.
         names = {(each.owner.name, each.name) for each in model.variables if each.for_proofs}
         closing.terms.types.capacities = {
-            each: SIZES[each.kind][-1] if (each.owner, each.name) in names else size
+            each: MODERATE[each.kind] if (each.owner, each.name) in names else size
             for each, size in (self.terms.types.capacities or {}).items()
         }
         try:

@@ -90,7 +90,9 @@ def test_a_length_is_confirmed_if_no_bound_is_too_small(engine: str) -> None:
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_length_is_undecided_if_the_largest_bound_is_too_small(engine: str) -> None:
-    outcome = ENGINES[engine](check_of("Low fails in 3 steps", jump="s.x := s.slow * 100000"))
+    outcome = ENGINES[engine](
+        check_of("Low fails in 3 steps", jump="s.x := s.slow * 1000000000000000")
+    )
     assert outcome.as_expected is None and not outcome["Low"].shortest
     assert [each.id for each in outcome.warnings] == ["maybe-not-shortest", "keeps-growing"]
 
@@ -108,7 +110,7 @@ def test_a_length_is_undecided_if_a_limit_stops_the_probe(
 
 def test_a_bounded_search_claims_its_bound_only_after_the_probe() -> None:
     assert api.bounded(check_of("Low fails"), 4)["Fine"].reason == NotWithinSteps(4)
-    huge = check_of("Low fails", jump="s.x := s.slow * 100000")
+    huge = check_of("Low fails", jump="s.x := s.slow * 1000000000000000")
     assert api.bounded(huge, 4)["Fine"].reason is Undecided.CAPACITY_UNKNOWN
 
 
