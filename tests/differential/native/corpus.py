@@ -338,6 +338,19 @@ stops when v.q[v.n] == 1
 """
 
 
+# Subsets of a list and of a bit set of two words, each with many possible elements.
+SUBSETS = """
+state
+  v
+    list: set of 0..999 up to 3 = {5, 700}
+    bits: set of 0..69 up to 12 = {1, 68}
+action pick(part in subset of v.list)
+  v.list := part union {9}
+action pick_bits(part in subset of v.bits)
+  v.bits := part union {64}
+"""
+
+
 def _walked(text: str, most: int, settings: str = "") -> tuple[Model, list[State]]:
     """A model, and states that walks at random come to."""
     made, chance = model(text, settings), Random(4)
@@ -361,6 +374,7 @@ SOURCES: dict[str, Callable[[], tuple[Model, list[State]]]] = {
     "rest": lambda: _walked(REST, 12),
     "large": lambda: _walked(LARGE, 60),
     "loops": lambda: _walked(LOOPS, 20, "S = 2"),
+    "subsets": lambda: _walked(SUBSETS, 6),
     "nested": lambda: _walked(NESTED, 20),
 }
 

@@ -107,6 +107,14 @@ def _subsets(t: Terms, scope: Scope) -> Domain:
     bases: list[tuple[str, Kind]] = [(k.ref, k) for k in t.world.sorts]
     bases += [(k.ref, k) for k in t.world.kinds if isinstance(k, Data | Num)]
     bases += [(r.text, r.kind.element) for r in t.world.reads(scope) if isinstance(r.kind, SetOf)]
+    short = [
+        (r.text, r.kind.element, r.kind.bound.most)
+        for r in t.world.reads(scope)
+        if isinstance(r.kind, SetOf) and r.kind.bound is not None and r.kind.bound.most <= 4
+    ]
+    if short and t.chance.roll(0.5):  # the capacity is small, whatever the element type is
+        text, element, most = t.chance.pick(short)
+        return f"subset of {text}", set_of(element), int(2**most)
     text, element = t.chance.pick([base for base in bases if size(base[1]) <= 4])
     return f"subset of {text}", set_of(element), int(2 ** size(element))
 
