@@ -28,7 +28,7 @@ from modelcheck.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Check, ExpectProperty
+from modelcheck.model.model import Check, ExpectProperty, has_only_scenarios
 from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
 from modelcheck.native.options import HAND_OVER, SearchOptions
 from modelcheck.results.outcome import Outcome
@@ -286,7 +286,9 @@ class File:
         here = {**dict(self._info(name).settings), **dict(settings)}
         here |= zip((axis.name for axis in self.axes(settings)), place, strict=True)
         wanted = set_apart(self.resolved, here.items())
-        own = [e.name for e in self.checks if set_apart(self.resolved, e.settings) == wanted]
+        # A check without an `expect` line is not searched, so it has no verdict for a cell.
+        searched = (e for e in self.checks if not has_only_scenarios(e.expectations))
+        own = [e.name for e in searched if set_apart(self.resolved, e.settings) == wanted]
         # The check's own `faults`, `init` and `constraint` lines apply anyway.
         replaced = tuple((key, value) for key, value in here.items() if key not in LINES)
         if own and not faults:
@@ -518,16 +520,21 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     from modelcheck.diagnose.fair_loop import with_loop_fairness
     from modelcheck.diagnose.limit_notes import with_edge
     from modelcheck.diagnose.removed_rules import with_removed_rules
+    from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
     from modelcheck.driver.engines import search
 
     def annotate(outcome: Outcome) -> Outcome:
         return with_edge(with_loop_fairness(outcome))
 
+    scenarios = run_scenarios(check, options.limits.seconds)
+    if has_only_scenarios(check.expectations) and not (options.keep_going or options.until):
+        # The search ends at the initial states, so there is no point in compiling the model.
+        options = evolve(options, engine="reference", checkpoint=None, cluster=None)
     outcome = search(check, options, progress, annotate)
     nothing = nothing_to_check(outcome)
     if nothing is not None:
         raise SpecError([nothing])
-    return with_removed_rules(with_possible_causes(outcome))
+    return with_scenarios(with_removed_rules(with_possible_causes(outcome)), scenarios)
 
 
 @_rejecting_long_chains()
@@ -544,6 +551,7 @@ def simulate(
     >>> sampled.outcome["NoLostUpdate"].verdict.value, sampled.runs
     ('fails', 50)
     """
+    from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
     from modelcheck.driver.capacities import with_enough_capacity
     from modelcheck.driver.search import rejecting_uncompiled
     from modelcheck.native.simulation import simulate as engine
@@ -555,9 +563,10 @@ def simulate(
         tries.append(engine.simulate(sized, settings, progress, deadline))
         return tries[-1].outcome
 
+    scenarios = run_scenarios(check, deadline.remaining())
     with rejecting_uncompiled():
         outcome = with_enough_capacity(check, walk)
-    return evolve(tries[-1], outcome=outcome)
+    return evolve(tries[-1], outcome=with_scenarios(outcome, scenarios))
 
 
 @_rejecting_long_chains()
@@ -614,13 +623,15 @@ def bounded(
     Finding no violation proves nothing, so the outcome is never complete. Every run that the solver
     finds is replayed by the reference engine.
     """
+    from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
     from modelcheck.driver import bounded
     from modelcheck.driver.capacities import with_enough_capacity
 
     def search(sized: Check, most: int | None = None) -> Outcome:
         return bounded.check(sized, steps if most is None else most, settings, progress)
 
-    return with_enough_capacity(check, search, probe=search)
+    scenarios = run_scenarios(check, None if settings is None else settings.deadline.remaining())
+    return with_scenarios(with_enough_capacity(check, search, probe=search), scenarios)
 
 
 @_rejecting_long_chains()

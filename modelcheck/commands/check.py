@@ -37,7 +37,7 @@ from modelcheck.driver.grow import grow
 from modelcheck.driver.shrink import at_any_size, is_too_large, shrink
 from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
+from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds, ExpectScenario
 from modelcheck.report import cross_check, fairness, summary
 from modelcheck.report.larger_instances import larger_instances_lines
 from modelcheck.report.status import INDENT, Columns, Status, result_line
@@ -325,7 +325,8 @@ def _search_resized(
 
 
 def _expecting_to_hold(check: Check) -> Check:
-    return evolve(check, expectations=(ExpectHolds(),))
+    scenarios = (each for each in check.expectations if isinstance(each, ExpectScenario))
+    return evolve(check, expectations=(ExpectHolds(), *scenarios))
 
 
 def _may_grow(outcome: Outcome) -> bool:

@@ -24,6 +24,7 @@ from modelcheck.model.model import (
     Property,
     SequentiallyConsistent,
     StepProperty,
+    has_only_scenarios,
 )
 from modelcheck.model.terms import Exists, Let, Term
 from modelcheck.results.outcome import VIOLATED, Coverage, Outcome, PropertyResult, Vacuity, Verdict
@@ -41,6 +42,7 @@ def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[D
 
     error  report as errors the warnings that no longer search could refute
     """
+    outcomes = [each for each in outcomes if not has_only_scenarios(each.check.expectations)]
     if not outcomes or any(outcome.limits for outcome in outcomes):
         return []
     faults = _withheld(outcomes)

@@ -16,7 +16,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.driver.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
 from modelcheck.model.deadline import Clock, Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
-from modelcheck.model.model import Check, ExpectCount, ExpectProperty
+from modelcheck.model.model import Check, ExpectCount, ExpectProperty, ExpectScenario
 from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
 
@@ -112,11 +112,11 @@ def candidates(given: Mapping[str, int]) -> Iterator[dict[str, int]]:
 
 
 def at_any_size(check: Check) -> Check:
-    """Return a copy of a check without its expected state counts and trace lengths."""
+    """Return a copy of a check without its scenarios, state counts and trace lengths."""
     kept = (
         evolve(each, steps=None) if isinstance(each, ExpectProperty) else each
         for each in check.expectations
-        if not isinstance(each, ExpectCount)
+        if not isinstance(each, ExpectCount | ExpectScenario)
     )
     return evolve(check, expectations=tuple(kept))
 
@@ -146,5 +146,6 @@ def _lacks_something(small: Outcome, first: Outcome) -> bool:
     return any(
         there.triggered and not here.triggered
         for result in first.results
+        if result.kind != "scenario"
         for there, here in zip(result.coverage, small[result.name].coverage, strict=False)
     )

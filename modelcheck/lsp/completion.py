@@ -146,7 +146,7 @@ def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
         items = [*properties, *_keywords(words("holds fails blocks livelocks deadlock distinct"))]
     else:
         items = settable + _keywords(
-            words("" if first else "expect faults without init constraint")
+            words("" if first else "expect faults without init constraint scenario")
         )
     dotted = re.search(r"\w+\.$", head)
     return _after(dotted[0], items) if dotted else items

@@ -237,7 +237,7 @@ class _Tables:
                 bound = [each for event in events or () for each in event.names or ()]
                 for each in bound:
                     self._among(each, bound if each.name != "_" else ())
-            case tree.Event(action) | tree.Budget(action):
+            case tree.Event(action) | tree.Budget(action) | tree.ScenarioStep(action):
                 self._named(action, "action", names)
             case tree.RuleAxis(rules):
                 for each in rules:

@@ -14,6 +14,7 @@ from attrs import field
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.removed_rules import RemovedRule
+from modelcheck.model.scenario import Scenario
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import Binder, Domain, Term
 from modelcheck.model.types import Type
@@ -309,6 +310,7 @@ class Model:
                 whose value is undefined or does not fit has the least value of its type
     inferred    the capacities that are only a guess: a search ends when one may be too small
     probed      in a probe, the size of each inferred bound; else (). See `exceeded.reported_kind`
+    scenarios   the hand-written runs of the check; no engine reads them
     actions_with_proof_updates  in a check `actions` lack the updates of `proof` variables; these
                 have them, to compute the variables along a trace. Empty if the updates have an
                 error under the check's settings; None if `actions` lack nothing
@@ -330,6 +332,7 @@ class Model:
     inferred: tuple[Inferred, ...] = field(default=(), repr=False)
     probed: Probed = field(default=(), repr=False)
     actions_with_proof_updates: tuple[Action, ...] | None = field(default=None, repr=False)
+    scenarios: tuple[Scenario, ...] = field(default=(), repr=False)
 
     @property
     def visible_variables(self) -> tuple[Variable, ...]:
@@ -418,7 +421,19 @@ class ExpectCount:
     count: int
 
 
-Expectation: TypeAlias = ExpectHolds | ExpectProperty | ExpectError | ExpectCount
+@frozen
+class ExpectScenario:
+    """The expectation that the named scenario of the model holds; each scenario implies one."""
+
+    name: str
+
+
+Expectation: TypeAlias = ExpectHolds | ExpectProperty | ExpectError | ExpectCount | ExpectScenario
+
+
+def has_only_scenarios(expectations: Sequence[Expectation]) -> bool:
+    """Return true for the expectations of a check that has scenarios but no `expect` line."""
+    return bool(expectations) and all(isinstance(each, ExpectScenario) for each in expectations)
 
 
 @frozen

@@ -160,6 +160,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
     parts: list[PhysicalLine] = []
     open_brackets = 0
     in_process = False
+    in_check = False
     after_branch_header = False
 
     def finish() -> None:
@@ -175,6 +176,9 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
         declares = part.indent == 0 and keyword_of(part.code) in DECLARATIONS
         if declares:
             in_process = first.text == "process"
+            in_check = first.text == "check"
+        # In a check, `then` begins a line of a scenario, unless an `if` is waiting for it.
+        is_assertion = in_check and first.text == "then" and not _lacks_then(parts)
         # In a process, an `or` alone on its line begins a branch of `either`.
         is_lone_or = [token.text for token in part.code] == ["or"]
         is_branch_header = in_process and is_lone_or and open_brackets == 0
@@ -184,7 +188,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
             and (
                 open_brackets > 0
                 or parts[-1].code[-1].text in LINE_GOES_ON_AFTER
-                or first.text in LINE_GOES_ON_BEFORE
+                or (first.text in LINE_GOES_ON_BEFORE and not is_assertion)
                 or (first.text in ("else", "elif") and _lacks_else(parts))
             )
         )
@@ -204,10 +208,27 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
 
 def _lacks_else(parts: Sequence[PhysicalLine]) -> bool:
     """Return true if the line has a `then` that no `else` or `elif` has followed yet."""
-    words = [token.text for part in parts for token in part.code]
-    # `elif` is not reserved. It can also begin a statement, or be the name of a field.
-    elifs = sum(word == "elif" and before != "." for before, word in pairwise(words))
-    return words.count("then") > words.count("else") + elifs
+    words = _inner_words(parts)
+    return words.count("then") > words.count("else") + words.count("elif")
+
+
+def _lacks_then(parts: Sequence[PhysicalLine]) -> bool:
+    """Return true if the line has a conditional expression whose `then` is still to come."""
+    words = _inner_words(parts)
+    return words.count("if") + words.count("elif") > words.count("then")
+
+
+def _inner_words(parts: Sequence[PhysicalLine]) -> list[str]:
+    """Return a line's tokens, except field names, and an `elif` or `then` that begins the line.
+
+    A first `elif` begins a statement, and a first `then` a line of a scenario.
+    """
+    texts = ["", *(token.text for part in parts for token in part.code)]
+    return [
+        text
+        for before, text in pairwise(texts)
+        if before != "." and (before or text not in ("elif", "then"))
+    ]
 
 
 def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[Line]) -> str:

@@ -1191,6 +1191,43 @@ Expectation: TypeAlias = ExpectHolds | ExpectProperty | ExpectError | ExpectCoun
 
 
 @frozen
+class AnyArgument(Node):
+    """The argument `_` of a scenario's step, which matches every value."""
+
+
+@frozen
+class ScenarioStep(Node):
+    """An action or fault in a scenario: `accept(h1, _)`.
+
+    arguments  None when no parentheses were written; then any arguments match
+    """
+
+    action: Identifier
+    arguments: tuple[Term | AnyArgument, ...] | None
+
+
+@frozen
+class Then(Node):
+    """A condition that must be true at its place in a scenario: `then P`."""
+
+    condition: Term
+
+
+@frozen
+class Cannot(Node):
+    """A step that must be disabled at its place in a scenario: `cannot claim(h1)`."""
+
+    step: ScenarioStep
+
+
+@frozen
+class Scenario(Node):
+    """A hand-written run in a check: its steps and assertions, in order."""
+
+    lines: tuple[ScenarioStep | Then | Cannot, ...]
+
+
+@frozen
 class Check(Declaration):
     """A `check` declaration: its settings, fault budgets and expectations.
 
@@ -1203,6 +1240,7 @@ class Check(Declaration):
     faults: tuple[Budget, ...] | None
     expectations: tuple[Expectation, ...]
     restrictions: tuple[Restriction, ...] = ()
+    scenarios: tuple[Scenario, ...] = ()
 
 
 @frozen

@@ -30,6 +30,7 @@ def picture_of_finding(
 ) -> Picture:
     """Build the picture of a property result that has a trace; options are as for `picture_of`."""
     assert result.trace is not None
+    model = result.model_of_trace(model)
     abstract = abstract_of(model, result.name)
     picture = drawn_picture_of(model, result.trace, abstract=abstract, full=full, only=only)
     operations = tuple(_operations(model, result))

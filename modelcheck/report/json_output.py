@@ -210,7 +210,7 @@ def _promises(model: Model) -> int | None:
 
 
 def _property_result(model: Model, result: PropertyResult) -> dict[str, Any]:
-    trace = result.trace
+    model, trace = result.model_of_trace(model), result.trace
     abstract = next(
         (
             p.abstract

@@ -14,6 +14,7 @@ from modelcheck.model.model import (
     ExpectError,
     ExpectHolds,
     ExpectProperty,
+    ExpectScenario,
 )
 from modelcheck.report import json_output
 from modelcheck.report.reasons import stopped_by
@@ -98,6 +99,8 @@ def left_open(outcome: Outcome) -> list[str]:
                     phrases.append(_undecided(named[name]))
                 elif steps is not None and (named[name].steps or 0) >= steps:
                     phrases.append(f"{expectation(expected)}: the number of steps is not decided")
+            case ExpectScenario(name) if named[name].verdict is Verdict.UNDECIDED:
+                phrases.append(f"{name} is not decided")
             case ExpectError(kind):
                 if named[kind].verdict is Verdict.UNDECIDED:
                     phrases.append(_undecided(named[kind]))

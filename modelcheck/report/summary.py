@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 
 from modelcheck.analysis.fairness_instances import checks_liveness, promises, shown
-from modelcheck.model.model import Expectation, ExpectError, ExpectProperty
+from modelcheck.model.model import Expectation, ExpectError, ExpectProperty, ExpectScenario
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT, UNALIGNED, Columns, Status, result_line
 from modelcheck.report.words import beside, few, finding, relevant_results, settings, unmet
@@ -56,7 +56,7 @@ def _ends_early(expected: Expectation, reachable: Collection[str]) -> bool:
         case ExpectProperty(name, verdict):
             return verdict == "fails" or name in reachable
         case _:
-            return isinstance(expected, ExpectError)
+            return isinstance(expected, ExpectError | ExpectScenario)
 
 
 def _predicted_text(expected: Expectation, reachable: Collection[str]) -> str:
@@ -70,6 +70,8 @@ def _predicted_text(expected: Expectation, reachable: Collection[str]) -> str:
             return f"{name} {verdict} after {steps or 10} steps"
         case ExpectError(kind):
             return f"{kind} after 10 steps"
+        case ExpectScenario(name):
+            return f"{name} holds"
         case _:
             return ""
 

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from attrs import evolve
+
 from modelcheck.model.limits import StopReason
+from modelcheck.model.model import ExpectScenario
 from modelcheck.report import summary
 from modelcheck.report.status import INDENT
 from modelcheck.report.words import few, finding, unexpected_violations
@@ -70,7 +73,9 @@ def _notes(small: Outcome, first: Outcome) -> list[str]:
     notes = []
     if small.complete and (idle := [each.name for each in small.results if not each.triggered]):
         notes.append(f"it does not test {', '.join(few(idle))}: never triggered at this size")
-    if not check_expectations(first.check, small.results, small.stats, complete=small.complete)[0]:
+    expected = (each for each in first.check.expectations if not isinstance(each, ExpectScenario))
+    check = evolve(first.check, expectations=tuple(expected))  # the smaller search has no scenarios
+    if not check_expectations(check, small.results, small.stats, complete=small.complete)[0]:
         notes.append(
             "that command will fail, because the expected counts are for the original size"
         )

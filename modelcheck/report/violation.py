@@ -37,6 +37,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
+from modelcheck.model.scenario import Then
 from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.terms import Term
 from modelcheck.model.values import Value
@@ -45,6 +46,7 @@ from modelcheck.report.disabled import only_faults, why_disabled
 from modelcheck.report.fair_loop import fair_loop
 from modelcheck.report.obligation import broken_promise, manner
 from modelcheck.report.reasons import reason_text
+from modelcheck.report.scenario import false_condition, why_it_fails
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import step_name
 from modelcheck.report.trace.table import table
@@ -96,7 +98,7 @@ def report(
     notes       further notes on a violation
     only        the lanes and variables of the trace to show; all if empty
     """
-    model = outcome.check.model
+    model = result.model_of_trace(outcome.check.model)
     parts = []
     if result.trace is not None and with_trace:
         abstract = abstract_of(model, result.name)
@@ -206,6 +208,8 @@ def explained(model: Model, result: PropertyResult) -> Explanation:
 def _explained(model: Model, result: PropertyResult) -> Explanation:
     if result.kind == "deadlock":
         return _deadlock(model, result)
+    if result.kind == "scenario":
+        return _scenario(result)
     if result.failure is not None:
         return _failure(result)
     try:
@@ -332,6 +336,27 @@ def explanation_of(headline: str, why: Blame, whole: Span | None) -> Explanation
             marks.append(Mark(call.span, primary=False))
             notes.append(f"{quoted(call.span)} has {call.value}")
     return Explanation(headline, at, tuple(marks), tuple(notes), hanging=True)
+
+
+def _scenario(result: PropertyResult) -> Explanation:
+    """Explain a scenario that fails: mark its line, and the guard or condition that is false."""
+    assert result.scenario is not None
+    headline = f"violated[scenario]: {result.name}"
+    line = result.scenario.line
+    at = None if line is None else line.span
+    if result.failure is not None:
+        inner = _failure(result)
+    elif result.trace is None:
+        return Explanation(headline, at, () if at is None else (Mark(at),))
+    else:
+        headline = f"{headline}, {_after(result)}"
+        why = false_condition(result)
+        inner = Explanation(headline) if why is None else explanation_of(headline, why, at)
+        inner = evolve(inner, notes=(why_it_fails(result), *inner.notes))
+    if at is None or (isinstance(line, Then) and inner.marks):
+        return inner
+    here = Mark(at, "the scenario stops here", primary=not inner.marks)
+    return evolve(inner, at=inner.at or at, marks=(*inner.marks, here))
 
 
 # --- deadlock and runtime errors -----------------------------------------------------

@@ -12,6 +12,7 @@ from modelcheck.model.model import (
     ExpectError,
     ExpectHolds,
     ExpectProperty,
+    ExpectScenario,
 )
 from modelcheck.model.settings import setting_text
 from modelcheck.report.reasons import reason_text
@@ -36,6 +37,8 @@ def expectation(expected: Expectation) -> str:
             return kind
         case ExpectCount(kind, count):
             return f"{kind} {count}"
+        case ExpectScenario(name):
+            return f"{name} holds"
         case _:
             assert_never(expected)
 
@@ -109,6 +112,10 @@ def _unmet(expected: Expectation, outcome: Outcome) -> str:
             return f"expected {name} to {verb}{when}, but {_actual(result, steps is not None)}"
         case ExpectError(kind):
             return f"expected {_error_noun(kind)}, but there is none"
+        case ExpectScenario(name):
+            from modelcheck.report.scenario import why_it_fails  # imports the interpreter
+
+            return f"{finding(outcome[name])}: {why_it_fails(outcome[name])}"
         case ExpectCount("depth", count):
             return f"expected depth {count:,}, but it is {outcome.stats.depth:,}"
         case ExpectCount(kind, count):

@@ -12,6 +12,7 @@ from attrs import field
 from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.lazy_attrs import define
 from modelcheck.model import model as core
+from modelcheck.model.scenario import scenario_name
 from modelcheck.model.settings import WITH, is_rule
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
@@ -288,8 +289,9 @@ class CheckTable:
         return None if check.like is None else self.faults(self.checks[check.like.name])
 
     def expectations(self, check: tree.Check) -> tuple[core.Expectation, ...]:
-        """Convert a check's `expect` lines from syntax to the model's expectations."""
-        return tuple(_expectation(each) for each in check.expectations)
+        """Return the expectations of a check's `expect` lines, then one for each scenario."""
+        scenarios = (core.ExpectScenario(scenario_name(i)) for i in range(len(check.scenarios)))
+        return (*map(_expectation, check.expectations), *scenarios)
 
 
 def changed(old: dict[str, tree.Setting], new: Iterable[tree.Setting]) -> dict[str, tree.Setting]:

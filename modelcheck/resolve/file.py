@@ -34,6 +34,7 @@ from modelcheck.resolve.declarations.unused import warn_of_unused
 from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.proof_table import ProofTable
+from modelcheck.resolve.scenarios import scenarios_of, terms_in
 from modelcheck.resolve.symbols.names import (
     FormEntity,
     GroupEntity,
@@ -181,8 +182,11 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
         module, terms, collector, refine=lambda p, declared: refine_open(p, declared)
     )
     protocol.elaborate()
-    checks = (each for each in protocol.declarations if isinstance(each, tree.Check))
+    checks = [each for each in protocol.declarations if isinstance(each, tree.Check)]
     protocol.restrict(line for check in checks for line in check.restrictions)
+    for check in checks:
+        for scenario in scenarios_of(check, protocol):
+            protocol.alone += terms_in(scenario)
     proofs = (each for each in protocol.declarations if isinstance(each, tree.Proof))
     for proof in proofs:
         for goal in proof.goals:

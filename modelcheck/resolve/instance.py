@@ -23,6 +23,7 @@ from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.inferred_ranges import with_inferred_ranges
 from modelcheck.resolve.instantiate import SETTING, Closing
+from modelcheck.resolve.scenarios import scenarios_of
 from modelcheck.resolve.sizes import growth_of, sizes_of
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Bound, Scope, Site
@@ -165,6 +166,7 @@ class _Instance:
             settings.append(("faults", shown))
         model = protocol.model((*settings, *self.file.table.written_restrictions(self.declared)))
         model = evolve(model, shown=tuple((text, self.shown(term, model)) for text, term in terms))
+        model = evolve(model, scenarios=scenarios_of(self.declared, protocol))
         if any(each.for_proofs for each in model.variables):
             actions = self.actions_with_proof_updates(model, budgets)
             model = evolve(model, actions_with_proof_updates=actions)

@@ -12,6 +12,8 @@ from modelcheck.model.model import (
     ExpectError,
     ExpectHolds,
     ExpectProperty,
+    ExpectScenario,
+    has_only_scenarios,
 )
 from modelcheck.results.outcome import (
     VIOLATED,
@@ -24,7 +26,12 @@ from modelcheck.results.outcome import (
 
 
 def wanted(expectations: Sequence[Expectation]) -> Sequence[Expectation]:
-    """Return a check's expectations, plus the implicit `holds` unless a failure is expected."""
+    """Return a check's expectations, plus the implicit `holds` unless a failure is expected.
+
+    A check without an `expect` line has no implicit `holds`: its scenarios may well show a bug.
+    """
+    if has_only_scenarios(expectations):
+        return expectations
     if any(isinstance(each, ExpectHolds) or _is_failure(each) for each in expectations):
         return expectations
     return (*expectations, ExpectHolds())
@@ -39,7 +46,7 @@ def _is_failure(expected: Expectation) -> bool:
 def is_listed(check: Check, name: str) -> bool:
     """Return true if an expectation of the check names this property, deadlock or runtime error."""
     return any(
-        (isinstance(each, ExpectProperty) and each.name == name)
+        (isinstance(each, ExpectProperty | ExpectScenario) and each.name == name)
         or (isinstance(each, ExpectError) and each.kind == name)
         for each in check.expectations
     )
@@ -67,6 +74,8 @@ def _decided(expected: Expectation, is_found: Callable[[str], bool]) -> bool:
             return is_found(name)
         case ExpectError(kind):
             return is_found(kind)
+        case ExpectScenario():
+            return True  # no search is needed for it
         case _:
             assert_never(expected)
 
@@ -121,6 +130,8 @@ def _about(
             return [each for each in results if not is_listed(check, each.name)]
         case ExpectProperty(name) | ExpectError(name):
             return [next(each for each in results if each.name == name)]
+        case ExpectScenario(name):
+            return [each for each in results if each.name == name]
         case ExpectCount():
             return ()
         case _:
@@ -138,6 +149,9 @@ def _meets(
             return _property(expected, *about)
         case ExpectError():
             return _occurs(*about)
+        case ExpectScenario():
+            # The engines have no result for a scenario, so to them it is undecided.
+            return _all_hold(about) if about else (None, "")
         case ExpectCount(kind, count):
             counts = {
                 "distinct": stats.distinct, "generated": stats.generated, "depth": stats.depth

@@ -20,6 +20,7 @@ from modelcheck.model.model import (
     Invariant,
     Linearizable,
     Liveness,
+    Model,
     Obligation,
     Reachable,
     Refinement,
@@ -32,6 +33,7 @@ from modelcheck.model.values import Value
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
+from modelcheck.results.scenario import ScenarioEnd
 from modelcheck.results.trace import LoopFairness, Trace
 
 
@@ -57,6 +59,7 @@ PropertyKind: TypeAlias = Literal[
     "refines",
     "linearizable",
     "sequentially consistent",
+    "scenario",
     "deadlock",
     "range",
     "capacity",
@@ -149,6 +152,12 @@ class PropertyResult:
     """For a livelock, why its loop is fair; filled in by `diagnose/fair_loop.py`."""
     shortest: bool = True
     """False if a trace with fewer than `steps` steps may exist, as after random runs."""
+    scenario: ScenarioEnd | None = field(default=None, repr=False)
+    """For a scenario that is decided, where and why it ends."""
+
+    def model_of_trace(self, searched: Model) -> Model:
+        """Return the model in which the trace is a run, given the model that was searched."""
+        return searched if self.scenario is None else self.scenario.model
 
     @property
     def misses_a_goal(self) -> bool:
@@ -324,7 +333,7 @@ class Outcome:
     complete     true if every reachable state was visited and expanded
     limits       the limits or other events that stopped the search, empty if none
     results      a result for each property of the model, in file order, then for deadlock and the
-                 four runtime errors
+                 four runtime errors, then for each scenario
     as_expected  True, False, or None if an expectation is undecided
     unmet_expectations
                  the unmet expectations, each with the actual result as text; may include `holds`,

@@ -171,7 +171,7 @@ class ClaimMaker(BehaviourMaker):
         span: Span,
         name: t.Identifier,
         like: t.Identifier | None,
-        *lines: Settings | Faults | Expect | t.Restriction,
+        *lines: Settings | Faults | Expect | t.Restriction | t.Scenario,
     ) -> t.Check:
         """Build the node for a `check`; report a second `faults` line or a missing `expect`."""
         settings: list[t.Setting] = []
@@ -187,7 +187,8 @@ class ClaimMaker(BehaviourMaker):
                     if faults is not None:
                         self.structure.second_faults(faults.span, line.span)
                     faults = line
-        if not expectations:
+        scenarios = tuple(line for line in lines if isinstance(line, t.Scenario))
+        if not expectations and not scenarios:
             self.structure.missing_expect(name)
         return t.Check(
             name,
@@ -196,9 +197,23 @@ class ClaimMaker(BehaviourMaker):
             faults.budgets if faults else None,
             tuple(expectations),
             tuple(line for line in lines if isinstance(line, t.Restriction)),
+            scenarios,
             doc=self._doc(span),
             span=span,
         )
+
+    def scenario(
+        self, span: Span, *lines: tuple[t.ScenarioStep, ...] | t.Then | t.Cannot
+    ) -> t.Scenario:
+        """Build the node for a `scenario`, with one entry for each step of a line of steps."""
+        entries: list[t.ScenarioStep | t.Then | t.Cannot] = []
+        for line in lines:
+            entries += line if isinstance(line, tuple) else [line]
+        return t.Scenario(tuple(entries), span=span)
+
+    def any_argument(self, span: Span, blank: Token) -> t.AnyArgument:
+        """Build the node for `_` as an argument of a scenario's step."""
+        return t.AnyArgument(span=span)
 
     def settings(self, span: Span, *settings: t.Setting) -> Settings:
         """Collect the settings on one line of a check or proof."""

@@ -75,6 +75,9 @@ NODE_RULES: Final[dict[str, type[t.Node]]] = {
     "setting": t.Setting,
     "budget": t.Budget,
     "expect_holds": t.ExpectHolds,
+    "scenario_step": t.ScenarioStep,
+    "then": t.Then,
+    "cannot": t.Cannot,
 }
 """Rules whose children are, in order, the fields of a node. A declaration gets its doc comment."""
 
@@ -95,6 +98,8 @@ LIST_RULES: Final = frozenset(
         "path",
         "pattern_arguments",
         "process_block",
+        "scenario_steps",
+        "step_arguments",
         "uppers",
         "variables",
     }

@@ -1,0 +1,273 @@
+"""Runs the scenarios of a check in the interpreter, and adds their results to its outcome.
+
+A scenario is followed along all runs that match it, from all initial states. Runs that end in the
+same state have the same future, so one is kept for each state. A scenario holds if
+
+- for each step, at least one run can take it. The others are dropped;
+- no step that matches, and no expression of the scenario, has a runtime error;
+- each `then` is true at the end of every run so far;
+- each step after `cannot` is disabled at the end of every run so far, by the protocol itself.
+  A `limit`, a fault budget or a constraint only keeps the model finite, and does not count.
+
+The symmetry of sorts is not used, because a scenario names their members.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
+from typing import NamedTuple, assert_never
+
+from attrs import evolve
+
+from modelcheck.analysis.exceeded import too_small
+from modelcheck.diagnose.disabled import Attempt, GuardFalse, NoValue, attempts, furthest
+from modelcheck.histories.numbering import with_new_history
+from modelcheck.interpreter.choices import Selector
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.capacities import SIZES
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.failure import Failure
+from modelcheck.model.model import Action, Check, ExpectScenario, Model
+from modelcheck.model.scenario import Cannot, NoSuchMember, Scenario, ScenarioLine, Take, Then
+from modelcheck.model.stopping import OutOfTime, current_condition, polling, stopping_when
+from modelcheck.model.terms import Binder, Read, Term
+from modelcheck.model.values import State, Value, misfit
+from modelcheck.model.visit import walk
+from modelcheck.reference.semantics import Semantics, without_budgets
+from modelcheck.results.expectations import check_expectations
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.results.reasons import Stopped
+from modelcheck.results.scenario import Cause, ScenarioEnd
+from modelcheck.results.trace import Step, Trace
+
+_MOST_COMPARED = 100
+"""Among how many runs the one is chosen that comes closest to taking a disabled step."""
+
+
+def run_scenarios(check: Check, seconds: float | None = None) -> tuple[PropertyResult, ...]:
+    """Return a result for each scenario that a check expects to hold. Raises SpecError.
+
+    seconds  the time limit for all of them; those that it stops are undecided
+
+    Cost: every matching step from every state at the end of a matching run, in the interpreter.
+    """
+    deadline = Deadline(seconds)
+    is_interrupted = current_condition()
+    results = []
+    for name in (each.name for each in check.expectations if isinstance(each, ExpectScenario)):
+        try:
+            with stopping_when(lambda: deadline.is_over() or is_interrupted()):
+                results.append(_with_enough_capacity(check, name))
+        except OutOfTime:
+            if not deadline.is_over():  # the caller has ended the work
+                raise
+            reason = Stopped((deadline.reason,))
+            results.append(PropertyResult(name, "scenario", Verdict.UNDECIDED, reason=reason))
+    return tuple(results)
+
+
+def with_scenarios(outcome: Outcome, scenarios: Sequence[PropertyResult]) -> Outcome:
+    """Add the results of scenarios to the outcome of a search, and compare with the check again."""
+    if not scenarios:
+        return outcome
+    results = (*outcome.results, *scenarios)
+    as_expected, unmet = check_expectations(
+        outcome.check, results, outcome.stats, complete=outcome.complete
+    )
+    return evolve(outcome, results=results, as_expected=as_expected, unmet_expectations=unmet)
+
+
+def matching_attempts(
+    semantics: Semantics, name: str, state: State, arguments: Sequence[Value | None]
+) -> list[Attempt]:
+    """Try the action `name` with each choice that matches `arguments`; there is at least one."""
+    action = _action(semantics.model, name)
+    return list(attempts(semantics, action, state, _selector(action, arguments)))
+
+
+def _with_enough_capacity(check: Check, name: str) -> PropertyResult:
+    """Run a scenario, and again with larger inferred bounds as long as it exceeds one."""
+    sizes = {each: SIZES[each.kind][0] for each in check.model.inferred}
+    while True:
+        model = check.resized(sizes) if sizes and check.resized else check.model
+        scenario = next(each for each in model.scenarios if each.name == name)
+        # The numbers that the search gives to histories must not depend on the scenarios.
+        result = _Runner(with_new_history(model)).result(scenario)
+        overflow = result.failure and result.failure.overflow
+        small = too_small(overflow.type, sizes) if overflow and check.resized else []
+        larger = {each: size for each in small if (size := each.after(sizes[each]))}
+        if not larger:
+            return result
+        sizes |= larger
+
+
+class _Run(NamedTuple):
+    """A run, as a list that is linked backwards. `state` is None after a step with an error."""
+
+    state: State | None
+    step: Step | None = None
+    before: _Run | None = None
+
+    def trace(self) -> Trace:
+        """Return the states and steps of the run in order."""
+        runs = [self]
+        while runs[-1].before is not None:
+            runs.append(runs[-1].before)
+        states = tuple(each.state for each in reversed(runs) if each.state is not None)
+        return Trace(states, tuple(each.step for each in reversed(runs) if each.step is not None))
+
+
+class _Fails(Exception):
+    """Ends a scenario that fails, with the run that shows it."""
+
+    def __init__(
+        self,
+        cause: Cause,
+        run: _Run | None,
+        arguments: Sequence[Value | None] = (),
+        failure: Failure | None = None,
+    ) -> None:
+        self.cause = cause
+        self.run = run
+        self.arguments = tuple(arguments)
+        self.failure = failure
+
+
+class _Runner:
+    """Follows a scenario in one model. `runs` has a run for each state that it may be in."""
+
+    def __init__(self, model: Model) -> None:
+        self.model = model
+        self.semantics = Semantics(model)
+        self.unbudgeted = Semantics(without_budgets(model))
+        self.runs: dict[State, _Run] = {}
+
+    def result(self, scenario: Scenario) -> PropertyResult:
+        """Run a scenario; return its verdict with a run that shows it. Raises OutOfTime."""
+        line: ScenarioLine | None = None
+        try:
+            self._start()
+            for line in scenario.lines:
+                self._follow(line)
+        except _Fails as fails:
+            end = ScenarioEnd(self.model, fails.cause, line, fails.arguments)
+            verdict, run, failure = Verdict.FAILS, fails.run, fails.failure
+        else:
+            end = ScenarioEnd(self.model)
+            verdict, run, failure = Verdict.HOLDS, self._first_run(), None
+        trace = None if run is None else run.trace()
+        steps = None if trace is None else len(trace.steps)
+        return PropertyResult(
+            scenario.name, "scenario", verdict, steps, trace, failure=failure, scenario=end
+        )
+
+    def _first_run(self) -> _Run:
+        return next(iter(self.runs.values()))
+
+    def _each_run(self) -> Iterator[tuple[State, _Run]]:
+        yield from polling(self.runs.items())
+
+    def _start(self) -> None:
+        for state, failure in self.semantics.initial_states():
+            if failure is not None:
+                raise _Fails(Cause.RUNTIME_ERROR, _Run(state), failure=failure)
+            self.runs[state] = _Run(state)
+        if not self.runs:
+            raise _Fails(Cause.NO_INITIAL_STATE, None)
+
+    def _follow(self, line: ScenarioLine) -> None:
+        match line:
+            case Take():
+                self._take(line)
+            case Cannot():
+                for state, run in self._each_run():
+                    self._cannot(line, state, run)
+            case Then(condition):
+                for state, run in self._each_run():
+                    if not self._value(condition, state, run):
+                        raise _Fails(Cause.FALSE, run)
+            case NoSuchMember():
+                raise _Fails(Cause.NO_SUCH_MEMBER, self._first_run())
+            case _:
+                assert_never(line)
+
+    def _value(self, term: Term, state: State, run: _Run) -> Value:
+        try:
+            return self.semantics.evaluate(term, state)
+        except Failed as failed:
+            raise _Fails(Cause.RUNTIME_ERROR, run, failure=failed.failure) from None
+
+    def _arguments(self, line: Take | Cannot, state: State, run: _Run) -> list[Value | None]:
+        return [None if each is None else self._value(each, state, run) for each in line.arguments]
+
+    def _take(self, line: Take) -> None:
+        action = _action(self.model, line.action)
+        following: dict[State, _Run] = {}
+        expanded = [each for each in self._each_run() if self._is_expanded(each[0])]
+        if not expanded:
+            raise _Fails(Cause.OUTSIDE_CONSTRAINT, self._first_run())
+        for state, run in polling(expanded):
+            select = _selector(action, self._arguments(line, state, run))
+            for each in self.semantics.steps_of(action.name, state, select):
+                step = Step(action, each.arguments, each.process, each.result)
+                if each.after is None:
+                    raise _Fails(Cause.RUNTIME_ERROR, _Run(None, step, run), failure=each.failure)
+                following.setdefault(each.after, _Run(each.after, step, run))
+        if not following:
+            raise self._disabled(line, islice(expanded, _MOST_COMPARED))
+        self.runs = following
+
+    def _is_expanded(self, state: State) -> bool:
+        return self.semantics.is_within_constraint(state)
+
+    def _disabled(self, line: Take, runs: Iterable[tuple[State, _Run]]) -> _Fails:
+        """Build the failure for a step that no run can take, with the run that comes closest."""
+        failures = []
+        for state, run in runs:
+            arguments = self._arguments(line, state, run)
+            tried = matching_attempts(self.semantics, line.action, state, arguments)
+            failures.append((furthest(tried).passed, _Fails(Cause.DISABLED, run, arguments)))
+        return max(failures, key=lambda each: each[0])[1]
+
+    def _cannot(self, line: Cannot, state: State, run: _Run) -> None:
+        action = _action(self.model, line.action)
+        arguments = self._arguments(line, state, run)
+        if self._has_impossible_argument(action, arguments):
+            raise _Fails(Cause.NOT_A_VALUE, run, arguments)
+        for each in matching_attempts(self.unbudgeted, action.name, state, arguments):
+            if isinstance(each.answer, NoValue):
+                raise _Fails(Cause.RUNTIME_ERROR, run, failure=each.answer.failure)
+            if each.enabled:
+                within_budget = any(self.semantics.argument_choices(action.name, state))
+                cause = Cause.ENABLED if within_budget else Cause.ONLY_A_BUDGET
+                raise _Fails(cause, run, each.arguments)
+            if isinstance(each.answer, GuardFalse) and each.answer.guard.limit:
+                raise _Fails(Cause.ONLY_A_LIMIT, run, each.arguments)
+
+    def _has_impossible_argument(self, action: Action, arguments: Sequence[Value | None]) -> bool:
+        """Return true if an argument lies outside the type of its parameter."""
+        for binder, value in zip(action.binders, arguments, strict=True):
+            if self.model.inferred and any(isinstance(e, Read) for e in walk(binder.domain)):
+                # From here on, a type may be too narrow only because a bound is inferred.
+                return False
+            if value is not None and misfit(binder.type, value) is not None:
+                return True
+        return False
+
+
+def _action(model: Model, name: str) -> Action:
+    return next(each for each in model.actions if each.name == name)
+
+
+def _selector(action: Action, arguments: Sequence[Value | None]) -> Selector:
+    """Build the selector that offers each parameter only its argument, if that is given."""
+    given = {binder.name: each for binder, each in zip(action.binders, arguments, strict=True)}
+
+    def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:
+        value = given[binder.name]
+        if value is None:
+            return values
+        return (value,) if value in values else ()
+
+    return select
