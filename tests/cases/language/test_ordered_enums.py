@@ -50,7 +50,7 @@ def test_an_empty_set_has_no_greatest_variant(engine: str) -> None:
 
 def test_a_violation_shows_variants_and_not_their_positions() -> None:
     report = describe(run(STATE + "invariant I\n  box.a <= box.b\n"))
-    assert "| New Dual" in " ".join(report.split())
+    assert "| = New = Dual" in " ".join(report.split())
 
 
 @pytest.mark.parametrize(

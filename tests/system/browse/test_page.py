@@ -86,7 +86,7 @@ def test_the_lost_update_is_explored(tab, written, width, scheme):
 
     # It opens at the violation, and the picture has what is odd.
     assert texts("aside nav h2") == ["Step 9 accept(Write(n2, 2, 1))"]
-    assert texts(".finding .part > span") == ["w.value", "1", "store.value + 1", "2"]
+    assert texts(".finding .part > span") == ["w.value", "= 1", "store.value + 1", "= 2"]
     marks = ".message .tip", ".message .tip.bad", ".row .ring.bad"
     assert [len(texts(f"#run {each}")) for each in marks] == [2, 1, 1]
     assert ["zombie" in row for row in texts("#run .row")] == [n == 4 for n in range(10)]
