@@ -109,6 +109,26 @@ class Observer(Evaluators):
 
         return noting
 
+    def _build_shared(self, body: Evaluator) -> Evaluator:
+        """Remember the messages that a shared function hears along with its value."""
+
+        def with_heard(frame: Frame) -> tuple[Value, list[Heard]]:
+            heard = self._notes.heard
+            before = len(heard)
+            value = body(frame)
+            inside = list(dict.fromkeys(heard[before:]))
+            del heard[before:]
+            return value, inside
+
+        once = super()._build_shared(with_heard)
+
+        def hearing(frame: Frame) -> Any:
+            value, inside = once(frame)
+            self._notes.heard += inside
+            return value
+
+        return hearing
+
     def _heard(self, term: core.Term, frame: Frame, value: Any, inside: list[Heard]) -> list[Heard]:
         """Return the messages that an expression hears, given those its operands heard."""
         match term:

@@ -22,12 +22,14 @@ class Frame:
     names   the bound names; flat, since names are unique in scope
     after   the state after the step, None where there is no step
     result  (value,) if the step returned a value from an operation, else ()
+    calls   inside a call of a shared function, the outcomes of the shared calls so far; else None
     """
 
     state: State
     names: dict[str, Value]
     after: State | None = None
     result: tuple[Value, ...] = ()
+    calls: dict[object, Any] | None = None
 
 
 # `Any` and not `Value`: the resolver guarantees that a value matches its expression's type,

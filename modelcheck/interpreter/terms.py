@@ -14,11 +14,13 @@ from __future__ import annotations
 import operator
 from typing import Any, TypeAlias, assert_never
 
+from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.interpreter.bounds import BoundsChecker, bounds_checker
 from modelcheck.interpreter.choices import quantified_evaluator
 from modelcheck.interpreter.containers import container_evaluator
-from modelcheck.interpreter.frame import Evaluator, Frame, Of, no_key, undefined
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, no_key, undefined
 from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_message, no_field_message
+from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     Absent,
@@ -79,6 +81,9 @@ from modelcheck.model.terms import (
 from modelcheck.model.types import Form, Sort, Union
 from modelcheck.model.values import NONE, key_positions, values_of
 
+_MOST_CALLS = 100_000
+"""The maximum number of outcomes that are remembered during one call of a shared function."""
+
 
 class Evaluators:
     """Builds and caches the evaluators of one model's expressions and functions.
@@ -106,7 +111,31 @@ class Evaluators:
         return known[1]
 
     def _build_function(self, function: Function) -> Evaluator:
-        return _function(function, self.of)
+        body = _function(function, self.of)
+        return self._build_shared(body) if is_shared(function) else body
+
+    def _build_shared(self, body: Evaluator) -> Evaluator:
+        """Wrap the body of a shared function, so that equal calls evaluate it once."""
+
+        def once(frame: Frame) -> Any:
+            if frame.calls is None:
+                frame.calls = {}
+            calls = frame.calls
+            key = (body, *frame.names.values())
+            outcome = calls.get(key)
+            if outcome is None:
+                try:
+                    outcome = body(frame)
+                except Failed as failed:
+                    outcome = failed.failure
+                if len(calls) >= _MOST_CALLS:
+                    calls.clear()
+                calls[key] = outcome
+            if isinstance(outcome, Failure):
+                raise Failed(outcome)
+            return outcome
+
+        return once
 
     def _build(self, term: Term) -> Evaluator:
         match term:
@@ -258,7 +287,7 @@ def _call(term: Call, of: Of, body: Evaluator) -> Evaluator:
             names[name] = value = argument(frame)
             if fit is not None:
                 fit(value)
-        return body(Frame(frame.state, names, frame.after, frame.result))
+        return body(Frame(frame.state, names, frame.after, frame.result, frame.calls))
 
     return call
 

@@ -425,7 +425,7 @@ class Let(Typed):
     body: Term
 
 
-@frozen(cache_hash=True)
+@frozen(eq=False)
 class Function(Spanned):
     """A function defined with `let`. The bounds of its arguments and result are checked.
 
@@ -436,6 +436,17 @@ class Function(Spanned):
     parameters: tuple[tuple[str, Type], ...]
     result: Type
     body: Term = field(repr=False)
+
+    # The generated methods would visit every path through a chain of functions, and there can be
+    # exponentially many.
+    def __eq__(self, other: object) -> bool:
+        if not isinstance(other, Function):
+            return NotImplemented
+        fields = ("name", "parameters", "result", "body")
+        return self is other or all(getattr(self, n) == getattr(other, n) for n in fields)
+
+    def __hash__(self) -> int:
+        return hash((self.name, self.parameters))
 
 
 @frozen

@@ -86,12 +86,17 @@ def parameter_in(part: object) -> str | None:
 
 
 def _open_parts(part: Any) -> Iterator[Parameter | Sort | Read]:
-    match part:
-        case Parameter() | Sort(_, None) | Read():
-            yield part
-        case tuple():
-            for each in part:
-                yield from _open_parts(each)
-        case _:
-            for name in _fields(part.__class__):
-                yield from _open_parts(getattr(part, name))
+    seen: set[int] = set()
+    waiting = [part]
+    while waiting:
+        node = waiting.pop()
+        if id(node) in seen:
+            continue
+        seen.add(id(node))
+        match node:
+            case Parameter() | Sort(_, None) | Read():
+                yield node
+            case tuple():
+                waiting += node[::-1]
+            case _:
+                waiting += (getattr(node, name) for name in reversed(_fields(node.__class__)))

@@ -10,6 +10,7 @@ from collections.abc import Hashable, Sequence
 from contextlib import suppress
 from typing import Any
 
+from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model import statements, terms, types
 from modelcheck.model.model import Action
@@ -87,6 +88,8 @@ class BoundaryMeter:
                 truth = bool(value(test))
                 found.append(truth)
                 inner = (test, then if truth else otherwise)
+            case terms.Call(callee) if is_shared(callee):
+                pass  # visiting each of its comparisons could take exponential time
             case terms.Call(callee, given) | statements.Invoke(callee, given):
                 pairs = zip(callee.parameters, given, strict=True)
                 frame = Frame(frame.state, {name: value(each) for (name, _), each in pairs})

@@ -7,6 +7,7 @@ from typing import Any
 
 import attrs
 
+from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.model.statements import Invoke, Repeat
 from modelcheck.model.terms import (
     Call,
@@ -32,10 +33,12 @@ class Weights:
     """A memoising estimator of code size ("weight") for expressions, statements and binders.
 
     unrolled  count a loop's body once for each iteration, and not just once
+    shared    count the body of a shared function at each call, as if it were inlined
     """
 
-    def __init__(self, *, unrolled: bool = True) -> None:
+    def __init__(self, *, unrolled: bool = True, shared: bool = True) -> None:
         self._unrolled = unrolled
+        self._shared = shared
         self._known: dict[int, tuple[Any, int]] = {}
 
     def of(self, node: Any) -> int:
@@ -59,6 +62,8 @@ class Weights:
                 return self.chosen(binders, self.of(head))
             case MapOf() if isinstance(node.type, Map):
                 return 1 + cardinality(node.type.key) * self.of(node.body)
+            case Call() if not self._shared and is_shared(node.function):
+                return 2 + self.of(node.arguments)
             case Call():
                 return 2 + self.of(node.arguments) + self.of(node.function.body)
             case Invoke():

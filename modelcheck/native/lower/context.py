@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 from attrs import Factory, evolve
 
-from modelcheck.lazy_attrs import define
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import ErrorKind, Model
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
@@ -18,6 +18,38 @@ from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.scope import Scope, Site, Value
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
+
+
+@frozen(eq=False)
+class Compiled:
+    """The LLVM function of a shared `let`: see `shared_calls.py`.
+
+    sites          the runtime errors that a call may raise, by their status
+    outcome_words  the size of what a call returns: a status, and the result or an error's values
+    """
+
+    name: str
+    result: Type
+    sites: dict[int, Site]
+    outcome_words: int
+
+
+@define(eq=False)
+class Shared:
+    """The code generator's state for shared `let`s: see `shared_calls.py`.
+
+    compiled    the finished functions, by the `id` of the `let` and the types of the arguments
+    statuses    the number that stands for each runtime error, from 1
+    started     the number of functions so far, including unfinished ones
+    depth       the number of unfinished functions; 0 outside shared functions
+    memo_words  the size of a memo for all finished functions
+    """
+
+    compiled: dict[tuple[object, ...], Compiled] = Factory(dict)
+    statuses: dict[Site, int] = Factory(dict)
+    started: int = 0
+    depth: int = 0
+    memo_words: int = 1
 
 
 @define(eq=False)
@@ -33,6 +65,7 @@ class Context:
     symmetry        the sorts whose members are permuted
     histories       None if the model has no consistency claim about its calls
     depth           the nesting depth of the `let`s that are being inlined
+    shared          the `let`s that are called instead of inlined
     property_names  the names of the functions generated so far for step properties
 
     The remaining fields are collected for `Program`.
@@ -52,6 +85,7 @@ class Context:
     symmetry: Symmetry = NO_SYMMETRY
     histories: Histories | None = None
     depth: int = 0
+    shared: Shared = Factory(Shared)
     property_names: dict[tuple[object, ...], str] = Factory(dict)
     sites: list[Site] = Factory(list)
     result_types: dict[int, Type] = Factory(dict)

@@ -25,13 +25,15 @@ def is_long(c: Context, weight: int) -> bool:
     return weight * max(1, c.layout.words // _WORDS_OF_ONE_OPERATION) >= LONG
 
 
-def write_poll(c: Context, weight: int) -> None:
+def write_poll(c: Context, weight: int, countdown: str | None = None) -> None:
     """Emit a periodic cancellation poll at the start of a loop iteration that costs `weight`.
 
     The first pass in each call of the function polls, since many short calls add up too.
+
+    countdown  the cell that counts down to the next poll, if several functions share one
     """
     f = c.f
-    countdown = c.f.countdown()
+    countdown = countdown or f.countdown()
     left = f.sub(f.load(countdown), min(max(1, weight), _BETWEEN_POLLS))
     f.store(left, countdown)
 

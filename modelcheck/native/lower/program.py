@@ -162,10 +162,11 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
 def _reject_oversized_code(c: Context) -> None:
     """Raise Unsupported if the model's code would be too large to compile.
 
-    A `let` is inlined at every use, so a chain of them may double the code at each level.
+    An effect is inlined at every use, so a chain of them may double the code at each level. So is
+    a `let`, unless it is shared; then its code is there once, and not counted.
     """
     model = c.model
-    weights = Weights(unrolled=False)
+    weights = Weights(unrolled=False, shared=False)
     parts: list[object] = [*model.init, model.stops, model.constraint]
     for action in model.actions:
         parts += [*action.binders, *action.body]
@@ -175,7 +176,7 @@ def _reject_oversized_code(c: Context) -> None:
     if sum(map(weights.of, parts)) > MOST_CODE:
         widest = max(parts, key=weights.of)
         span = widest.span if isinstance(widest, Spanned) else None
-        raise Unsupported(f"`let`s that expand to more than {MOST_CODE:,} operations", span)
+        raise Unsupported(f"code that expands to more than {MOST_CODE:,} operations", span)
 
 
 # --- states ---

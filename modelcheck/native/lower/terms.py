@@ -7,11 +7,13 @@ runtime error is handled by the scope's `fail` callback.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Any, assert_never
 
 from attrs import evolve
 
 from modelcheck.analysis.members import is_unordered
+from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.model.error_text import (
     division_message,
     not_unique_failure,
@@ -37,6 +39,7 @@ from modelcheck.model.terms import (
     Extreme,
     ExtremeOfTwo,
     Forall,
+    Function,
     Get,
     If,
     Implies,
@@ -112,6 +115,7 @@ from modelcheck.native.lower.parts import (
     tag_of,
 )
 from modelcheck.native.lower.scope import Scope, Site, Value, Word
+from modelcheck.native.lower.shared_calls import call_shared
 from modelcheck.native.lower.union_terms import union_term
 from modelcheck.native.lower.values import are_equal, merge_arms, set_type
 
@@ -345,11 +349,17 @@ def _call(c: Context, term: Call, scope: Scope) -> Value:
         names[name] = checked_value(
             c, value, _as_short(type_, value), scope, what, "would be", argument.span
         )
-    inner = Scope(scope.state, names, scope.fail, scope.after, scope.result)
+    if is_shared(function):
+        return call_shared(c, function, names, scope, partial(_body, c, function))
+    return _body(c, function, Scope(scope.state, names, scope.fail, scope.after, scope.result))
+
+
+def _body(c: Context, function: Function, scope: Scope) -> Value:
+    """Emit the body of a function in a scope that binds its parameters, and check its result."""
     c.depth += 1
     if c.depth > _INLINE_DEPTH:
         raise Unsupported("such a long chain of `let`s")
-    result = evaluate(c, function.body, inner)
+    result = evaluate(c, function.body, scope)
     c.depth -= 1
     return checked_value(
         c,

@@ -118,10 +118,15 @@ def excludes(premise: Expr, condition: Expr) -> bool:
     """
     if isinstance(premise, int) or isinstance(condition, int):
         return False
-    return _excludes(premise.ast, condition.ast)
+    return _excludes(premise.ast, condition.ast, set())
 
 
-def _excludes(premise: Any, condition: Any) -> bool:
+def _excludes(premise: Any, condition: Any, seen: set[int]) -> bool:
+    # A conjunct may be shared, and there may be exponentially many paths to it.
+    if premise.value in seen:
+        return False
+    seen.add(premise.value)
+
     def part(ast: Any, index: int) -> Any:
         return z3.Z3_get_app_arg(_C, ast, index)
 
@@ -132,7 +137,7 @@ def _excludes(premise: Any, condition: Any) -> bool:
     if kind == z3.Z3_OP_NOT:
         return bool(part(premise, 0).value == condition.value)
     if kind == z3.Z3_OP_AND and (count := z3.Z3_get_app_num_args(_C, premise)) <= _AT_A_GLANCE:
-        return any(_excludes(part(premise, i), condition) for i in range(count))
+        return any(_excludes(part(premise, i), condition, seen) for i in range(count))
     if kind == other == z3.Z3_OP_EQ and part(premise, 0).value == part(condition, 0).value:
         a, b = part(premise, 1), part(condition, 1)
         return a.value != b.value and all(z3.Z3_is_numeral_ast(_C, each) for each in (a, b))
@@ -281,6 +286,26 @@ def occurs(variable: Any, body: Any) -> bool:
             return True
         todo += each.children() if not z3.is_quantifier(each) else [each.body()]
     return False
+
+
+def operands_of(truth: Any, kind: int) -> list[Any]:
+    """List the distinct operands of nested conjunctions or disjunctions, from left to right.
+
+    kind  `Z3_OP_AND` or `Z3_OP_OR`; a formula of another kind is its own only operand
+    """
+    found = []
+    seen: set[int] = set()
+    waiting = [truth]
+    while waiting:
+        each = waiting.pop()
+        if each.get_id() in seen:
+            continue
+        seen.add(each.get_id())
+        if _kind(each.ast) == kind:
+            waiting += reversed(each.children())
+        else:
+            found.append(each)
+    return found
 
 
 def formula(truth: Expr) -> z3.BoolRef:

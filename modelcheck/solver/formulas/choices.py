@@ -47,6 +47,7 @@ from modelcheck.solver.formulas.algebra import (
     minus,
     negated,
     occurs,
+    operands_of,
     some,
     total,
 )
@@ -545,7 +546,7 @@ def existing(variables: Sequence[Any], body: Any) -> Any:
     open_ = list(variables)
     if isinstance(body, bool) or not open_:
         return body
-    conjuncts = _conjuncts(body)
+    conjuncts = operands_of(body, z3.Z3_OP_AND)
     for variable in variables:
         for each in conjuncts:
             if not z3.is_eq(each):
@@ -555,16 +556,10 @@ def existing(variables: Sequence[Any], body: Any) -> Any:
                 left, right = right, left
             if left.eq(variable) and not any(occurs(v, right) for v in open_):
                 body = z3.substitute(body, (variable, right))
-                conjuncts = _conjuncts(body)
+                conjuncts = operands_of(body, z3.Z3_OP_AND)
                 open_ = [each for each in open_ if not each.eq(variable)]
                 break
     return exists(open_, body)
-
-
-def _conjuncts(body: Any) -> list[Any]:
-    if not z3.is_and(body):
-        return [body]
-    return [inner for each in body.children() for inner in _conjuncts(each)]
 
 
 def _the(term: The, frame: Frame) -> Sym:

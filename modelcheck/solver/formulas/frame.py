@@ -10,7 +10,7 @@ from attrs import evolve, field
 from modelcheck.lazy_attrs import define
 from modelcheck.model.terms import Term
 from modelcheck.solver.formulas.algebra import Expr
-from modelcheck.solver.formulas.path_condition import PathCondition
+from modelcheck.solver.formulas.path_condition import FailureKind, PathCondition
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import Sym, scalar
 
@@ -24,6 +24,7 @@ class Frame:
     names   the bound names; flat, since names are unique in scope
     after   the state after the step, None where there is no step
     result  the condition under which the step has returned a value, and that value
+    calls   inside a call of a shared function, the shared calls encoded so far; else None
     """
 
     of: Callable[[Term, Frame], Sym]
@@ -33,6 +34,7 @@ class Frame:
     names: dict[str, Sym] = field(factory=dict)
     after: Sequence[Sym] | None = None
     result: tuple[Expr, Sym] | None = None
+    calls: dict[object, tuple[Sym, dict[FailureKind, Expr], object]] | None = None
 
     def value(self, term: Term) -> Sym:
         """Evaluate an expression symbolically, recording its runtime errors in `reach`.

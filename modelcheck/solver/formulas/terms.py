@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, TypeAlias, assert_never
 
+from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     Absent,
@@ -86,6 +87,7 @@ from modelcheck.solver.formulas.containers import container, entry
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.scalars import value_of
+from modelcheck.solver.formulas.shared_calls import call_shared
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import (
     ABSENT,
@@ -180,9 +182,15 @@ def _call(term: Call, frame: Frame) -> Sym:
     for (name, type_), argument in zip(function.parameters, term.arguments, strict=True):
         names[name] = value = frame.value(argument)
         check_bounds(type_, value, argument.type, frame)
-    result = frame.inside(names).value(function.body)
-    check_bounds(function.result, result, function.body.type, frame)
-    return result
+
+    def body(inside: Frame) -> Sym:
+        result = inside.value(function.body)
+        check_bounds(function.result, result, function.body.type, inside)
+        return result
+
+    if is_shared(function):
+        return call_shared(function, frame.inside(names), body)
+    return body(frame.inside(names))
 
 
 # --- unions, options ---------------------------------------------------------------

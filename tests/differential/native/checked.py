@@ -145,6 +145,8 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
         "%counts": 8 * (len(lowering.model.actions) + lowering.model.limit_counts),
         "%keys": 8 * lowering.symmetry.members,
         "%rec": "RECORD",
+        "%outcome": "OUTCOME",
+        "%memo": "MEMO",
     }
     checks = Checks()
     methods: dict[str, Any] = {
@@ -171,9 +173,15 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
     def settle(check: re.Match[str]) -> str:
         return "" if int(check[1]) <= size else check[0]
 
+    def with_shared_sizes(text: str) -> str:
+        for each in lowering.shared.compiled.values():
+            if text.startswith(f"define internal void {each.name}.body("):
+                text = text.replace("i64 OUTCOME", f"i64 {8 * each.outcome_words}")
+        return text.replace("i64 MEMO", f"i64 {8 * lowering.shared.memo_words}")
+
     module._functions = [
         _CONSTANT_IN_RECORD.sub(settle, each).replace("i64 RECORD", f"i64 {size}")
-        for each in module._functions
+        for each in map(with_shared_sizes, module._functions)
     ]
     return program
 

@@ -350,6 +350,40 @@ action pick_bits(part in subset of v.bits)
   v.bits := part union {64}
 """
 
+# `let`s that are called instead of inlined, with wide values, errors and many different arguments.
+SHARED = (
+    """
+type Num = 0..9
+type Wide(a: 0..4000000000, b: 0..4000000000, c: Num)
+sort S
+state
+  v
+    n: Num = 0
+    q: seq of Num up to 2 = [1]
+  each S
+    k: 0..2 in 0..1
+let f0(w: Wide): Wide = Wide(w.b, w.a + v.n, if w.c == 7 then v.q[2] else w.c + v.n)
+"""
+    + "".join(
+        f"let f{i + 1}(w: Wide): Wide = if f{i}(w).a > 1 then f{i}(w) else f{i}(w with (a = 2))\n"
+        for i in range(4)
+    )
+    + """
+let all = sum k in 0..9: if k + v.n > 9 or k == 7 then 0 else k * f4(Wide(0, 1, k)).c
+let both = all + all
+action go(k in {0, 1, 7})
+  v.n := f4(Wide(0, k, k)).c
+action total
+  v.n := both mod 4
+action push(s in S)
+  when exists t in S: f4(Wide(0, 0, t.k + 6)).c > 0
+  v.q := [1, 2]
+  s.k := 2 - s.k div 2
+step Grows
+  f4(Wide(1, 0, 0))'.c >= f4(Wide(1, 0, 0)).c
+"""
+)
+
 
 def _walked(text: str, most: int, settings: str = "") -> tuple[Model, list[State]]:
     """A model, and states that walks at random come to."""
@@ -375,6 +409,7 @@ SOURCES: dict[str, Callable[[], tuple[Model, list[State]]]] = {
     "large": lambda: _walked(LARGE, 60),
     "loops": lambda: _walked(LOOPS, 20, "S = 2"),
     "subsets": lambda: _walked(SUBSETS, 6),
+    "shared": lambda: _walked(SHARED, 12, "S = 2"),
     "nested": lambda: _walked(NESTED, 20),
 }
 

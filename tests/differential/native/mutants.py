@@ -22,6 +22,7 @@ from modelcheck.native.lower import (
     failures,
     parts,
     properties,
+    shared_calls,
     steps,
     terms,
     updates,
@@ -259,6 +260,12 @@ def _places_apart(old: Callable[..., Any]) -> Callable[..., Any]:
     return lambda *a: (False, *old(*a)[1:])
 
 
+def _not_cleared(old: Callable[..., Any]) -> Callable[..., Any]:
+    """All calls use one memo, whatever the state."""
+    text = "@memo = internal global [4096 x i64] zeroinitializer"
+    return lambda c: c.module.declare("memo", text)
+
+
 MUTANTS = [
     # Arithmetic, as it is written
     Mutant(Function, "add", _as("sub"), "large"),
@@ -384,6 +391,10 @@ MUTANTS = [
     Mutant(failures, "checked_value", _identity(1), "unions"),
     Mutant(bits, "offset_of", _operand(3, lambda slot: 0), "around"),
     Mutant(terms, "_all", _operand(1, lambda operands: operands[:1]), "around"),
+    Mutant(shared_calls, "_are_equal", _always(True), "shared"),
+    Mutant(shared_calls, "_new_memo", _not_cleared, "shared"),
+    Mutant(shared_calls, "_raise", _nothing, "shared"),
+    Mutant(shared_calls._Failures, "pass_on", _nothing, "shared"),
     # Updates
     Mutant(conflicts, "check_conflict", _nothing, "maps"),
     Mutant(conflicts, "writes_agree", _always(True), "maps"),

@@ -9,6 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.native.search.prepare import FOR_LONG_SEARCHES
 from tests import corpus
+from tests.differential.sharing import every_let_shared
 from tests.fuzz.generate.drawn import draft
 from tests.seeds import NewSeeds
 
@@ -53,6 +54,14 @@ def test_the_models_of_this_repository_agree_in_many_states(path):
 def test_generated_models_agree(block):
     for seed in range(1 + 10 * block, 11 + 10 * block):
         _agrees(seed, _QUICK_DRAFT)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("block", range(2))
+def test_generated_models_agree_if_no_let_is_inlined(block):
+    with every_let_shared():
+        for seed in range(1 + 10 * block, 11 + 10 * block):
+            _agrees(seed, _QUICK_DRAFT)
 
 
 def test_new_generated_models_agree(new_seeds: NewSeeds):

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from math import inf
+
 import psutil
 import pytest
 
 from modelcheck import api
+from modelcheck.analysis import shared_calls
 from modelcheck.driver.nearest_enabled import first_taken
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
@@ -26,6 +29,12 @@ def doubling(claim: str) -> Check:
         f"let l0(k: int) = s.x == k\n{lets}{claim}\ncheck it\n  expect holds\n"
     )
     return api.load_source(api.decode("doubling.model", text.encode()))["it"]
+
+
+@pytest.fixture(autouse=True)
+def all_inlined(monkeypatch: pytest.MonkeyPatch) -> None:
+    """No `let` is shared, so that a few lines give much code."""
+    monkeypatch.setattr(shared_calls, "LARGEST_INLINED", inf)
 
 
 @pytest.fixture

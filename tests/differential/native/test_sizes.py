@@ -324,20 +324,10 @@ def test_what_is_too_large_is_refused(text, why):
         Stepper(model(text))
 
 
-def test_lets_that_double_thirty_times_are_refused_and_not_unfolded():
-    lets = ["let l0 = 1", *(f"let l{i} = l{i - 1} + l{i - 1}" for i in range(1, 30))]
+def test_effects_that_double_twenty_times_are_rejected_and_not_inlined():
+    effects = "".join(f"effect e{i + 1}()\n  e{i}()\n  e{i}()\n" for i in range(20))
     doubling = model(
-        """
-        state
-          s
-            x: 0..3 = 0
-        action go
-          when s.x < 3
-          s.x := s.x + 1
-        invariant Positive
-          l29 + s.x > 0
-        """
-        + "\n        ".join(["", *lets, ""])
+        f"state\n  s\n    x: 0..3 = 0\neffect e0()\n  s.x += 1\n{effects}action go\n  e20()\n"
     )
-    with pytest.raises(Unsupported, match="unfold"):
+    with pytest.raises(Unsupported, match="expands to more than"):
         lower(doubling, 0)

@@ -21,6 +21,7 @@ from modelcheck.solver.formulas import (
     containers,
     next_state,
     scalars,
+    shared_calls,
     space,
     symbols,
     system,
@@ -411,6 +412,9 @@ MUTANTS = [
     Mutant(next_state, "_check_write", _nothing, "rest"),
     Mutant(next_state, "_leaves", _result(_without_last), "rest"),
     Mutant(next_state, "_check_value", _attribute(2, "operator", lambda operator: ":="), "rest"),
+    # Shared calls
+    Mutant(shared_calls, "_identity", _always(0), "shared"),
+    Mutant(shared_calls, "call_shared", _operand(1, lambda frame: frame.apart()), "shared"),
     # Steps
     Mutant(system, "_begins", _always(True), "rest"),
     Mutant(system, "in_domain", _always(True), "mixed"),

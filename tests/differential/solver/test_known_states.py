@@ -14,6 +14,7 @@ from modelcheck import api
 from modelcheck.model.model import Model
 from modelcheck.solver.formulas.symbols import Unsupported
 from tests.differential.native.small import model
+from tests.differential.sharing import every_let_shared
 from tests.fuzz.generate.drawn import draft
 from tests.seeds import NewSeeds
 
@@ -92,6 +93,13 @@ def test_the_first_checks_of_a_file(path: Path) -> None:
 def test_generated_models(first: int) -> None:
     """Of five seeds, the first that gives a model without a history is compared."""
     assert any(of_draft(seed, 6) for seed in range(first, first + 5))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("first", [1, 6])
+def test_generated_models_if_no_let_is_inlined(first: int) -> None:
+    with every_let_shared():
+        assert any(of_draft(seed, 6) for seed in range(first, first + 5))
 
 
 def test_new_generated_models(new_seeds: NewSeeds) -> None:

@@ -42,6 +42,14 @@ IN_STATES = {
     "an update": protocol(f"action slow\n  s.x := if {TRUE} then 0 else 1"),
     "an invariant": protocol(f"invariant Slow\n  {TRUE}"),
     "an invariant of a later state": protocol(f"invariant Slow\n  s.x < 2 or {TRUE}"),
+    "calls with ever different arguments": protocol(
+        f"let l0(k: 0..{2**48}) = k != s.x - 4\n"
+        + "".join(
+            f"let l{n + 1}(k: 0..{2**48}) = l{n}(k) and l{n}((k + {2**n}) mod {2**48})\n"
+            for n in range(48)
+        )
+        + "invariant Slow\n  l48(0)"
+    ),
     "a step property": protocol(f"step Slow\n  {TRUE}"),
     "reachable": protocol(f"reachable Slow\n  not {TRUE}"),
     "a constraint": protocol("") + f"  constraint {TRUE}\n",

@@ -1,0 +1,76 @@
+"""Encodes equal calls of a shared `let` once: see `analysis/shared_calls.py`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable
+
+import z3
+from attrs import evolve
+
+from modelcheck.model.terms import Function
+from modelcheck.solver.formulas.algebra import Expr, every, operands_of, some
+from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.path_condition import PathCondition
+from modelcheck.solver.formulas.symbols import Collection, Members, Sym, Tagged
+
+
+def call_shared(function: Function, frame: Frame, body: Callable[[Frame], Sym]) -> Sym:
+    """Encode the body of a shared function, or reuse the encoding of an equal call.
+
+    frame  binds exactly the function's parameters
+    body   encodes the body in a frame
+    """
+    reach = frame.reach
+    calls = {} if frame.calls is None else frame.calls
+    inputs = (*frame.names.values(), *reach.bound)
+    key = (id(function), reach.strict, reach.assumed, *map(_identity, inputs))
+    if key not in calls:
+        # An empty path makes the conditions of the errors valid for every caller.
+        own = PathCondition(reach.strict, bound=list(reach.bound), assumed=reach.assumed)
+        result = remembering(_flattened(body(evolve(frame, reach=own, calls=calls))))
+        # The inputs are kept alive, so that their identities are not reused.
+        calls[key] = result, own.failed, inputs
+    result, failed, _ = calls[key]
+    for kind, condition in failed.items():
+        reach.fail(kind, condition)
+    return result
+
+
+def _flattened(value: Sym) -> Sym:
+    """Remove repeated operands from nested connectives, which Z3 would split along every path."""
+    if z3.is_and(value):
+        value = every(operands_of(value, z3.Z3_OP_AND))
+    elif z3.is_or(value):
+        value = some(operands_of(value, z3.Z3_OP_OR))
+    return value
+
+
+def remembering(value: Sym) -> Sym:
+    """Make a symbolic set build the membership formula of each element once; return the value.
+
+    A set that is computed from another one asks that set, so using it twice at each level of a
+    chain would take exponential time.
+    """
+    if not isinstance(value, Members) or value.known is not None:
+        return value
+    has = value.has
+    known: dict[Hashable, tuple[Expr, Sym]] = {}
+
+    def remembered(element: Sym) -> Expr:
+        key = _identity(element)
+        if key not in known:
+            known[key] = has(element), element
+        return known[key][0]
+
+    value.has = remembered
+    return value
+
+
+def _identity(value: Sym) -> Hashable:
+    """Return a key that two live symbolic values share only if they are the same formulas."""
+    if isinstance(value, Tagged):
+        fields = (None if each is None else tuple(map(_identity, each)) for each in value.forms)
+        return "variant", _identity(value.tag), *fields
+    if isinstance(value, Collection):
+        return "collection", id(value)
+    return value if isinstance(value, int) else ("term", value.get_id())
