@@ -26,6 +26,7 @@ from modelcheck.model.terms import (
     Call,
     End,
     Extreme,
+    Fold,
     Function,
     Get,
     Item,
@@ -141,6 +142,9 @@ def _conversions(node: Any) -> Iterator[tuple[Type, Type | None]]:
             yield from zip(wanted, (each.type for each in arguments), strict=True)
         case Function(_, _, result, body):
             yield result, body.type
+        case Fold(_, initial, _, body):
+            yield node.type, initial.type
+            yield node.type, body.type
         case Replace():
             yield node.type, None
 

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.analysis.members import is_unordered
+from modelcheck.interpreter.bounds import bounds_checker
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of
 from modelcheck.model.error_text import not_unique_failure
 from modelcheck.model.failure import Failure
@@ -21,10 +22,12 @@ from modelcheck.model.terms import (
     Count,
     Domain,
     Exists,
+    Fold,
     Forall,
     Interval,
     Subsets,
     Sum,
+    Term,
     The,
     Values,
 )
@@ -240,3 +243,35 @@ def _the(term: The, walk: Choices, body: Evaluator) -> Evaluator:
         raise Failed(not_unique_failure(term, len(fitting), shown))
 
     return the
+
+
+def fold_evaluator(term: Fold, of: Of) -> Evaluator:
+    """Build the evaluator of a `fold`."""
+    name = term.name
+    walk = choices([term.binder], of, occurrences=True)
+
+    def checked(part: Term) -> Evaluator:
+        evaluate = of(part)
+        fit = bounds_checker(term.type, f"`{name}`", "would be", part.span)
+        if fit is None:
+            return evaluate
+
+        def fitting(frame: Frame) -> Any:
+            value = evaluate(frame)
+            fit(value)
+            return value
+
+        return fitting
+
+    initial, body = checked(term.initial), checked(term.body)
+
+    def fold(frame: Frame) -> Any:
+        accumulator = initial(frame)
+        for _ in walk(frame):
+            frame.names[name] = before = accumulator
+            accumulator = body(frame)
+            if term.until_stable and accumulator == before:
+                break
+        return accumulator
+
+    return fold

@@ -16,7 +16,7 @@ from typing import Any, TypeAlias, assert_never
 
 from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.interpreter.bounds import BoundsChecker, bounds_checker
-from modelcheck.interpreter.choices import quantified_evaluator
+from modelcheck.interpreter.choices import fold_evaluator, quantified_evaluator
 from modelcheck.interpreter.containers import container_evaluator
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, no_key, undefined
 from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_message, no_field_message
@@ -40,6 +40,7 @@ from modelcheck.model.terms import (
     Exists,
     Extreme,
     ExtremeOfTwo,
+    Fold,
     Forall,
     Function,
     Get,
@@ -159,6 +160,8 @@ class Evaluators:
                 return container_evaluator(term, self.of)
             case Collect() | Forall() | Exists() | Count() | Sum() | The():
                 return quantified_evaluator(term, self.of)
+            case Fold():
+                return fold_evaluator(term, self.of)
             case _:
                 assert_never(term)
 

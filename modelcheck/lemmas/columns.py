@@ -23,6 +23,7 @@ from modelcheck.model.terms import (
     Count,
     Domain,
     Exists,
+    Fold,
     Forall,
     If,
     Implies,
@@ -159,6 +160,8 @@ class Columns:
                 return {True: there, False: self.all ^ there}
             case Forall() | Exists() | Collect() | Count() | Sum() | The() | MapOf():
                 return self._quantified(term, names)
+            case Fold():
+                return self._fold(term, names)
             case _:
                 needed, operator = self._operator(term)
                 return self._applied(operator, [self.of(each, names) for each in needed])
@@ -278,6 +281,21 @@ class Columns:
                 keys = [{key: self.all} for key in values_of(term.type.key)]
                 self._kept.append(keys)
                 return self._applied(tuple, [self.of(body, {**names, name: key}) for key in keys])
+
+    def _fold(self, term: Fold, names: Names) -> Column:
+        result = self.of(term.initial, names)
+        for there, inner in self.choices((term.binder,), names):
+            self._kept.append(result)
+            after = self.of(term.body, {**inner, term.name: result})
+            if term.until_stable and after == result:
+                break
+            result = _merged(
+                [
+                    *((value, where & ~there) for value, where in result.items()),
+                    *((value, where & there) for value, where in after.items()),
+                ]
+            )
+        return result
 
     def _folded(
         self, first: Any, step: Callable[[Any, Any], Any], items: Iterable[tuple[int, Column]]

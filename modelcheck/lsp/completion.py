@@ -228,6 +228,7 @@ def _in_term(
         yield from (each for each in _names(module) if "." not in each.text)
         yield from (Item(name, "let", each.example) for name, each in BUILTINS.items())
         yield from _keywords(RESERVED if scope else RESERVED | words("int bool set bag seq map"))
+        yield from _keywords(words("let fold reach") if scope and head.strip() else ())
         yield from _keywords(() if head.strip() else STATEMENTS | {"limit"})
 
 

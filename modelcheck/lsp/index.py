@@ -45,7 +45,7 @@ _KINDS: Final[dict[type, str]] = {
     tree.Template: "template",
     tree.Check: "check",
     tree.Proof: "proof",
-    **dict.fromkeys([tree.Binder, tree.LocalLet], BOUND),
+    **dict.fromkeys([tree.Binder, tree.LocalLet, tree.LetTerm, tree.Fold], BOUND),
     **dict.fromkeys([*tree.HeadParameter.__args__], "argument"),
     **dict.fromkeys([*tree.Property.__args__, *tree.Claim.__args__, tree.Axiom], "property"),
 }

@@ -492,7 +492,7 @@ Domain: TypeAlias = Values | Interval | Subsets
 class Binder(Typed):
     """A bound variable of a quantifier, loop or action: `name in domain where P`.
 
-    It ranges over the distinct values of the domain, except that `count` and `sum`
+    It ranges over the distinct values of the domain, except that `count`, `sum` and `fold`
     visit every occurrence in a bag or sequence.
 
     lets  names that the pattern in `where` binds, with their values; they may
@@ -549,6 +549,24 @@ class The(Typed):
     extreme: str | None = None
 
 
+@frozen
+class Fold(Typed):
+    """The `fold` expression: `name` starts as `initial`, and becomes `body` for each element.
+
+    The value is the last one of `name`. The binder's domain has an order, and every occurrence in
+    a sequence is visited. Only `body` can read `name`. Each value of `name` is checked against the
+    bounds of the fold's type. `initial` is evaluated before the domain.
+
+    until_stable  `body` does not read the binder, so an engine may stop once `name` stays the same
+    """
+
+    name: str
+    initial: Term
+    binder: Binder
+    body: Term
+    until_stable: bool = False
+
+
 Term: TypeAlias = (
     Truth
     | Number
@@ -602,4 +620,5 @@ Term: TypeAlias = (
     | Count
     | Sum
     | The
+    | Fold
 )

@@ -200,7 +200,7 @@ def _blank(line: Line, index: int, before: RawToken) -> bool:
         return False
     if token.text in ("(", "["):
         is_name = before.kind == "name" or (index > 1 and line.tokens[index - 2].text == ".")
-        return not is_name and before.text not in (")", "]", "'", "some")
+        return not is_name and before.text not in (")", "]", "'", "some", "reach")
     return True
 
 
@@ -224,6 +224,8 @@ def _is_sign(line: Line, index: int) -> bool:
     if index == 0:
         return True
     before = line.tokens[index - 1]
+    if any(part.number in line.let_values and part.code[-1] is before for part in line.parts):
+        return True
     return (
         before.kind == "word"
         or before.text in OPENERS

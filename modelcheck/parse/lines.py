@@ -3,7 +3,8 @@
 The grammar is given a *masked* text: comments, and line ends within a
 continued line, are replaced by blanks one for one. So an offset into the
 masked text is an offset into the user's text, and every span of the tree is
-right without a table of corrections.
+right without a table of corrections. A line end that separates the value of a
+local `let` from its body is replaced by the `:` that it stands for.
 
 The same pass finds the pieces that are parsed one at a time: a piece begins
 at each line that is not indented.
@@ -15,6 +16,7 @@ from collections.abc import Container, Iterator, Sequence
 from itertools import pairwise
 
 from modelcheck.lazy_attrs import frozen
+from modelcheck.parse.local_lets import LocalLets
 from modelcheck.parse.tokens import RawToken, scan
 from modelcheck.parse.words import (
     CLOSERS,
@@ -64,10 +66,14 @@ class PhysicalLine:
 
 @frozen
 class Line:
-    """A logical line: a physical line together with its continuation lines."""
+    """A logical line: a physical line together with its continuation lines.
+
+    let_values  the numbers of the physical lines that end the value of a local `let`
+    """
 
     parts: tuple[PhysicalLine, ...]
     tokens: tuple[RawToken, ...]
+    let_values: frozenset[int] = frozenset()
 
     @property
     def indent(self) -> int:
@@ -162,10 +168,13 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
     in_process = False
     in_check = False
     after_branch_header = False
+    lets = LocalLets()
+    let_values: set[int] = set()
 
     def finish() -> None:
         if parts:
-            lines.append(Line(tuple(parts), tuple(t for part in parts for t in part.code)))
+            tokens = tuple(t for part in parts for t in part.code)
+            lines.append(Line(tuple(parts), tokens, frozenset(let_values)))
 
     for part in physical:
         if not part.code:
@@ -182,19 +191,22 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
         # In a process, an `or` alone on its line begins a branch of `either`.
         is_lone_or = [token.text for token in part.code] == ["or"]
         is_branch_header = in_process and is_lone_or and open_brackets == 0
-        goes_on = (
-            bool(parts)
-            and not (declares or is_branch_header or after_branch_header)
-            and (
-                open_brackets > 0
-                or parts[-1].code[-1].text in LINE_GOES_ON_AFTER
-                or (first.text in LINE_GOES_ON_BEFORE and not is_assertion)
-                or (first.text in ("else", "elif") and _lacks_else(parts))
-            )
+        may_go_on = bool(parts) and not (declares or is_branch_header or after_branch_header)
+        is_unfinished = may_go_on and (
+            parts[-1].code[-1].text in LINE_GOES_ON_AFTER
+            or (first.text in LINE_GOES_ON_BEFORE and not is_assertion)
+            or (first.text in ("else", "elif") and _lacks_else(parts))
         )
-        if not goes_on:
+        is_inside = may_go_on and (open_brackets > 0 or part.indent > parts[0].indent)
+        if is_inside and not is_unfinished and lets.awaits_body and first.text not in CLOSERS:
+            lets.begin_body()
+            let_values.add(parts[-1].number)
+        elif not (is_unfinished or (may_go_on and open_brackets > 0)):
             finish()
             parts, open_brackets = [], 0
+            lets = LocalLets()
+            let_values.clear()
+        lets.read(part.code)
         parts.append(part)
         after_branch_header = is_branch_header
         for token in part.code:
@@ -235,6 +247,7 @@ def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[Line]) -> s
     joined = {
         number for line in lines for number in range(line.parts[0].number, line.parts[-1].number)
     }
+    let_values = {number for line in lines for number in line.let_values}
     masked: list[str] = []
     if text.startswith("\ufeff"):
         masked.append(" ")
@@ -247,7 +260,8 @@ def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[Line]) -> s
             masked.append(" " * (end - part.comment.start))
         if part.newline:
             blanks = " " * (len(part.newline.text) - 1)
-            masked.append(blanks + (" " if part.number in joined else "\n"))
+            joint = ":" if part.number in let_values else " "
+            masked.append(blanks + (joint if part.number in joined else "\n"))
     masked.append("\n")
     return "".join(masked)
 

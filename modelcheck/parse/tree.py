@@ -492,8 +492,43 @@ class SeqComprehension(Node):
     binder: Binder
 
 
+@frozen
+class LetTerm(Node):
+    """An expression with a local name: `let name = value: body`, `let name: T = value: body`."""
+
+    name: Identifier
+    type: TypeRef | None
+    value: Term
+    body: Term
+
+
+@frozen
+class Fold(Node):
+    """A fold, which updates an accumulator for each element: `fold name = initial for x in D: t`.
+
+    type  the declared type of the accumulator, as in `fold name: 0..9 = ...`
+    """
+
+    name: Identifier
+    type: TypeRef | None
+    initial: Term
+    binder: Binder
+    body: Term
+
+
+@frozen
+class Reach(Node):
+    """The set of the values that are reachable from some values: `reach(x in S: successors)`."""
+
+    binder: Binder
+    successors: Term
+
+
 Term: TypeAlias = (
     Name
+    | LetTerm
+    | Fold
+    | Reach
     | Extreme
     | SeqComprehension
     | Upper
@@ -543,7 +578,7 @@ class When(MayBeRule):
 
 @frozen
 class LocalLet(MayBeRule):
-    """A local definition in a block of statements: `let x = t`, `let x: T = t`."""
+    """A local definition among statements or conditions: `let x = t`, `let x: T = t`."""
 
     name: Identifier
     value: Term
@@ -806,7 +841,7 @@ class State(Declaration):
 class Init(Declaration):
     """An `init` declaration: predicates that every initial state must satisfy."""
 
-    body: tuple[Term, ...]
+    body: tuple[Term | LocalLet, ...]
 
 
 @frozen
@@ -930,7 +965,7 @@ class Invariant(Declaration):
     """An `invariant` declaration, or a `lemma`: an invariant that strengthens an induction."""
 
     name: Identifier
-    body: tuple[Term, ...]
+    body: tuple[Term | LocalLet, ...]
     lemma: bool = False
 
 
@@ -939,7 +974,7 @@ class Axiom(Declaration):
     """An `axiom` declaration: facts about parameters, which proofs assume."""
 
     name: Identifier
-    body: tuple[Term, ...]
+    body: tuple[Term | LocalLet, ...]
 
 
 @frozen
@@ -959,7 +994,7 @@ class Step(Declaration):
 
     name: Identifier
     events: tuple[Event, ...] | None
-    body: tuple[Term, ...]
+    body: tuple[Term | LocalLet, ...]
 
 
 @frozen
@@ -967,7 +1002,7 @@ class Reachable(Declaration):
     """A `reachable` property: some reachable state satisfies the body."""
 
     name: Identifier
-    body: tuple[Term, ...]
+    body: tuple[Term | LocalLet, ...]
 
 
 @frozen
@@ -975,7 +1010,7 @@ class AlwaysPossible(Declaration):
     """An `always possible` property: from every state, one that satisfies the body is reachable."""
 
     name: Identifier
-    body: tuple[Term, ...]
+    body: tuple[Term | LocalLet, ...]
 
 
 @frozen

@@ -84,7 +84,7 @@ class _Polarity:
         for name, value in definitions.items():
             self._values[name].append(value)
         for node in tree.nodes(tuple(scope)):
-            if isinstance(node, tree.Let | tree.LocalLet):
+            if isinstance(node, tree.Let | tree.LocalLet | tree.LetTerm):
                 self._values[node.name.name].append(node.value)
             if isinstance(node, tree.Let):
                 self._parameters[node.name.name] = [e.name.name for e in node.parameters or ()]
@@ -137,6 +137,8 @@ class _Polarity:
                 self._visit(body, up)
             case tree.If(then=then, otherwise=otherwise):
                 self.visit_all((then, otherwise), up)
+            case tree.LetTerm(body=body):  # the value is visited where its name is used
+                self._visit(body, up)
             case tree.Index(subject=subject):
                 self._visit(subject, up)
             case _:

@@ -34,6 +34,7 @@ _LOOPS = (
     terms.Count,
     terms.Sum,
     terms.The,
+    terms.Fold,
     terms.Collect,
     terms.MapOf,
     statements.Repeat,

@@ -141,6 +141,8 @@ class Constants:
             case terms.Function() | Effect():
                 for _, type_ in node.parameters:
                     self._visit_type(type_, where)
+            case terms.Fold():
+                self._visit_type(node.type, where)
             case terms.Make():
                 self._visit_type(node.type, None)
         for child in children(node):

@@ -14,6 +14,7 @@ from modelcheck.model.terms import (
     Collect,
     Count,
     Exists,
+    Fold,
     Forall,
     Interval,
     MapOf,
@@ -60,6 +61,8 @@ class Weights:
                 return self.chosen(binders, self.of(body))
             case Collect(head, binders):
                 return self.chosen(binders, self.of(head))
+            case Fold(_, initial, binder, body):
+                return self.of(initial) + self.chosen((binder,), self.of(body))
             case MapOf() if isinstance(node.type, Map):
                 return 1 + cardinality(node.type.key) * self.of(node.body)
             case Call() if not self._shared and is_shared(node.function):

@@ -38,6 +38,7 @@ from modelcheck.model.terms import (
     Exists,
     Extreme,
     ExtremeOfTwo,
+    Fold,
     Forall,
     Function,
     Get,
@@ -109,6 +110,7 @@ from modelcheck.native.lower.domains import (
     weight_of_pass,
 )
 from modelcheck.native.lower.failures import checked_value, fail_here, slot_of, undefined_if
+from modelcheck.native.lower.folds import fold
 from modelcheck.native.lower.parts import (
     is_present,
     make_none,
@@ -171,6 +173,8 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
             return _aggregate(c, term, scope)
         case The():
             return _the(c, term, scope)
+        case Fold():
+            return fold(c, term, scope)
         case (
             SetOf() | BagOf() | AsBag() | SeqOf() | MapOf() | Collect() | Combine() | Size()
             | Extreme() | At() | Slice() | End() | Rest() | Concat() | Lookup()

@@ -125,7 +125,9 @@ class ClaimMaker(BehaviourMaker):
 
     # --- properties --------------------------------------------------------------
 
-    def lemma(self, span: Span, name: t.Identifier, body: tuple[t.Term, ...]) -> t.Invariant:
+    def lemma(
+        self, span: Span, name: t.Identifier, body: tuple[t.Term | t.LocalLet, ...]
+    ) -> t.Invariant:
         """Build the node for a `lemma`: an invariant that is marked as a lemma."""
         return t.Invariant(name, body, True, doc=self._doc(span), span=span)
 

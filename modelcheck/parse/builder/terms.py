@@ -51,6 +51,41 @@ class TermMaker(Maker):
         """Return the last branch of a conditional expression; its span does not include `else`."""
         return value
 
+    def let_term(
+        self,
+        span: Span,
+        word: Token,
+        name: t.Identifier,
+        type_: t.TypeRef | None,
+        value: t.Term,
+        body: t.Term,
+    ) -> t.LetTerm:
+        """Build the node for the expression `let x = value: body`."""
+        return t.LetTerm(name, type_, value, body, span=span)
+
+    def let_line(
+        self, span: Span, word: Token, name: t.Identifier, type_: t.TypeRef | None, value: t.Term
+    ) -> t.LocalLet:
+        """Build the node for a line `let x = value` among the conditions of a property."""
+        return t.LocalLet(name, value, type_, span=span)
+
+    def fold(
+        self,
+        span: Span,
+        word: Token,
+        name: t.Identifier,
+        type_: t.TypeRef | None,
+        initial: t.Term,
+        binder: t.Binder,
+        body: t.Term,
+    ) -> t.Fold:
+        """Build the node for `fold total = initial for x in D: body`."""
+        return t.Fold(name, type_, initial, binder, body, span=span)
+
+    def reach(self, span: Span, word: Token, binder: t.Binder, successors: t.Term) -> t.Reach:
+        """Build the node for `reach(x in S: successors)`."""
+        return t.Reach(binder, successors, span=span)
+
     def compare(self, span: Span, left: t.Term, operator: Token, right: t.Term) -> t.Compare:
         """Build the node for a comparison such as `a <= b`."""
         sign: Any = str(operator)

@@ -16,6 +16,7 @@ from modelcheck.parse.mistakes.situation import DEDENT, Rule, Situation, example
 RULES: Final[tuple[Rule, ...]] = (
     blocks.unexpected_indent,
     blocks.missing_body,
+    terms.local_names,
     temporal.unsupported_form,
     foreign.foreign,
     blocks.lone_else,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.parse.local_lets import LocalLets
 from modelcheck.parse.mistakes.situation import (
     INFIX,
     LINE_END,
@@ -15,7 +16,7 @@ from modelcheck.parse.mistakes.situation import (
     upper_case,
 )
 from modelcheck.parse.tokens import RawToken
-from modelcheck.parse.words import OPENERS, PREFIXES, RESERVED, STATEMENTS, STEPS, steps
+from modelcheck.parse.words import CLOSERS, OPENERS, PREFIXES, RESERVED, STATEMENTS, STEPS, steps
 
 
 def operators(s: Situation) -> Diagnostic | None:
@@ -70,6 +71,49 @@ def prefixes(s: Situation) -> Diagnostic | None:
             f"`{s.found}` cannot enclose a temporal formula",
             note="only `forall` can enclose `~>` and `eventually`",
             help=f"put `({s.found} ...)` in parentheses on the left of `~>`",
+        )
+    return None
+
+
+def local_names(s: Situation) -> Diagnostic | None:
+    """Diagnose a local `let` or a `fold` that is misplaced or incomplete."""
+    is_start = s.before in ("let", "fold") and s.word() and s.after in ("=", ":")
+    if is_start and s.declaration == "liveness" and "~>" in s.accepted:
+        return s.report(
+            "quantifier-before-temporal",
+            f"`{s.before}` cannot enclose a temporal formula",
+            at=s.line.tokens[s.index - 1],
+            note="only `forall` can enclose `~>` and `eventually`",
+            help=f"put `({s.before} ...)` in parentheses on the left of `~>`",
+        )
+    if is_start and s.index > 1 and s.line.tokens[s.index - 2].text in INFIX:
+        return s.report(
+            "needs-parentheses",
+            f"`{s.before}` needs parentheses after `{s.line.tokens[s.index - 2].text}`",
+            at=s.line.tokens[s.index - 1],
+            note=f"an expression that starts with `{s.before}` cannot be an operand here, because "
+            "it extends as far to the right as possible",
+            help=f"put the whole expression `{s.before} ...` in parentheses",
+        )
+    ends = s.where != "token" or s.found in (*CLOSERS, ":", ",")
+    if ends and "for" in s.accepted and "and" in s.accepted:
+        return s.report(
+            "missing-word",
+            f"expected `for` after `{s.before}`",
+            note="a fold is written `fold total = 0 for x in s: total + x`",
+            help="add `for`, a name and its domain",
+        )
+    lets = LocalLets()
+    for part in s.line.parts:
+        lets.read([each for each in part.code if each in s.line.tokens[: s.index]])
+        if part.number in s.line.let_values and part.code[-1] in s.line.tokens[: s.index]:
+            lets.begin_body()
+    if ends and lets.awaits_body and ":" in s.accepted:
+        return s.report(
+            "let-without-body",
+            "this `let` has no body",
+            note="a local `let` is written `let x = value: body`, without `in`",
+            help="write the expression that uses the name after a `:`, or on the next line",
         )
     return None
 

@@ -120,7 +120,7 @@ class Statements:
             case tree.LocalLet(name):
                 with terms.watch() as reads:
                     site = _site(scope, "a `let`", ghosts=True)
-                    bound = self.let_value(statement, scope.at(site))
+                    bound = terms.let_value(statement, scope.at(site))
                 terms.reject_shadowing(name.name, name.span, scope)
                 ghost = reads.ghost is not None
                 inner = scope.bind(name.name, Bound(bound.type, name.span, ghost))
@@ -154,18 +154,6 @@ class Statements:
                 return self._returns(value, span, scope, written), scope
             case _:
                 assert_never(statement)
-
-    def let_value(self, let: tree.LocalLet, scope: Scope) -> core.Term:
-        """Elaborate the value of a `let`; a value outside a declared type is a runtime error."""
-        if let.type is None:
-            return self.terms.term(let.value, scope)
-        declared = self.terms.types.of(let.type, scope.module)
-        value = self.terms.wanted(let.value, scope, declared)
-        type_ = narrowed(declared, value.type)
-        # The argument of a function is checked against the type of its parameter.
-        name = let.name.span.text
-        identity = core.Function("let", ((name, type_),), type_, core.Name(name, type=type_))
-        return core.Call(identity, (value,), type=type_, span=let.value.span)
 
     def _reject_marker(self, statement: tree.Statement) -> None:
         word = statement.span.text.split()[0]

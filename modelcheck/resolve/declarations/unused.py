@@ -118,7 +118,7 @@ def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
     if isinstance(each, tree.Let | tree.Effect):
         yield from (("parameter", parameter.name) for parameter in each.parameters or ())
     for part in tree.nodes(each):
-        if isinstance(part, tree.LocalLet):
+        if isinstance(part, tree.LocalLet | tree.LetTerm):
             yield "`let`", part.name
 
 

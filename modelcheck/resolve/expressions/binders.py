@@ -137,14 +137,14 @@ def _subsets(
     e: ElaborationContext, domain: tree.InSubsets, scope: Scope
 ) -> tuple[core.Domain, Type]:
     of, element = domain_of(e, domain.of, scope)
-    whole = _as_set(of, element)
+    whole = as_set(of, element)
     values = number_of_values(element)
     if values is None or values <= LARGEST_SUBSET_BASE:
         return core.Subsets(whole, span=domain.span), Set(element)
     if not e.closed and isinstance(of, core.Values) and not isinstance(of.term, core.Universe):
         # The capacity may be a parameter, or be inferred. Each check decides.
         return core.Subsets(whole, span=domain.span), Set(element)
-    most = _most_elements(e, whole)
+    most = _most_elements(whole)
     count = values if most is None else min(values, most)
     if count > LARGEST_SUBSET_BASE:
         e.collector.error(
@@ -162,15 +162,15 @@ def _subsets(
     return core.Subsets(whole, span=domain.span), type_
 
 
-def _most_elements(e: ElaborationContext, whole: core.Term) -> int | None:
+def _most_elements(whole: core.Term) -> int | None:
     """Return an upper bound on the size of a set expression; None if it is unknown."""
     if isinstance(whole, core.Collect):
-        return _choices(e, whole.binders)
+        return most_choices(whole.binders)
     sizes = size_interval(whole)
     return sizes.high if isinstance(sizes, Range) else None
 
 
-def _as_set(domain: core.Domain, element: Type) -> core.Term:
+def as_set(domain: core.Domain, element: Type) -> core.Term:
     """Convert a domain to an expression for the set of its values."""
     if isinstance(domain, core.Values) and isinstance(domain.term.type, Set | Nothing):
         return domain.term
@@ -193,7 +193,7 @@ def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> co
             return e.wrong(span)
         case "count":
             body = e.condition(term.body, inner).term
-            most = _choices(e, binders)
+            most = most_choices(binders)
             type_: Type = INT if most is None else Range(0, most)
             return e.within_64_bits(core.Count(binders, body, type=type_, span=span), span)
         case "sum":
@@ -201,7 +201,7 @@ def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> co
             if isinstance(body.type, Nothing):
                 # The sum is empty, or an error has been reported already.
                 return core.Sum(binders, body, type=Range(0, 0), span=span)
-            type_ = intervals.times(_choices(e, binders), body.type)
+            type_ = intervals.times(most_choices(binders), body.type)
             return e.within_64_bits(core.Sum(binders, body, type=type_, span=span), span)
         case "the":
             body = e.condition(term.body, inner).term
@@ -230,7 +230,7 @@ def _is_over_a_bag(binder: core.Binder) -> bool:
     return isinstance(binder.domain, core.Values) and isinstance(binder.domain.term.type, Bag)
 
 
-def _choices(e: ElaborationContext, binders: Sequence[core.Binder]) -> int | None:
+def most_choices(binders: Sequence[core.Binder]) -> int | None:
     """Return an upper bound on the number of bindings of the binders; None if it is unknown."""
     total = 1
     for binder in binders:

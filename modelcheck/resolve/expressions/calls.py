@@ -331,7 +331,7 @@ def function(
             span,
             labels=(Label(entity.span, "declared here"),),
             notes=("a `let` cannot refer to itself, directly or indirectly",),
-            help=("iterate with a quantifier, `sum`, `count` or a comprehension instead",),
+            help=("iterate with `fold`, `reach`, a quantifier, `sum` or a comprehension instead",),
         )
         return None
     if not all(isinstance(each, tree.ValueParameter) for each in entity.parameters):

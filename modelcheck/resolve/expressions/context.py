@@ -189,20 +189,56 @@ class ElaborationContext(ABC):
         return self.wrong(span)
 
     def conjunction(
-        self, lines: Sequence[tree.Term], scope: Scope
+        self, lines: Sequence[tree.Term | tree.LocalLet], scope: Scope
     ) -> tuple[tuple[core.Term, ...], Scope]:
         """Elaborate lines of conditions in order; return the expressions and the final scope.
 
-        A name that a pattern binds in one line is in scope in the lines below.
+        A name that a pattern or a `let` binds in one line is in scope in the lines below.
         """
         parts: list[core.Term] = []
         lets: Lets = ()
         for line in lines:
+            if isinstance(line, tree.LocalLet):
+                value, scope = self.local(line, scope)
+                lets = (*lets, (line.name.name, value))
+                continue
             condition = self.condition(line, scope)
             parts.append(wrap(lets, condition.term))
             scope = self.after(condition, scope, line.span)
             lets = lets + condition.lets
+        if lines and isinstance(lines[-1], tree.LocalLet):
+            self.collector.error(
+                "let-without-body",
+                "this `let` has no body",
+                lines[-1].span,
+                notes=("a `let` names a value for the lines below it",),
+                help=("add a condition below it, or remove it",),
+            )
         return tuple(parts), scope
+
+    def let_value(self, let: tree.LocalLet | tree.LetTerm, scope: Scope) -> core.Term:
+        """Elaborate the value of a `let`; a value outside a declared type is a runtime error."""
+        if let.type is None:
+            return self.term(let.value, scope)
+        declared = self.types.of(let.type, scope.module)
+        value = self.wanted(let.value, scope, declared)
+        type_ = intervals.narrowed(declared, value.type)
+        # The argument of a function is checked against the type of its parameter.
+        name = let.name.span.text
+        identity = core.Function("let", ((name, type_),), type_, core.Name(name, type=type_))
+        return core.Call(identity, (value,), type=type_, span=let.value.span)
+
+    def local(self, let: tree.LocalLet | tree.LetTerm, scope: Scope) -> tuple[core.Term, Scope]:
+        """Elaborate the value of a local `let`; return it and the scope that has its name."""
+        name = let.name
+        with self.watch() as reads:
+            elaborated = self.let_value(let, scope)
+        self.reject_shadowing(name.name, name.span, scope)
+        # Where ghosts may not be read, the read has been reported already.
+        ghost = reads.ghost is not None and scope.site.ghosts
+        bound = Bound(elaborated.type, name.span, ghost)
+        self.uses.add(name.span, bound)
+        return elaborated, scope.bind(name.name, bound)
 
     def after(self, condition: Condition, scope: Scope, span: Span) -> Scope:
         """Extend a scope with the names and variant facts that hold when a condition is true."""

@@ -10,12 +10,13 @@ from attrs import evolve
 
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree, join
-from modelcheck.model.types import NOTHING, Nothing, Range, Seq, Type
+from modelcheck.model.types import NOTHING, Nothing, Range, Seq, Set, Type
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.context import ElaborationContext, bare
+from modelcheck.resolve.expressions.folds import is_ordered_set, sorted_comprehension
 from modelcheck.resolve.expressions.operators import is_ordered, numbers_of
 from modelcheck.resolve.symbols.builtins import literal, size_interval
 from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, wrap
@@ -35,7 +36,7 @@ def _apart(part: Any, names: Collection[str]) -> Any:
     part = rebuilt(part, lambda each: _apart(each, names))
     if isinstance(part, core.Binder):
         part = evolve(part, lets=tuple((other(name), value) for name, value in part.lets))
-    if isinstance(part, core.Name | core.Let | core.Binder | core.MapOf):
+    if isinstance(part, core.Name | core.Let | core.Binder | core.MapOf | core.Fold):
         return evolve(part, name=other(part.name))
     return part
 
@@ -82,14 +83,23 @@ def seq_comprehension(
     (binder,), inner = bind(e, (term.binder,), scope)
     head = e.term(term.head, inner)
     places = _places(binder, e.closed)
+    match binder.domain:
+        case core.Values(core.Typed(type=Seq(Nothing()) | Set(Nothing())) as empty):
+            # The accumulator of a fold has such a type at first. Evaluating it may still fail.
+            return wrap((("<empty>", empty),), core.SeqOf((), type=Seq(NOTHING, 0), span=term.span))
     if isinstance(binder.type, Nothing) or isinstance(head.type, Nothing):
         return e.wrong(term.span)
+    if is_ordered_set(binder):
+        return sorted_comprehension(e, binder, head, term.span)
     if places is None:
         e.collector.error(
             "seq-domain",
             "a sequence comprehension needs an ordered, bounded source",
             term.binder.domain.span,
-            help=(f"iterate over a sequence or a range `low..high` of at most {_LONGEST} values",),
+            help=(
+                f"iterate over a sequence or a range `low..high` of at most {_LONGEST} values, or "
+                "over a set of values that `<` compares",
+            ),
         )
         return e.wrong(term.span)
     one = Seq(head.type, 1)

@@ -26,7 +26,8 @@ def with_option_facts(test: core.Term) -> Condition:
 def unwrapped(term: core.Term, scope: Scope) -> core.Term:
     """Return the value of an option that is known not to be `none`; any other term unchanged."""
     type_ = term.type
-    if not isinstance(type_, Option) or isinstance(type_.item, Nothing):
+    # The item may have no type: a fold's accumulator that starts as `none` is like that at first.
+    if not isinstance(type_, Option):
         return term
     if not scope.facts or scope.facts.get(term) != PRESENT:
         return term

@@ -36,6 +36,7 @@ from modelcheck.resolve.expressions.containers import (
 )
 from modelcheck.resolve.expressions.context import ElaborationContext, bare, is_literal
 from modelcheck.resolve.expressions.desugar import bound_by_both, extreme, seq_comprehension
+from modelcheck.resolve.expressions.folds import fold, reach
 from modelcheck.resolve.expressions.narrowing import unwrapped_for, with_option_facts
 from modelcheck.resolve.expressions.operators import binary, compare, negative
 from modelcheck.resolve.expressions.patterns import match_pattern
@@ -151,6 +152,14 @@ class Elaborator(ElaborationContext):
                 return seq_comprehension(self, term, scope)
             case tree.Extreme():
                 return extreme(self, term, scope)
+            case tree.LetTerm():
+                named, extended = self.local(term, scope)
+                body = self.term(term.body, extended, hint)
+                return core.Let(term.name.name, named, body, type=body.type, span=term.span)
+            case tree.Fold():
+                return fold(self, term, scope, hint)
+            case tree.Reach():
+                return reach(self, term, scope)
             case tree.Call():
                 return call(self, term, scope)
             case tree.Make():
@@ -229,7 +238,9 @@ class Elaborator(ElaborationContext):
         # Each pattern variable evaluates the subject again. If the subject itself binds the name of
         # an earlier pattern variable, that would overwrite it.
         parts = walk(subject, called=False) if len(bound) > 1 else ()
-        binding = (e for e in parts if isinstance(e, core.Binder | core.Let | core.MapOf))
+        binding = (
+            e for e in parts if isinstance(e, core.Binder | core.Let | core.MapOf | core.Fold)
+        )
         inner = {each.name: each.span or term.span for each in binding}
         for name, _, span in bound:
             self.reject_shadowing(name, span, scope, matched=True, also=inner.get(name))

@@ -30,6 +30,7 @@ from modelcheck.model.terms import (
     Exists,
     Extreme,
     ExtremeOfTwo,
+    Fold,
     Forall,
     Get,
     If,
@@ -84,6 +85,7 @@ from modelcheck.solver.formulas.algebra import (
 from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.choices import quantified
 from modelcheck.solver.formulas.containers import container, entry
+from modelcheck.solver.formulas.folds import fold
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.scalars import value_of
@@ -151,6 +153,8 @@ def evaluate(term: Term, frame: Frame) -> Sym:
             return container(term, frame)
         case Collect() | Forall() | Exists() | Count() | Sum() | The():
             return quantified(term, frame)
+        case Fold():
+            return fold(term, frame)
         case _:
             assert_never(term)
 

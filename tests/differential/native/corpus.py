@@ -350,6 +350,31 @@ action pick_bits(part in subset of v.bits)
   v.bits := part union {64}
 """
 
+# Folds, with accumulators of one word and of several.
+FOLDS = """
+type Num = 0..3
+type Wide(a: 0..4000000000, b: 0..4000000000, c: Num)
+state
+  v
+    n: 0..9 = 0
+    q: seq of Num up to 3 = [1]
+    s: set of Num = {2}
+    next: map Num to Num = each k in Num: (k + 1) mod 4
+action push(k in Num)
+  v.q := if len(v.q) == 3 then [k] else v.q ++ [k]
+  v.s += k
+action point(k in Num)
+  v.next[k] := k
+action replay
+  v.n := fold n: 0..3 = 0 for k in v.q where k != 2: 2 * n + k
+action swap
+  v.n := (fold w = Wide(1, 2, 0) for k in v.q: if k == 0 then w else Wide(w.b, w.a, k)).a
+action follow(k in Num)
+  v.s := reach(j in {k}: {v.next[j]})
+action flush
+  v.q := [k | k in v.s where k != v.n]
+"""
+
 # `let`s that are called instead of inlined, with wide values, errors and many different arguments.
 SHARED = (
     """
@@ -409,6 +434,7 @@ SOURCES: dict[str, Callable[[], tuple[Model, list[State]]]] = {
     "large": lambda: _walked(LARGE, 60),
     "loops": lambda: _walked(LOOPS, 20, "S = 2"),
     "subsets": lambda: _walked(SUBSETS, 6),
+    "folds": lambda: _walked(FOLDS, 20),
     "shared": lambda: _walked(SHARED, 12, "S = 2"),
     "nested": lambda: _walked(NESTED, 20),
 }

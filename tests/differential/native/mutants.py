@@ -20,6 +20,7 @@ from modelcheck.native.lower import (
     domains,
     enumeration,
     failures,
+    folds,
     parts,
     properties,
     shared_calls,
@@ -260,6 +261,10 @@ def _places_apart(old: Callable[..., Any]) -> Callable[..., Any]:
     return lambda *a: (False, *old(*a)[1:])
 
 
+def _without_where(term: Any) -> Any:
+    return evolve(term, binder=evolve(term.binder, where=None))
+
+
 def _not_cleared(old: Callable[..., Any]) -> Callable[..., Any]:
     """All calls use one memo, whatever the state."""
     text = "@memo = internal global [4096 x i64] zeroinitializer"
@@ -391,6 +396,8 @@ MUTANTS = [
     Mutant(failures, "checked_value", _identity(1), "unions"),
     Mutant(bits, "offset_of", _operand(3, lambda slot: 0), "around"),
     Mutant(terms, "_all", _operand(1, lambda operands: operands[:1]), "around"),
+    Mutant(folds, "fold", _operand(1, lambda term: evolve(term, until_stable=True)), "folds"),
+    Mutant(folds, "fold", _operand(1, _without_where), "folds", "without `where`"),
     Mutant(shared_calls, "_are_equal", _always(True), "shared"),
     Mutant(shared_calls, "_new_memo", _not_cleared, "shared"),
     Mutant(shared_calls, "_raise", _nothing, "shared"),

@@ -19,6 +19,7 @@ from modelcheck.solver.formulas import (
     bounds,
     choices,
     containers,
+    folds,
     next_state,
     scalars,
     shared_calls,
@@ -412,7 +413,10 @@ MUTANTS = [
     Mutant(next_state, "_check_write", _nothing, "rest"),
     Mutant(next_state, "_leaves", _result(_without_last), "rest"),
     Mutant(next_state, "_check_value", _attribute(2, "operator", lambda operator: ":="), "rest"),
-    # Shared calls
+    # Folds and shared calls
+    Mutant(folds, "_elements", _result(_without_last), "folds", "without the last"),
+    Mutant(folds, "_elements", _result(lambda listed: listed[::-1]), "folds", "backwards"),
+    Mutant(folds, "_checked", lambda _: lambda term, part, frame: frame.value(part), "folds"),
     Mutant(shared_calls, "_identity", _always(0), "shared"),
     Mutant(shared_calls, "call_shared", _operand(1, lambda frame: frame.apart()), "shared"),
     # Steps

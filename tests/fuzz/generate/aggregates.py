@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from . import folds
 from .chance import Stuck
 from .expressions import Expr, Level, call, choice, compare, literal
 from .kinds import BagOf, Kind, MapOf, Num, SeqOf, SetOf, Sort, fits, is_loose, is_ordered
@@ -23,6 +24,8 @@ def of_any_kind(t: Terms, kind: Kind, scope: Scope, depth: int) -> Expr:
             "the": (0.7, lambda: _the(t, kind, scope, depth)),
             "extreme": (0.7, lambda: _extreme(t, kind, scope, depth)),
             "let applied": (1.5, lambda: _applied(t, kind, scope, depth)),
+            "local let": (0.25, lambda: folds.local_let(t, kind, scope, depth)),
+            "fold": (0.25, lambda: folds.fold(t, kind, scope, depth)),
             "primed term": (1.0, lambda: _primed(t, kind, scope, depth)),
         }
     )

@@ -19,6 +19,7 @@ from .expressions import (
     implication,
     negation,
 )
+from .folds import is_reached
 from .kinds import (
     BOOL,
     BagOf,
@@ -68,6 +69,7 @@ def condition(t: Terms, scope: Scope, depth: int) -> Condition:
             "records ordered": (0.8, lambda: _records(t, scope, depth)),
             "or that binds": (0.3, lambda: _either(t, scope, depth)),
             "subset": (1.0, lambda: _subset(t, scope, depth)),
+            "reached": (0.3, lambda: _plain(is_reached(t, scope, depth), scope)),
             "majority": (0.6, lambda: _majority(t, scope, depth)),
             "bool of any kind": (1.2, lambda: _plain(of_any_kind(t, BOOL, scope, depth), scope)),
         }

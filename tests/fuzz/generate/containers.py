@@ -4,9 +4,22 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from . import folds
 from .chance import Stuck
 from .expressions import Expr, Level, binary, call, choice, literal
-from .kinds import BagOf, Collection, Kind, MapOf, SeqOf, SetOf, is_loose, number, set_of, size
+from .kinds import (
+    BagOf,
+    Collection,
+    Kind,
+    MapOf,
+    SeqOf,
+    SetOf,
+    is_loose,
+    is_ordered,
+    number,
+    set_of,
+    size,
+)
 from .world import Scope
 
 if TYPE_CHECKING:
@@ -29,6 +42,7 @@ def collection(t: Terms, kind: Collection, scope: Scope, depth: int) -> Expr:
                     "minus": (0.8, lambda: _combined(t, "minus", kind, scope, depth)),
                     "intersect": (0.8, lambda: _combined(t, "intersect", kind, scope, depth)),
                     "comprehension": (1.2, lambda: _comprehension(t, kind, scope, depth)),
+                    "reach": (3.0, lambda: folds.reach(t, kind, scope, depth)),
                     "type as set": (0.7, lambda: _type(t, kind)),
                 }
             case SeqOf():
@@ -108,7 +122,7 @@ def _joined(t: Terms, kind: SeqOf, scope: Scope, depth: int) -> Expr:
 
 
 def _mapped(t: Terms, kind: SeqOf, scope: Scope, depth: int) -> Expr:
-    """`[head | x in D where P]`, through a sequence or a range that is no longer than fits."""
+    """`[head | x in D where P]`, over a sequence, range or set that is no longer than fits."""
     if is_loose(kind):
         raise Stuck
     t.room(scope, kind.bound.most)
@@ -118,6 +132,12 @@ def _mapped(t: Terms, kind: SeqOf, scope: Scope, depth: int) -> Expr:
         (t.as_term(r, scope).text, r.kind.element)
         for r in t.world.of_kind(scope, kind)
         if isinstance(r.kind, SeqOf)
+    ]
+    domains += [
+        (t.as_term(r, scope).text, r.kind.element)
+        for r in t.world.reads(scope)
+        if isinstance(r.kind, SetOf) and is_ordered(r.kind.element)
+        if size(r.kind.element) <= kind.bound.least or t.chance.dares()
     ]
     domain, element = t.chance.pick(domains)
     name = t.world.local(element, scope)

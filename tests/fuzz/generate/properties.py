@@ -7,6 +7,7 @@ from collections.abc import Callable
 from .chance import Stuck
 from .draft import Draft
 from .expressions import Expr, Level, compare, disjunction, implication, negation
+from .folds import let_line
 from .kinds import Kind, Num
 from .scoped import Condition
 from .world import PROPERTY, STEP, ActionHead, Scope
@@ -47,6 +48,9 @@ def _named(d: Draft, word: str, options: list[str], body: list[str], head: str =
 def _invariant(d: Draft, word: str) -> None:
     lines: list[str] = []
     scope = PROPERTY
+    if d.chance.roll(0.15):
+        line, scope = let_line(d.terms, scope, 1)
+        lines.append(line)
     for _ in range(d.chance.pick([1, 1, 1, 2])):
         condition = _likely(d, scope)
         lines.append(condition.expr.text)

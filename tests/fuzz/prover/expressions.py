@@ -299,6 +299,23 @@ def number(scope: Scope, depth: int) -> str:
         bound, inner = scope.binding(TWO)
         return f"(sum {bound} in Two: {number(inner, depth - 1)})"
 
+    def named_first() -> str:
+        bound, inner = scope.binding(INT)
+        return f"(let {bound} = {number(scope, depth - 1)}: {number(inner, depth - 1)})"
+
+    def folded() -> str:
+        # A proof for any size can only fold over a domain of a fixed size.
+        bound, inner = scope.binding(TWO)
+        total, inner = inner.binding(INT)
+        declared = ": Level" if scope.risks("range") else ""
+        start, body = number(scope, 0), number(inner, depth - 1)
+        return f"(fold {total}{declared} = {start} for {bound} in Two: {body})"
+
+    def reached() -> str:
+        bound, inner = scope.binding(TWO)
+        successors = f"Two intersect {{{number(inner, depth - 1)}}}"
+        return f"size(reach({bound} in {{1}}: {successors}))"
+
     def element() -> str:
         return _element(scope, scope.pick((INT, SLOT, LEVEL, TWO)), depth - 1)
 
@@ -306,7 +323,7 @@ def number(scope: Scope, depth: int) -> str:
         return scope.one_of(name, name, constant)
     if scope.risks("undefined"):
         return scope.one_of(element, element, looked_up)
-    rare = (counted, summed) if scope.chance(0.4) else ()
+    rare = (counted, summed, named_first, folded, reached) if scope.chance(0.4) else ()
     return scope.one_of(name, constant, arithmetic, arithmetic, size, occurrences, element, *rare)
 
 

@@ -105,6 +105,24 @@ def each_of(values: Iterable[Value]) -> Iterable[Value]:
     return sorted(values) if isinstance(values, frozenset) else values
 
 
+def fold(
+    kind: Kind, first: Value, domain: Callable[[], Value], step: Callable[[Value, Value], Value]
+) -> Value:
+    """The last value of an accumulator, all of whose values must be of the kind."""
+    total = fitting(kind, first)
+    for each in each_of(domain()):
+        total = fitting(kind, step(total, each))
+    return total
+
+
+def reach(start: Value, successors: Callable[[Value], Value]) -> Value:
+    """The values that any number of steps lead to."""
+    found = [start]
+    for each in found:
+        found += sorted(successors(each) - set(found))
+    return frozenset(found)
+
+
 def subsets(values: Collection[Value]) -> Iterable[Value]:
     found = list(in_order(values))
     return map(frozenset, chain(*(combinations(found, size) for size in range(len(found) + 1))))

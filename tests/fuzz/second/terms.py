@@ -21,6 +21,7 @@ from .kinds import (
     length,
     plain,
     size,
+    written,
 )
 from .part import Part
 from .scope import Named, Scope, alike
@@ -96,6 +97,9 @@ class Terms(Scope):
             return self.literal(kind)
         if chance > 0.93:
             return self.choice(kind, depth - 1)
+        if 0.8 < chance <= 0.88:
+            draw = self.rnd.choice((self.named_first, self.folded))
+            return draw(kind, depth - 1) or self.term(kind, depth - 1)
         if chance > 0.88 and self.lets:
             return self.called(kind, depth - 1) or self.term(kind, depth - 1)
         match kind:
@@ -154,6 +158,45 @@ class Terms(Scope):
             kind = around([*span(one), *span(other)])
         texts = "if $any0 then $any1 else $any2", "($1 if $0 else $2)"
         return make(kind, *texts, self.truth(depth), one, other, level="any")
+
+    def named_first(self, kind: Kind, depth: int) -> Part | None:
+        """A local `let` of a number."""
+        value, name = self.number(depth), self.fresh()
+        with self.inside():
+            self.names.append(Part(name, name, kind=value.kind))
+            body = self.term(kind, depth)
+        texts = f"let {name} = $any0: $any1", f"(lambda {name}: $1)($0)"
+        return make((body and body.kind) or kind, *texts, value, body, level="any")
+
+    def folded(self, kind: Kind, depth: int) -> Part | None:
+        """A `fold` whose accumulator has a declared type."""
+        domain, of, passes = self.domain(min(self.room, 8))
+        if not isinstance(domain.kind, SeqOf) and (
+            not isinstance(of, Num) or isinstance(domain.kind, BagOf)
+        ):
+            return None
+        initial, name, total = self.term(kind, depth), self.fresh(), self.fresh()
+        with self.inside():
+            self.names += [Part(name, name, kind=of), Part(total, total, kind=kind)]
+            self.room //= max(1, passes)
+            body = self.term(kind, depth)
+        texts = (
+            f"fold {total}: {written(kind)} = $any0 for {name} in $any1: $any2",
+            f"fold({plain(kind)}, $0, lambda: $1, lambda {total}, {name}: $2)",
+        )
+        return make(kind, *texts, initial, domain, body, level="any")
+
+    def reached(self, kind: SetOf, depth: int) -> Part | None:
+        """`reach`, among the members of a sort or the values of a small union."""
+        if not isinstance(kind.of, Sort | Forms) or size(kind.of) > min(self.room, 8):
+            return None
+        start, name = self.term(kind.of, 0), self.fresh()
+        with self.inside():
+            self.names.append(Part(name, name, kind=kind.of))
+            self.room //= size(kind.of)
+            successors = self.term(SetOf(kind.of), depth)
+        texts = f"reach({name} in {{$any0}}: $any1)", f"reach($0, lambda {name}: $1)"
+        return make(kind, *texts, start, successors)
 
     def called(self, kind: Kind, depth: int) -> Part | None:
         """A `let` of the file, with arguments."""
@@ -389,6 +432,8 @@ class Terms(Scope):
                 found = self.calculated(depth - 1)
             elif chance < 0.8:
                 found = self.counted(depth - 1)
+            elif chance < 0.84:
+                found = self.folded(Num(0, self.rnd.choice(SPREADS)), depth - 1)
             elif chance < 0.9:
                 found = self.measured()
             else:
@@ -526,6 +571,8 @@ class Terms(Scope):
         chance = self.rnd.random()
         if chance < 0.3 or self.room < 2 or of_options(kind):
             return self.listed(kind, depth)
+        if chance < 0.45 and (found := self.reached(kind, depth)):
+            return found
         if chance < 0.65:
             with self.inside():
                 over = self.binders()

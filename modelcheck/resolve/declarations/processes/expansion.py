@@ -335,7 +335,10 @@ class Expansion:
             guards += self.locals.statements.body((each,), self._outer, BodyWrites())[:1]
         # They are evaluated inside each action, where its parameters are already bound.
         for part in walk(tuple(guards), called=False):
-            if isinstance(part, core.Binder | core.Let | core.MapOf) and part.span is not None:
+            if (
+                isinstance(part, core.Binder | core.Let | core.MapOf | core.Fold)
+                and part.span is not None
+            ):
                 matched = (name for name, _ in getattr(part, "lets", ()))
                 for name in {part.name, *matched} & self.entity.locals.keys():
                     also = self.entity.locals[name]

@@ -144,7 +144,7 @@ class LocalTypes:
                 declared = dict(here.declared)
                 let = self._prepared(node.let, here.scope, declared)
                 with self.terms.watch(aside=True) as reads:
-                    self.values[node] = value = self.statements.let_value(
+                    self.values[node] = value = self.statements.terms.let_value(
                         let, here.scope.at(BETWEEN)
                     )
                 self._reject_state(reads)
