@@ -49,6 +49,7 @@ from modelcheck.model.terms import (
     Truth,
     Universe,
 )
+from modelcheck.model.types import Range
 from modelcheck.model.values import Value, show
 from modelcheck.source import Span
 from modelcheck.text import visible
@@ -259,7 +260,9 @@ def _whole(term: Term) -> Term:
     """
     while True:
         match term:
-            case Get(inner) | Item(inner) | Let(_, inner) if inner.span == term.span:
+            case Let(_, inner) if inner.span == term.span and isinstance(term.type, Range):
+                term = inner
+            case Get(inner) | Item(inner) if inner.span == term.span:
                 term = inner
             case _:
                 return term

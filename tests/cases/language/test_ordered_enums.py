@@ -48,8 +48,9 @@ def test_an_empty_set_has_no_greatest_variant(engine: str) -> None:
     assert verdicts(api.check(check, engine=engine))["undefined"] == "fails"
 
 
-def test_a_violation_shows_variants_and_not_their_positions() -> None:
-    report = describe(run(STATE + "invariant I\n  box.a <= box.b\n"))
+@pytest.mark.parametrize("line", ["box.a <= box.b", "max(box.a, box.b) <= box.b"])
+def test_a_violation_shows_variants_and_not_their_positions(line: str) -> None:
+    report = describe(run(f"{STATE}invariant I\n  {line}\n"))
     assert "| = New = Dual" in " ".join(report.split())
 
 
