@@ -106,8 +106,9 @@ def result_text(outcome: Outcome, *, with_others: bool = True) -> str:
         parts.append(mismatches)
     elif text := ", ".join(finding(each) for each in results if _is_reported(each, outcome)):
         parts.append(text + (_AS_EXPECTED if outcome.as_expected else ""))
-    if outcome.complete:
-        parts += few([finding(f) for f in results if f.verdict is Verdict.UNDECIDED])
+    # An incomplete search explains why properties are undecided, but a scenario has its own reason.
+    unexplained = (f for f in results if outcome.complete or f.kind == "scenario")
+    parts += few([finding(f) for f in unexplained if f.verdict is Verdict.UNDECIDED])
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
     if with_others:

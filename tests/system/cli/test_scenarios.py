@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck import api, describe
 from modelcheck.model.deadline import Deadline
 from tests.command import Ran, run
 
@@ -98,5 +98,6 @@ def test_a_scenario_that_a_time_limit_stops_is_undecided(
     monkeypatch.setattr("modelcheck.model.stopping._BETWEEN_CHECKS_SECONDS", 0)
     monkeypatch.setattr("modelcheck.diagnose.scenarios.Deadline", lambda _: Deadline(0))
     (tmp_path / "gate.model").write_text(GATE)
-    outcome = api.check(api.load(tmp_path / "gate.model")["open"], engine="reference")
+    outcome = api.check(api.load(tmp_path / "gate.model")["closed"])
     assert outcome.as_expected is None
+    assert "scenario-1 is undecided" in describe(outcome)
