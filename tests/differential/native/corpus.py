@@ -433,7 +433,7 @@ SOURCES: dict[str, Callable[[], tuple[Model, list[State]]]] = {
     "rest": lambda: _walked(REST, 12),
     "large": lambda: _walked(LARGE, 60),
     "loops": lambda: _walked(LOOPS, 20, "S = 2"),
-    "subsets": lambda: _walked(SUBSETS, 6),
+    "subsets_of_lists": lambda: _walked(SUBSETS, 6),
     "folds": lambda: _walked(FOLDS, 20),
     "shared": lambda: _walked(SHARED, 12, "S = 2"),
     "nested": lambda: _walked(NESTED, 20),
