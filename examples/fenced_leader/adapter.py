@@ -8,6 +8,8 @@ from operator import attrgetter
 from examples.fenced_leader.etcd import Etcd
 from examples.fenced_leader.leader import SCHEMA, Config, Node, Store
 
+NAMES = ("n1", "n2")
+
 
 class LeaderAdapter:
     """New processes, a new lock and a new counter for each run.
@@ -26,7 +28,7 @@ class LeaderAdapter:
         self.db = postgres.db
         self.db.execute(f"{SCHEMA}; delete from counter; insert into counter values (0, 0)")
         self.store = launcher.start(Store, self.config)
-        self.nodes = {n: launcher.start(Node, n, self.config) for n in ("n1", "n2")}
+        self.nodes = {n: launcher.start(Node, n, self.config) for n in NAMES}
         self.writes = []
         self.revisions = {0}
 
@@ -64,16 +66,17 @@ class LeaderAdapter:
     def observe(self):
         fence, value = self.db.execute("select fence, value from counter").fetchone()
         lock = self.lock()
-        roles = {}
+        nodes = {f"{n}.up": n in self.nodes for n in NAMES}
+        nodes |= {f"{n}.role": "Idle" for n in NAMES}  # a process that does not exist has no role
         for n, node in self.nodes.items():
-            roles[f"{n}.role"], token = node.run(attrgetter("role", "token"))
+            nodes[f"{n}.role"], token = node.run(attrgetter("role", "token"))
             self.revisions.add(token)
         return {
             "service.holder": lock and lock["value"],
             "store.fence": self.rank(fence),
             "store.value": value,
             "network.writes": [self.in_model(each) for each in self.writes],
-            **roles,
+            **nodes,
         }
 
     def close(self):

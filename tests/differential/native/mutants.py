@@ -380,7 +380,7 @@ MUTANTS = [
     # Domains
     Mutant(domains, "apply_where", _operand(1, _unconditional), "around", "without `where`"),
     Mutant(domains, "_each_subset_by_position", _nothing, "subsets_of_lists"),
-    Mutant(domains, "elements_at", _operand(2, lambda chosen: Word(chosen.type, 0)), "subsets_of_lists"),
+    Mutant(domains, "elements_at", _operand(2, lambda it: Word(it.type, 0)), "subsets_of_lists"),
     Mutant(domains, "_jump_if_earlier", _nothing, "around"),
     Mutant(domains, "_above", _always(0), "sets", "no greater member"),
     Mutant(domains, "each_member", _flag("occurrences"), "sequences"),
