@@ -69,8 +69,10 @@ class LeaderAdapter:
         nodes = {f"{n}.up": n in self.nodes for n in NAMES}
         nodes |= {f"{n}.role": "Idle" for n in NAMES}  # a process that does not exist has no role
         for n, node in self.nodes.items():
-            nodes[f"{n}.role"], token = node.run(attrgetter("role", "token"))
+            role, token = node.run(attrgetter("role", "token"))
             self.revisions.add(token)
+            if role != "Idle":
+                nodes[f"{n}.role"] = {role: {"token": self.rank(token)}}
         return {
             "service.holder": lock and lock["value"],
             "store.fence": self.rank(fence),
