@@ -172,7 +172,7 @@ def _of_compile(name: str) -> Specimen:
     return Specimen(made, states[:: 1 + len(states) // _STATES])
 
 
-_TOO_LARGE = ("wide", "large", "loops", "nested")
+_TOO_LARGE = ("wide", "large", "loops", "nested", "subsets_of_lists")
 """Their sets have so many possible elements that this encoding is slow, or has no table."""
 
 SOURCES: dict[str, Callable[[], Specimen | Values]] = {
