@@ -358,6 +358,7 @@ def test_a_read_below_a_write_is_rejected(lines: str, is_rejected: bool) -> None
         ("action a(x in bool, x in bool)", "shadowed-name"),
         ("action a(x in bool); action b;   if x;     let x = false", "shadowed-name"),
         ("when forall m in Node: m.up; action a(m in Node)", "shadowed-name"),
+        ("when [i | i in 3..3] == [3]; action a(i in 1..2)", "shadowed-name"),
         ("action a(x in bool); action b;   x := false", "not-assignable"),
         ("action a; when n.up; action b", "outside-action"),
         ("action a; set_a()", "outside-action"),

@@ -332,18 +332,24 @@ class Expansion:
         """Elaborate the guards that apply to every step. The names that they bind are their own."""
         guards: list[stmt.Statement] = []
         for each in self.entity.declaration.guards:
-            guards += self.locals.statements.body((each,), self._outer, BodyWrites())[:1]
-        # They are evaluated inside each action, where its parameters are already bound.
-        for part in walk(tuple(guards), called=False):
-            if (
-                isinstance(part, core.Binder | core.Let | core.MapOf | core.Fold)
-                and part.span is not None
-            ):
+            guard = self.locals.statements.body((each,), self._outer, BodyWrites())[:1]
+            self._reject_names_of_locals(guard, each.span)
+            guards += guard
+        return guards
+
+    def _reject_names_of_locals(self, guard: tuple[stmt.Statement, ...], span: Span) -> None:
+        """Report each name that a guard of the process binds and that is also a local.
+
+        The guard is evaluated inside each action, where its parameters are already bound.
+
+        span  the position to report for a binding that an expansion has made, which has none
+        """
+        for part in walk(guard, called=False):
+            if isinstance(part, core.Binder | core.Let | core.MapOf | core.Fold):
                 matched = (name for name, _ in getattr(part, "lets", ()))
                 for name in {part.name, *matched} & self.entity.locals.keys():
                     also = self.entity.locals[name]
-                    self._terms.reject_shadowing(name, part.span, self._outer, also=also)
-        return guards
+                    self._terms.reject_shadowing(name, part.span or span, self._outer, also=also)
 
     def _validate(self, step: Step) -> None:
         if self._terms.closed:
