@@ -31,7 +31,7 @@ HAN = re.compile(r"[\u4e00-\u9fff]")
 @pytest.mark.parametrize("section", ENGLISH, ids=lambda section: section.number)
 def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Section) -> None:
     if section.run.startswith("matrix "):
-        assert "](../counterexamples/" in table(section.run)
+        assert "](../../counterexamples/" in table(section.run)
     else:
         assert picture(section.run)[1].startswith(shlex.split(section.run)[3])
     assert section.then != section.run
