@@ -12,7 +12,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 
 from modelcheck.analysis.fairness_instances import checks_liveness, promises, shown
-from modelcheck.model.model import Expectation, ExpectError, ExpectProperty, ExpectScenario
+from modelcheck.model.model import (
+    Expectation,
+    ExpectError,
+    ExpectProperty,
+    ExpectScenario,
+    has_only_scenarios,
+)
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT, UNALIGNED, Columns, Status, result_line
 from modelcheck.report.words import beside, few, finding, relevant_results, settings, unmet
@@ -111,6 +117,9 @@ def result_text(outcome: Outcome, *, with_others: bool = True) -> str:
     parts += few([finding(f) for f in unexplained if f.verdict is Verdict.UNDECIDED])
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
+    if has_only_scenarios(outcome.check.expectations):
+        # Without this, PASS would suggest that the file's properties hold.
+        parts.append("no property is checked")
     if with_others:
         parts += also(outcome)
     # The size of a search that ended at a counterexample is of little use; `--stats` shows it.
