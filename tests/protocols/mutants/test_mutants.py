@@ -89,9 +89,9 @@ def test_what_needs_a_whole_search_is_noticed_or_survives_as_listed(name: str) -
     assert unnoticed(name, survivors(name) + late(name), late=True) == set(survivors(name))
 
 
-def test_45_mutants_of_the_fenced_leader_are_34_statements_and_11_conjuncts() -> None:
+def test_44_mutants_of_the_fenced_leader_are_35_statements_and_9_conjuncts() -> None:
     parts = [mutant.name for mutant in mutants("fenced_leader") if ".." in mutant.name]
-    assert len(parts) == 11
+    assert len(parts) == 9
     assert len(set(survivors("fenced_leader")) - set(parts)) == 10
 
 
