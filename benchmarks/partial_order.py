@@ -43,9 +43,10 @@ class Result:
 
 
 INSTANCES = (
+    Instance("ring", "N", 11),
     Instance("ring", "N", 13),
     Instance("stages", "N", 7),
-    Instance("commit", "Participant", 10),
+    Instance("commit", "Participant", 7),
 )
 
 
@@ -86,8 +87,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     options = parser.parse_args(arguments)
     print("| protocol | processes | our states | our s | Spin's states | Spin's s | Spin / ours |")
     print("|---|--:|--:|--:|--:|--:|--:|")
-    for full_size in INSTANCES:
-        instance = evolve(full_size, size=3) if options.quick else full_size
+    small = dict.fromkeys(evolve(each, size=3) for each in INSTANCES)
+    for instance in small if options.quick else INSTANCES:
         with tempfile.TemporaryDirectory(prefix="benchmark-") as scratch:
             try:
                 ours = with_modelcheck(instance, Path(scratch), options.limit)
