@@ -89,6 +89,25 @@ def test_a_shipped_proof_proves(path: Path, name: str) -> None:
         assert all(query.answer == "proved" for query in each.queries)
 
 
+@pytest.mark.parametrize(
+    ("file", "goal", "method"),
+    [
+        ("streams/barrier_diamond", "EverythingProcessed", "rank"),
+        ("fencing/registry_generations", "TakeoverCompletes", "rank"),
+        ("exactly_once/outbox", "OneEffect", "pdr"),
+        ("exactly_once/outbox", "NoLoss", "pdr"),
+        ("streams/fence_retry", "NoEpochWasted", "pdr"),
+    ],
+)
+def test_the_examples_that_the_guides_name_use_their_method(
+    file: str, goal: str, method: str
+) -> None:
+    path = ROOT / "protocols" / f"{file}.model"
+    opened = [open_proof(loaded(path).resolved, name) for name in declared.proofs(path)]
+    lines = [line for proof in opened for line in proof.arguments if goal in line.names]
+    assert [line.method for line in lines] == [method]
+
+
 @pytest.mark.parametrize(("path", "name"), proofs([p for p in FILES if p not in SAFE]))
 def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, suggest=True))
