@@ -40,6 +40,7 @@ SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
 SETTINGS = Settings(seconds=20.0, suggest=False)
 LONG = (
     "flink_barrier",
+    "kafka_streams",
     "kafka_truncation",
     "lock_lease",
     "log_recovery",
