@@ -45,19 +45,19 @@ class CommitAdapter:
             self.participants[p] = self.start_participant(p)
             self.participants[p].work()
 
-    def ask(self, p):
+    def send_prepare(self, p):
         if self.coordinator:
-            self.network.update(self.coordinator.ask(p))
+            self.network.update(self.coordinator.send_prepare(p))
 
-    def say_yes(self, p):
+    def vote_yes(self, p):
         if answers := self.participants[p].on_prepare():
             self.network.remove(Message("Prepare", p))
             self.network.update(answers)
 
-    def refuse(self, p):
+    def abort_unilaterally(self, p):
         self.participants[p].on_timeout()
 
-    def tally(self, p):
+    def count_vote(self, p):
         if self.coordinator and self.coordinator.on_yes(p):
             self.network.remove(Message("Yes", p))
 
@@ -65,15 +65,15 @@ class CommitAdapter:
         if self.coordinator:
             self.network.update(self.coordinator.try_commit())
 
-    def give_up(self):
+    def time_out(self):
         if self.coordinator:
             self.network.update(self.coordinator.on_timeout())
 
-    def repeat(self, p):
+    def resend_decision(self, p):
         if self.coordinator:
-            self.network.update(self.coordinator.repeat(p))
+            self.network.update(self.coordinator.resend_decision(p))
 
-    def learn(self, m):
+    def receive_decision(self, m):
         self.network.remove(Message(m["decision"], m["to"]))
         self.participants[m["to"]].on_decision(m["decision"])
 

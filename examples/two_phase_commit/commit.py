@@ -50,7 +50,7 @@ class Participant:
             self.working = False
         if not self._is_prepared():
             return []
-        log_step("say_yes", key=self.txn, args={"p": self.name})
+        log_step("vote_yes", key=self.txn, args={"p": self.name})
         return [Message("Yes", self.name)]
 
     def on_timeout(self) -> None:
@@ -58,7 +58,7 @@ class Participant:
         if self.working:
             self.db.execute("rollback")
             self.working = False
-            log_step("refuse", key=self.txn, args={"p": self.name})
+            log_step("abort_unilaterally", key=self.txn, args={"p": self.name})
 
     def on_decision(self, decision: str) -> None:
         """Commit or abort as the coordinator has decided. A duplicate has no effect."""
@@ -67,7 +67,9 @@ class Participant:
             self.working = False
         elif self._is_prepared():
             self._execute("commit prepared {}" if decision == "Commit" else "rollback prepared {}")
-        log_step("learn", key=self.txn, args={"m": {"to": self.name, "decision": decision}})
+        log_step(
+            "receive_decision", key=self.txn, args={"m": {"to": self.name, "decision": decision}}
+        )
 
     def _is_prepared(self) -> bool:
         query = "select from pg_prepared_xacts where gid = %s"
@@ -95,11 +97,11 @@ class Coordinator:
         log_step("recover", key=self.txn, after={"coordinator.decision": self.decision})
         return messages
 
-    def ask(self, participant: str) -> list[Message]:
+    def send_prepare(self, participant: str) -> list[Message]:
         """Ask a participant whose vote is missing."""
         if self.decision or participant in self.votes:
             return []
-        log_step("ask", key=self.txn, args={"p": participant})
+        log_step("send_prepare", key=self.txn, args={"p": participant})
         return [Message("Prepare", participant)]
 
     def on_yes(self, participant: str) -> bool:
@@ -107,7 +109,7 @@ class Coordinator:
         if self.decision:
             return False
         self.votes.add(participant)
-        log_step("tally", key=self.txn, args={"p": participant})
+        log_step("count_vote", key=self.txn, args={"p": participant})
         return True
 
     def try_commit(self) -> list[Message]:
@@ -123,14 +125,14 @@ class Coordinator:
         if self.decision:
             return []
         messages = self._decide("Abort")
-        log_step("give_up", key=self.txn)
+        log_step("time_out", key=self.txn)
         return messages
 
-    def repeat(self, participant: str) -> list[Message]:
+    def resend_decision(self, participant: str) -> list[Message]:
         """Send the decision again, since a message may have been lost."""
         if not self.decision:
             return []
-        log_step("repeat", key=self.txn, args={"p": participant})
+        log_step("resend_decision", key=self.txn, args={"p": participant})
         return [Message(self.decision, participant)]
 
     def _decide(self, decision: str) -> list[Message]:

@@ -40,15 +40,15 @@ def _random_call(system: CommitAdapter, chance: random.Random) -> None:
         log_step("crash", key=system.txn)
         system.recover()
     elif draw < 0.03:
-        system.refuse(p)
+        system.abort_unilaterally(p)
     elif draw < 0.04:
-        system.give_up()
+        system.time_out()
     elif draw < 0.4:
         # The model sends a message again only when the last copy has left the network.
         if "Prepare" not in in_flight:
-            system.ask(p)
+            system.send_prepare(p)
         if not in_flight & {"Commit", "Abort"}:
-            system.repeat(p)
+            system.resend_decision(p)
     elif draw < 0.6:
         system.commit()
     elif system.network:
@@ -57,11 +57,11 @@ def _random_call(system: CommitAdapter, chance: random.Random) -> None:
 
 def _deliver(system: CommitAdapter, message: Message) -> None:
     if message.kind == "Prepare":
-        system.say_yes(message.participant)
+        system.vote_yes(message.participant)
     elif message.kind == "Yes":
-        system.tally(message.participant)
+        system.count_vote(message.participant)
     else:
-        system.learn({"to": message.participant, "decision": message.kind})
+        system.receive_decision({"to": message.participant, "decision": message.kind})
 
 
 if __name__ == "__main__":

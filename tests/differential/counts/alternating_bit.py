@@ -10,13 +10,13 @@ FILE = "protocols/exactly_once/alternating_bit.model"
 CHECKS: dict[str, dict[str, Value]] = {
     "correct": {"messages": 3, "room": 2},
     "unfair_link": {"messages": 3, "room": 2, "fair_link": False},
-    "takes_any_packet": {"messages": 3, "room": 2, "check_packet": False},
-    "heeds_any_answer": {"messages": 3, "room": 2, "check_answer": False},
+    "accepts_any_packet": {"messages": 3, "room": 2, "check_packet": False},
+    "accepts_any_ack": {"messages": 3, "room": 2, "check_ack": False},
     "overtaking": {"messages": 3, "room": 2, "overtakes": 1},
 }
 
 WEAK = {"send"}
-STRONG = {"receive", "hear"}
+STRONG = {"receive", "receive_ack"}
 
 
 def explore(
@@ -24,7 +24,7 @@ def explore(
     room: int,
     fair_link: bool = True,
     check_packet: bool = True,
-    check_answer: bool = True,
+    check_ack: bool = True,
     overtakes: int = 0,
 ) -> Graph:
     initial: dict[str, Value] = {
@@ -33,14 +33,14 @@ def explore(
         "receiver.bit": 0,
         "receiver.received": ("seq",),
         "link.packets": ("seq",),
-        "link.answers": ("seq",),
+        "link.acks": ("seq",),
         "budget.overtake": 0,
     }
     suffix = "" if fair_link else "_by_luck"
 
     def moves(s: Values) -> Iterator[Move]:
         changes: dict[str, Value]
-        packets, answers = s["link.packets"][1:], s["link.answers"][1:]
+        packets, answers = s["link.packets"][1:], s["link.acks"][1:]
         following, bit = s["sender.next"], s["sender.bit"]
         if following <= messages and len(packets) < room:
             yield "send", (), {"link.packets": ("seq", *packets, ("Packet", bit, following))}
@@ -51,15 +51,15 @@ def explore(
                 changes["receiver.received"] = (*s["receiver.received"], m)
                 changes["receiver.bit"] = 1 - s["receiver.bit"]
             if len(answers) < room:
-                changes["link.answers"] = ("seq", *answers, b)
+                changes["link.acks"] = ("seq", *answers, b)
             # A place too many is a violated `capacity`: such a step is not taken.
             if len(changes.get("receiver.received", ("seq",))) - 1 <= messages + 1:
                 yield "receive" + suffix, (), changes
         if answers:
-            changes = {"link.answers": ("seq", *answers[1:])}
-            if following <= messages and (answers[0] == bit or not check_answer):
+            changes = {"link.acks": ("seq", *answers[1:])}
+            if following <= messages and (answers[0] == bit or not check_ack):
                 changes |= {"sender.next": following + 1, "sender.bit": 1 - bit}
-            yield "hear" + suffix, (), changes
+            yield "receive_ack" + suffix, (), changes
         for i in range(len(packets)):
             shorter = (*packets[:i], *packets[i + 1 :])
             yield "lose_packet", (i + 1,), {"link.packets": ("seq", *shorter)}
@@ -71,6 +71,6 @@ def explore(
                 yield "overtake", (i + 1,), changes
         for i in range(len(answers)):
             shorter = (*answers[:i], *answers[i + 1 :])
-            yield "lose_answer", (i + 1,), {"link.answers": ("seq", *shorter)}
+            yield "lose_ack", (i + 1,), {"link.acks": ("seq", *shorter)}
 
-    return search([initial], moves, {"lose_packet", "lose_answer", "overtake"})
+    return search([initial], moves, {"lose_packet", "lose_ack", "overtake"})

@@ -29,14 +29,22 @@ CHECKS: dict[str, dict[str, Value]] = {
     },
 }
 
-WEAK = {"propose", "adopt", "give_up", "decide", "next_round", "tell", "trust"}
-UNDECIDED, DECIDED, TOLD = ("Undecided",), ("Decided",), ("Told",)
+WEAK = {
+    "propose",
+    "adopt",
+    "suspect_crashed",
+    "decide",
+    "next_round",
+    "broadcast_decision",
+    "trust",
+}
+UNDECIDED, DECIDED, TOLD = ("Undecided",), ("Decided",), ("Informed",)
 
 
 def decisions(s: Values) -> set[str]:
     """The values that somebody has decided."""
-    processes = [name.split(".")[0] for name in s if name.endswith(".fate")]
-    return {s[f"{p}.estimate"] for p in processes if s[f"{p}.fate"] != UNDECIDED}
+    processes = [name.split(".")[0] for name in s if name.endswith(".status")]
+    return {s[f"{p}.estimate"] for p in processes if s[f"{p}.status"] != UNDECIDED}
 
 
 def explore(
@@ -68,7 +76,7 @@ def explore(
                 state["budget.suspect"] = 0
             for p, value in zip(everyone, inputs, strict=True):
                 state |= {f"{p}.up": True, f"{p}.estimate": value}
-                state |= {f"{p}.stamp": 0, f"{p}.fate": UNDECIDED}
+                state |= {f"{p}.timestamp": 0, f"{p}.status": UNDECIDED}
             yield state
 
     def is_quorum(some: Collection[int]) -> bool:
@@ -78,31 +86,31 @@ def explore(
         c, trusted, proposal = s["round.coordinator"], s["detector.trusted"], s["network.proposal"]
         estimates, acks, nacks = s["network.estimates"], s["network.acks"], s["network.nacks"]
         alive = {p for p in everyone if s[f"{p}.up"]}
-        active = {p for p in alive if s[f"{p}.fate"] == UNDECIDED}
+        active = {p for p in alive if s[f"{p}.status"] == UNDECIDED}
         waiting = active - acks - nacks
 
         def adopt(p: int, value: str) -> dict[str, Value]:
             return {
                 f"{p}.estimate": value,
-                f"{p}.stamp": processes,
+                f"{p}.timestamp": processes,
                 "network.acks": acks | {p},
             }
 
         if c in active:
             for p in estimates:
-                stamp, value = s[f"{p}.stamp"], s[f"{p}.estimate"]
-                no_newer = {q for q in estimates if s[f"{q}.stamp"] <= stamp}
+                stamp, value = s[f"{p}.timestamp"], s[f"{p}.estimate"]
+                no_newer = {q for q in estimates if s[f"{q}.timestamp"] <= stamp}
                 if is_quorum(no_newer if heeds_stamps else estimates):
                     changes = {"network.estimates": EMPTY, "network.proposal": value}
                     yield "propose", (c, p), changes | adopt(c, value)
             if is_quorum(acks):
-                yield "decide", (c,), {f"{c}.fate": DECIDED}
+                yield "decide", (c,), {f"{c}.status": DECIDED}
         for p in waiting:
             if proposal is not None:
                 yield "adopt", (p,), adopt(p, proposal)
             refused = {"network.nacks": nacks | {p}}
             if c not in alive and complete:
-                yield "give_up", (p,), refused
+                yield "suspect_crashed", (p,), refused
             if c in alive - {p} and suspicions and detector != "Perfect" and c not in trusted:
                 yield "suspect", (p,), refused
         if active and not waiting and (c not in active or nacks):
@@ -114,18 +122,18 @@ def explore(
                 "network.nacks": EMPTY,
             }
             for p in everyone:
-                older = [q for q in active if s[f"{q}.stamp"] < s[f"{p}.stamp"]]
-                after[f"{p}.stamp"] = len(older) if p in active else 0
+                older = [q for q in active if s[f"{q}.timestamp"] < s[f"{p}.timestamp"]]
+                after[f"{p}.timestamp"] = len(older) if p in active else 0
             yield "next_round", (), after
         for p in alive - active:
-            if s[f"{p}.fate"] == DECIDED or relays:
+            if s[f"{p}.status"] == DECIDED or relays:
                 for q in active:
                     changes = {
-                        f"{q}.fate": TOLD,
+                        f"{q}.status": TOLD,
                         f"{q}.estimate": s[f"{p}.estimate"],
                         "network.estimates": estimates - {q},
                     }
-                    yield "tell", (p, q), changes
+                    yield "broadcast_decision", (p, q), changes
         for p in alive:
             wanted = detector == "EventuallyPerfect" or (
                 detector == "EventuallyStrong" and not trusted

@@ -35,7 +35,7 @@ def explore(
         "budget.restart": 0,
     }
     for s in everyone:
-        initial |= {f"{s}.term": 0, f"{s}.voted": None}
+        initial |= {f"{s}.term": 0, f"{s}.voted_for": None}
         initial |= {f"{s}.role": FOLLOWER, f"{s}.votes": EMPTY}
 
     def enough(votes: frozenset[str]) -> bool:
@@ -46,17 +46,17 @@ def explore(
         requests, grants = state["network.requests"], state["network.grants"]
         for s in everyone:
             role, votes = state[f"{s}.role"], state[f"{s}.votes"]
-            term, voted = state[f"{s}.term"], state[f"{s}.voted"]
+            term, voted = state[f"{s}.term"], state[f"{s}.voted_for"]
             if role != LEADER and term < terms:
                 yield (
                     "time_out",
                     (s,),
                     {
                         f"{s}.term": term + 1,
-                        f"{s}.voted": s,
+                        f"{s}.voted_for": s,
                         f"{s}.role": CANDIDATE,
                         f"{s}.votes": frozenset({s}),
-                        "network.requests": requests | {("Request", s, term + 1)},
+                        "network.requests": requests | {("RequestVote", s, term + 1)},
                     },
                 )
             for request in requests:
@@ -65,23 +65,23 @@ def explore(
                 free = voted in (None, by) or not one_vote
                 if by != s and (newer > term or (newer == term and free)):
                     changes = {
-                        f"{s}.voted": by,
-                        "network.grants": grants | {("Grant", s, by, newer)},
+                        f"{s}.voted_for": by,
+                        "network.grants": grants | {("VoteGranted", s, by, newer)},
                     }
                     yield "vote", (s, request), following | changes
                 if newer > term:
-                    yield "step_down", (s, request), following | {f"{s}.voted": None}
+                    yield "update_term", (s, request), following | {f"{s}.voted_for": None}
             if role == CANDIDATE and enough(votes):
                 changes = {
                     f"{s}.role": LEADER,
                     f"{s}.votes": EMPTY,
                     "history.elected": state["history.elected"] | {("Elected", s, term)},
                 }
-                yield "lead", (s,), changes
+                yield "become_leader", (s,), changes
             if state["budget.restart"] < 1:
                 changes = {"budget.restart": 1, f"{s}.role": FOLLOWER, f"{s}.votes": EMPTY}
                 if not durable:
-                    changes[f"{s}.voted"] = None
+                    changes[f"{s}.voted_for"] = None
                 yield "restart", (s,), changes
         for grant in grants:
             _, by, to, of = grant

@@ -20,9 +20,9 @@ CHECKS: dict[str, dict[str, Value]] = {
     },
     "overwrites": {**_SMALL, "commit": "ResultFirst", "insert": "Overwrite"},
     "appends": {**_SMALL, "commit": "ResultFirst"},
-    "progress_first": {**_SMALL, "commit": "ProgressFirst"},
-    "takes_all": {**_SMALL, "memory": "Nothing"},
-    "takes_each_content_once": {**_SMALL, "memory": "Contents"},
+    "offset_first": {**_SMALL, "commit": "OffsetFirst"},
+    "no_deduplication": {**_SMALL, "memory": "Nothing"},
+    "deduplicates_by_content": {**_SMALL, "memory": "Contents"},
     "not_on_disk": {**_SMALL, "durable": False},
     "no_replay": {**_SMALL, "replays": False},
     "collects_early": {**_SMALL, "keeps": False},
@@ -31,7 +31,7 @@ CHECKS: dict[str, dict[str, Value]] = {
 WEAK = {"compute", "commit", "end_commit", "send"}
 STRONG = {"receive", "collect"}
 FREE = ("Free",)
-NEVER, ONCE, AGAIN = ("Never",), ("Once",), ("Again",)
+NEVER, ONCE, AGAIN = ("Never",), ("Once",), ("Twice",)
 
 
 def explore(
@@ -48,15 +48,15 @@ def explore(
 ) -> Graph:
     everyone = members("r", receivers)
     initial: dict[str, Value] = {
-        "source.given": 0,
+        "source.position": 0,
         "source.known": ("map", tuple((e, None) for e in range(1, events + 1))),
         "node.work": FREE,
         "disk.rows": EMPTY,
         "disk.ids": 0,
-        "disk.progress": 0,
+        "disk.offset": 0,
         "outside.effect": ("map", tuple((e, NEVER) for e in range(1, events + 1))),
         "results.sent": EMPTY,
-        "answers.sent": EMPTY,
+        "acks.sent": EMPTY,
         "budget.crash": 0,
     }
     initial |= {f"{r}.seen": EMPTY for r in everyone}
@@ -72,22 +72,22 @@ def explore(
 
     def moves(s: Values) -> Iterator[Move]:
         changes: dict[str, Value]
-        work, rows, progress = s["node.work"], s["disk.rows"], s["disk.progress"]
-        results, answers = s["results.sent"], s["answers.sent"]
-        following = (progress if replays else s["source.given"]) + 1
+        work, rows, progress = s["node.work"], s["disk.rows"], s["disk.offset"]
+        results, answers = s["results.sent"], s["acks.sent"]
+        following = (progress if replays else s["source.position"]) + 1
         if work == FREE and following <= events:
             known = dict(s["source.known"][1])
             for to in everyone:
                 if deterministic and known[following] not in (None, to):
                     continue
-                changes = {"node.work": ("Computed", following, to), "source.given": following}
+                changes = {"node.work": ("Computed", following, to), "source.position": following}
                 if deterministic:
                     told = known | {following: to}
                     changes["source.known"] = ("map", tuple(sorted(told.items())))
                 yield "compute", (to,), changes
         if work != FREE and s["disk.ids"] < ids:
             stage, event, to = work
-            done = {"disk.progress": event}
+            done = {"disk.offset": event}
             stored = put(s, event, to)
             if stage == "Computed" and commit == "Atomic":
                 yield "commit", (), {"node.work": FREE} | done | stored
@@ -105,7 +105,7 @@ def explore(
         for row in results:
             _, number, event, to = row
             rest = {"results.sent": results - {row}}
-            changes = rest | {"answers.sent": answers | {number}}
+            changes = rest | {"acks.sent": answers | {number}}
             seen = s[f"{to}.seen"]
             if not {"Ids": number in seen, "Contents": bool(seen), "Nothing": False}[memory]:
                 effect = dict(s["outside.effect"][1])
@@ -115,15 +115,15 @@ def explore(
             yield "receive", (row,), changes
             yield "results.lose", (row,), rest
         for number in answers:
-            rest = {"answers.sent": answers - {number}}
+            rest = {"acks.sent": answers - {number}}
             answered = {row for row in rows if row[1] == number}
             if all(event <= progress for _, _, event, _ in answered):
                 yield "collect", (number,), rest | {"disk.rows": rows - answered}
-            yield "answers.lose", (number,), rest
+            yield "acks.lose", (number,), rest
         if s["budget.crash"] < 1:
             changes = {"node.work": FREE, "budget.crash": s["budget.crash"] + 1}
             if not durable:
                 changes["disk.rows"] = EMPTY
             yield "crash", (), changes
 
-    return search([initial], moves, {"results.lose", "answers.lose", "crash"})
+    return search([initial], moves, {"results.lose", "acks.lose", "crash"})

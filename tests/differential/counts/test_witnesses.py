@@ -263,8 +263,8 @@ def is_lossy(s: Values) -> bool:
     [
         ("correct", None, None, None, None),
         ("unfair_link", None, None, None, True),
-        ("takes_any_packet", 4, None, None, 4),
-        ("heeds_any_answer", None, None, 6, 6),
+        ("accepts_any_packet", 4, None, None, 4),
+        ("accepts_any_ack", None, None, 6, 6),
         ("overtaking", 8, 8, 10, 6),
     ],
 )
@@ -317,7 +317,7 @@ def test_a_wrong_detector_delays_a_decision_and_too_many_crashes_prevent_it(
     assert graph.first(lambda s: len(ct_consensus.decisions(s)) > 1) == disagree
 
     def is_settled(p: int) -> Predicate:
-        return lambda s: not s[f"{p}.up"] or s[f"{p}.fate"] != ct_consensus.UNDECIDED
+        return lambda s: not s[f"{p}.up"] or s[f"{p}.status"] != ct_consensus.UNDECIDED
 
     always: Predicate = lambda s: True  # noqa: E731
     processes = range(1, settings.get("processes", 3) + 1)
@@ -334,11 +334,11 @@ def test_a_wrong_detector_delays_a_decision_and_too_many_crashes_prevent_it(
     [
         ("correct", None, None),
         ("four", None, None),
-        ("keeps_quiet", 4, None),
-        ("hides_stains", 2, None),
+        ("sender_stays_white", 4, None),
+        ("token_stays_white", 2, None),
         ("does_not_wait", 2, None),
-        ("forgets_itself", 2, None),
-        ("never_forgives", None, 0),
+        ("ignores_initiator", 2, None),
+        ("node_stays_black", None, 0),
     ],
 )
 def test_a_ring_notices_the_end_of_work_and_only_then(
@@ -348,7 +348,7 @@ def test_a_ring_notices_the_end_of_work_and_only_then(
     graph = termination_ring.explore(**settings)
 
     def detected(s: Values) -> bool:
-        return termination_ring.is_detected(s, settings.get("asks_itself", True))
+        return termination_ring.is_detected(s, settings.get("checks_initiator", True))
 
     idle = termination_ring.is_idle
     assert graph.first(lambda s: detected(s) and not idle(s)) == false_alarm

@@ -17,8 +17,8 @@ CHECKS: dict[str, dict[str, Value]] = {
     "forgets_yes": {"participants": 2, "remembers_yes": False},
 }
 
-WEAK = {"give_up", "repeat", "recover"}
-STRONG = {"learn"}
+WEAK = {"time_out", "resend_decision", "recover"}
+STRONG = {"receive_decision"}
 COMMIT, ABORT = ("Commit",), ("Abort",)
 WORKING, PREPARED = ("Working",), ("Prepared",)
 COMMITTED, ABORTED = ("Committed",), ("Aborted",)
@@ -59,26 +59,26 @@ def explore(
         for p in everyone:
             stage = s[f"{p}.stage"]
             if deciding and p not in yes and p not in requests:
-                yield "ask", (p,), {"network.requests": requests | {p}}
+                yield "send_prepare", (p,), {"network.requests": requests | {p}}
             if p in requests and stage in (WORKING, PREPARED):
                 changes = {
                     "network.requests": requests - {p},
                     "network.votes": votes | {p},
                     f"{p}.stage": PREPARED,
                 }
-                yield "say_yes", (p,), changes
+                yield "vote_yes", (p,), changes
             if stage == WORKING or (stage == PREPARED and not keeps_promise):
-                yield "refuse", (p,), {f"{p}.stage": ABORTED}
+                yield "abort_unilaterally", (p,), {f"{p}.stage": ABORTED}
             if p in votes and deciding:
                 changes = {
                     "network.votes": votes - {p},
                     "coordinator.yes": yes | {p},
                 }
-                yield "tally", (p,), changes
+                yield "count_vote", (p,), changes
             if repeats and up and decision is not None:
                 again = ("Order", p, decision)
                 if again not in orders:
-                    yield "repeat", (p,), {"network.orders": orders | {again}}
+                    yield "resend_decision", (p,), {"network.orders": orders | {again}}
             changes = {
                 "network.requests": requests - {p},
                 "network.votes": votes - {p},
@@ -92,13 +92,13 @@ def explore(
         if deciding:
             if yes == set(everyone) or (not needs_all and yes):
                 yield "commit", (), decide(COMMIT)
-            yield "give_up", (), decide(ABORT)
+            yield "time_out", (), decide(ABORT)
         for order in orders:
             _, p, d = order
             changes = {"network.orders": orders - {order}}
             if s[f"{p}.stage"] in (WORKING, PREPARED):
                 changes[f"{p}.stage"] = COMMITTED if d == COMMIT else ABORTED
-            yield "learn", (order,), changes
+            yield "receive_decision", (order,), changes
         if up and s["budget.crash"] < 1:
             changes = {"coordinator.up": False, "coordinator.yes": EMPTY, "budget.crash": 1}
             if not logs:

@@ -169,7 +169,7 @@ def test_a_write_of_what_is_there_already_does_not_look_refused():
 
 
 def test_who_only_bears_the_effect_does_not_receive_the_message():
-    picture = found_in(api.load("exactly_once/seq_dedup")["no_test"])
+    picture = found_in(api.load("exactly_once/seq_dedup")["no_deduplication"])
     assert {m.receiver for m in picture.messages if m.sender == "sender" and m.arrives} == {
         "receiver"
     }

@@ -127,11 +127,11 @@ class Commit:
             self.journal = decision
         self.post |= {(p, decision) for p in self.stages}
 
-    def ask(self, p):
+    def send_prepare(self, p):
         if self.deciding and p not in self.yes:
             self.post.add((p, "Prepare"))
 
-    def say_yes(self, p):
+    def vote_yes(self, p):
         again = self.stages[p] == "Prepared" and self.bug != "second_request_is_ignored"
         if self.stages[p] == "Working" or again:
             self.stages[p] = "Prepared"
@@ -139,12 +139,12 @@ class Commit:
             if self.bug != "yes_before_prepare":
                 self.on_disk.add(p)
 
-    def refuse(self, p):
+    def abort_unilaterally(self, p):
         breaks_promise = self.stages[p] == "Prepared" and self.bug == "aborts_after_yes"
         if self.stages[p] == "Working" or breaks_promise:
             self.stages[p] = "Aborted"
 
-    def tally(self, p):
+    def count_vote(self, p):
         if self.deciding:
             self.post.remove((p, "Yes"))
             if p not in self.yes or self.bug == "counts_votes_twice":
@@ -155,16 +155,16 @@ class Commit:
         if self.deciding and enough:
             self.decide("Commit")
 
-    def give_up(self):
+    def time_out(self):
         if self.deciding or (self.up and self.bug == "timer_not_cancelled"):
             self.decide("Abort")
 
-    def repeat(self, p):
+    def resend_decision(self, p):
         skipped = self.bug == "last_participant_is_not_repeated" and p == "p2"
         if self.up and self.decision and not skipped:
             self.post.add((p, self.decision))
 
-    def learn(self, m):
+    def receive_decision(self, m):
         self.post.remove((m["to"], m["decision"]))
         if self.stages[m["to"]] in ("Working", "Prepared"):
             self.stages[m["to"]] = "Committed" if m["decision"] == "Commit" else "Aborted"
