@@ -36,7 +36,7 @@ def explore(
         "link.acks": ("seq",),
         "budget.overtake": 0,
     }
-    suffix = "" if fair_link else "_by_luck"
+    suffix = "" if fair_link else "_unfair"
 
     def moves(s: Values) -> Iterator[Move]:
         changes: dict[str, Value]
