@@ -599,7 +599,7 @@ def prove(
     """
     from modelcheck.driver.prove import prove
     from modelcheck.report.usage_errors import no_proofs
-    from modelcheck.resolve.proof import instances, open_proof
+    from modelcheck.resolve.proof import check_scopes, instances, open_proof
     from modelcheck.solver.queries import Settings as ProofSettings
 
     others = _settings(replaced)
@@ -611,15 +611,17 @@ def prove(
     if not names:
         raise SpecError([no_proofs(file.path)])
     chosen = names if name is None else [name]
+    proofs = (open_proof(file.resolved, each, others) for each in chosen)
     return tuple(
         prove(
-            open_proof(file.resolved, each, others),
-            instances(file.resolved, each, others),
+            proof,
+            instances(file.resolved, proof.name, others),
             settings or ProofSettings(),
             progress,
             early,
+            check_scopes(file.resolved, proof),
         )
-        for each in chosen
+        for proof in proofs
     )
 
 

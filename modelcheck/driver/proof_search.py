@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import count
 from typing import Any
 
 from attrs import evolve
@@ -91,7 +92,7 @@ def with_searches(
             too_large.append(sizes)
         ends = result is not None and (result.name in goals or result.failure is not None)
         if result is None and outcome.stats.distinct:
-            complete = _is_exhaustive(outcome) and not instance.sampled
+            complete = is_exhaustive(outcome) and not instance.sampled
             each = evolve(
                 each, searched=(*each.searched, Searched(shown, outcome.stats.distinct, complete))
             )
@@ -113,14 +114,16 @@ def search_instance(
     settings: Settings,
     limits: Limits = LIMITS,
     progress: Progress | None = None,
+    budgets: Mapping[str, int | None] | None = None,
 ) -> Outcome | None:
     """Search a finite instance for violations of the named properties; None if that cannot begin.
 
-    names  may include that of `NO_RUNTIME_ERRORS`
+    names    may include that of `NO_RUNTIME_ERRORS`
+    budgets  fault budgets by name, which apply where they are lower than the instance's own
 
     Types without bounds get ample ones, beyond which nothing is searched.
     """
-    model = with_capacities(instance, AMPLE).model
+    model = _with_lower_budgets(with_capacities(instance, AMPLE).model, budgets or {})
     claims = tuple(model.property(name) for name in names if name != NO_RUNTIME_ERRORS.name)
     expected: list[Expectation] = [ExpectProperty(each.name, "fails") for each in claims]
     if NO_RUNTIME_ERRORS.name in names:
@@ -131,6 +134,18 @@ def search_instance(
 
     check = _check(model, claims, expected)
     return _searched(check, settings, limits, progress, is_enough, symmetry=not instance.sampled)
+
+
+def _with_lower_budgets(model: Model, budgets: Mapping[str, int | None]) -> Model:
+    """Lower the fault budgets of a model. None is raised, so the result has no new runs."""
+    counters = count(len(model.variables))
+    actions = []
+    for action in model.actions:
+        bounds = (action.at_most, budgets.get(action.name))
+        at_most = min((each for each in bounds if each is not None), default=None)
+        counter = None if at_most is None else next(counters)
+        actions.append(evolve(action, at_most=at_most, counter=counter))
+    return evolve(model, actions=tuple(actions))
 
 
 def first_finding(outcome: Outcome, names: Sequence[str]) -> PropertyResult | None:
@@ -155,7 +170,7 @@ def _is_artificial(error: PropertyResult) -> bool:
     return error.failure is None or error.failure.exceeds_inferred_bound
 
 
-def _is_exhaustive(outcome: Outcome) -> bool:
+def is_exhaustive(outcome: Outcome) -> bool:
     """Return true if the search was complete and no artificial bound was exceeded."""
     errors = (outcome[kind] for kind in ERROR_KINDS if outcome[kind].verdict in VIOLATED)
     return outcome.complete and not any(map(_is_artificial, errors))
@@ -203,7 +218,7 @@ def reached(instance: Proof, state: State, settings: Settings) -> tuple[Reach, T
         # Budgets of faults are part of a state, and no term reads them.
         exact = result.trace.states[-1] == state
         return (Reach.REACHABLE, result.trace) if exact else (Reach.UNKNOWN, None)
-    return (Reach.NOT_IN_SCOPE if _is_exhaustive(outcome) else Reach.UNKNOWN), None
+    return (Reach.NOT_IN_SCOPE if is_exhaustive(outcome) else Reach.UNKNOWN), None
 
 
 def _check(model: Model, claims: tuple[Property, ...], expected: Iterable[Expectation]) -> Check:

@@ -7,24 +7,29 @@ When a line fails, the solver says that goals and lemmas allow a state from whic
 of them. Whether the protocol ever gets there is for the search to say, in the same finite
 instance. It also says whether the goals are false, there or in larger instances, which no choice
 of lemmas would mend.
+
+A false goal ends the proof, because the remaining lines could take the solver minutes. The goals of
+all lines are searched for (`goal_search.py`) before the solver starts if a check expects one to
+fail, and otherwise as soon as a query is undecided or a line fails.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from ctypes import ArgumentError
 
 from attrs import Factory, evolve
 
+from modelcheck.driver.goal_search import GoalSearch
 from modelcheck.driver.proof_search import nearest, reached, with_searches
 from modelcheck.driver.rank import by_rank
 from modelcheck.driver.self_check import self_check
-from modelcheck.driver.solver_trace import replayed
+from modelcheck.driver.solver_trace import Disagreement, replayed
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.lemmas import prove_by_pdr, suggest_lemma
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Argument, Goal, Instances, Proof
+from modelcheck.model.proof import Argument, CheckScope, Goal, Instances, Proof
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.results.proof import (
     Counterexample,
@@ -40,6 +45,11 @@ from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
 from modelcheck.solver.queries import TIME_UP, Settings
 
+_FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
+
+_SECONDS_IN_DOUBT = 10.0
+"""The time for searches after the first undecided query, when the proof may still succeed."""
+
 
 def prove(
     proof: Proof,
@@ -47,12 +57,14 @@ def prove(
     settings: Settings,
     on_progress: Callable[[str], None] | None = None,
     early: Callable[[ProofResult], None] | None = None,
+    checks: Sequence[CheckScope] = (),
 ) -> ProofResult:
     """Run a proof and return its result, which is partial if the deadline expires.
 
     on_progress  called with what is being done, in a few words
     early        called with the counterexamples to induction, if there are any, before larger
                  instances are searched and lemmas are looked for
+    checks       the sizes and fault budgets with which to search for a false goal
 
     Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
     and OSError where a certificate is wanted and cannot be written.
@@ -60,10 +72,14 @@ def prove(
     certificate = None
     if settings.certificate is not None:
         certificate = Certificate(settings.certificate / proof.name, proof.name)
-    run = _Run(proof, instances, settings, certificate, on_progress or (lambda _: None))
+    on_progress = on_progress or (lambda _: None)
+    goal_search = GoalSearch(proof, instances, checks, on_progress)
+    run = _Run(proof, instances, settings, certificate, on_progress, goal_search)
     try:
         with settings.stopping():
             run.carry_out(early)
+    except _FalseGoal:
+        return run.result(_FALSE_GOAL)
     except OutOfTime:
         return run.result(TIME_UP)
     except (KeyboardInterrupt, ArgumentError) as error:
@@ -74,6 +90,10 @@ def prove(
         if certificate is not None:
             certificate.close()
     return run.result(TIME_UP if settings.deadline.has_expired else None)
+
+
+class _FalseGoal(Exception):
+    """Ends a proof after the violation of a goal has been recorded in the result of its line."""
 
 
 @frozen
@@ -97,6 +117,7 @@ class _Run:
     alive  the sizes of an instance in which the axioms hold and a step can be taken
     known   the declared invariants that are proved so far
     lemmas  the lemmas that lines `by pdr` have found and proved
+    in_doubt  whether the solver has left a query undecided
     """
 
     proof: Proof
@@ -104,6 +125,8 @@ class _Run:
     settings: Settings
     certificate: Certificate | None
     on_progress: Callable[[str], None]
+    goal_search: GoalSearch
+    in_doubt: bool = False
     started: float = Factory(time.monotonic)
     lines: list[GoalResult] = Factory(list)
     alive: dict[str, int] | None = None
@@ -127,15 +150,20 @@ class _Run:
             ]
         alive = None if self.alive is None else self.proof.shown(self.alive)
         seconds = time.monotonic() - self.started
-        return ProofResult(self.proof, tuple(written), errors, alive, seconds, stopped)
+        searched = tuple(self.goal_search.searched) if self._only_lemmas_are_false() else ()
+        return ProofResult(self.proof, tuple(written), errors, alive, seconds, stopped, searched)
 
     def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
         """Prove each line and the absence of runtime errors, then self-check or suggest lemmas."""
         proof, settings = self.proof, self.settings
+        if settings.suggest:
+            self._stop_at(self.goal_search.expected(settings))
         self.alive = engine.alive(proof, self.instances, settings, self.certificate)
         for number, argument in enumerate(proof.arguments):
             if not settings.deadline.has_expired:
                 self._prove_line(number, argument)
+                if self.lines[number].status is not ProofStatus.PROVED:
+                    self._search_after_failure()
         if not settings.deadline.has_expired:
             self._prove_no_runtime_errors()
         if settings.deadline.has_expired:
@@ -150,6 +178,48 @@ class _Run:
                 # A later line may lack only what the first was to prove: it gets no suggestion.
                 for each in self._advice(line, suggest=line is self.not_inductive[0]):
                     self.lines[line.number] = each
+
+    # --- false goals ---
+
+    def _violated(self) -> set[str]:
+        """Return the names of the goals and lemmas that a run is known to violate."""
+        lines = (each for each in self.lines[:-1] if each.status is ProofStatus.VIOLATED)
+        return {each.counterexample.name for each in lines if each.counterexample is not None}
+
+    def _has_false_goal(self) -> bool:
+        ranked = (each.name for line in self.proof.arguments for each in line.rankings)
+        return not self._violated().isdisjoint((*self.proof.goal_names, *ranked))
+
+    def _only_lemmas_are_false(self) -> bool:
+        return bool(self._violated()) and not self._has_false_goal()
+
+    def _search_in_doubt(self) -> None:
+        """React to an undecided query, which is how the solver often answers for a false goal."""
+        if not self.settings.suggest:
+            return
+        if self._has_false_goal():
+            raise _FalseGoal
+        if not self.in_doubt:
+            self.in_doubt = True
+            self._stop_at(self.goal_search.in_checks(self.settings.within(_SECONDS_IN_DOUBT)))
+
+    def _search_after_failure(self) -> None:
+        """Find out whether a line has failed because a goal, perhaps of a later line, is false."""
+        if not self.settings.suggest or self._has_false_goal():
+            return
+        self._stop_at(self.goal_search.in_checks(self.settings))
+        if self._only_lemmas_are_false():
+            self._stop_at(self.goal_search.in_small_instances(self.settings))
+
+    def _stop_at(self, violations: Mapping[int, Counterexample]) -> None:
+        """Record violations of goals by the position of their line, and end the proof if any."""
+        for number, met in violations.items():
+            line = self.lines[number]
+            if line.status is ProofStatus.PROVED:
+                raise Disagreement(f"the solver proves `{met.name}`, but a search violates it")
+            self.lines[number] = GoalResult(line.argument, ProofStatus.VIOLATED, line.queries, met)
+        if violations:
+            raise _FalseGoal
 
     # --- lines ---
 
@@ -169,9 +239,10 @@ class _Run:
     def _prove_argument(
         self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
     ) -> engine.InductionResult:
-        prover = prove_by_pdr if argument.method == "pdr" else engine.prove_by_induction
-        how = self.settings, self.certificate, self.on_progress
-        return prover(self.proof, argument, known, instances, *how)
+        how = known, instances, self.settings, self.certificate, self.on_progress
+        if argument.method == "pdr":
+            return prove_by_pdr(self.proof, argument, *how)
+        return engine.prove_by_induction(self.proof, argument, *how, self._search_in_doubt)
 
     def _prove_no_runtime_errors(self) -> None:
         *written, _ = self.lines

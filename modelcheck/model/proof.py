@@ -127,12 +127,35 @@ class Proof(Documented):
         method: Method = "induction" if k == 1 else "k-induction"
         return Argument((NO_RUNTIME_ERRORS,), (), method, k, span=self.span)
 
+    @property
+    def goal_names(self) -> tuple[str, ...]:
+        """The invariants and step properties that the lines prove, except for lemmas."""
+        goals = (goal for argument in self.arguments for goal in argument.goals)
+        names = (each.name for each in goals if not (isinstance(each, Invariant) and each.lemma))
+        return tuple(dict.fromkeys(names))
+
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:
         """Format the sizes of an instance as (name, value) pairs in the file's syntax."""
         return tuple(
             (name, ("false", "true")[size] if name in self.truths else str(size))
             for name, size in sizes.items()
         )
+
+
+@frozen
+class CheckScope:
+    """The sizes and fault budgets of a check, as a place to look for a violation of a proof.
+
+    sizes              the check's values of the sorts, numbers and Booleans that the proof leaves
+                       open, in the format of `Instances`
+    budgets            the fault budgets that the check sets; None means unlimited
+    expected_failures  the properties that the check expects to fail. It is empty if the check is
+                       about another variant of the protocol than the proof
+    """
+
+    sizes: Mapping[str, int]
+    budgets: Mapping[str, int | None]
+    expected_failures: frozenset[str]
 
 
 class Instances(Protocol):

@@ -36,6 +36,7 @@ from modelcheck.results.proof import (
     QueryResult,
     Reach,
     RejectedInstance,
+    Searched,
 )
 from modelcheck.results.query_subject import BaseCase, BaseStep, RankCondition
 from modelcheck.results.trace import Trace
@@ -92,6 +93,10 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
             parts.append(unknown(each, command, width, proof_result.stopped))
         if each.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
             known += [name for name in _invariants(each.argument) if name not in known]
+    if proof_result.goals_searched:
+        goals = listing(proof_result.proof.goal_names, "or")
+        head = f"a lemma is false, but the search found no run that violates {goals}"
+        parts.append(_noted(head, _searched(proof_result.goals_searched), width))
     return "\n\n".join(parts)
 
 
@@ -116,8 +121,11 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
         text += f" {scope}" if proof_result.status is ProofStatus.PROVED else f"; claimed {scope}"
     text += f"  ({proof_result.seconds:.1f} s)"
     lines = [result_line(status_of(proof_result), proof.name, text, width=width)]
+    ended_early = proof_result.status is ProofStatus.VIOLATED and proof_result.stopped is not None
     for each in proof_result.lines:
-        lines += _hanging(f"{argument(each.argument)}: {_came(each)}", width)
+        skipped = ended_early and each.status is ProofStatus.UNKNOWN and not each.queries
+        outcome = "skipped" if skipped else _came(each)
+        lines += _hanging(f"{argument(each.argument)}: {outcome}", width)
         if each.reason is not None and each.status is not ProofStatus.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
     if proof_result.status is ProofStatus.PROVED and (assumed := assumptions(proof_result.proof)):
@@ -322,7 +330,7 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
                 end = "; larger instances may have one"
             what = "has a runtime error" if met.failure else f"violates `{met.name}`"
             head = f"the search found no run that {what}{end}"
-            yield _noted(head, _searched(each), width)
+            yield _noted(head, _searched(each.searched), width)
         if met.suggestion is not None:
             intro = "this lemma is true and rules out the assumed state, but may not be enough:"
             if met.suggestion.proves:
@@ -345,7 +353,7 @@ def _noted(head: str, notes: Iterable[str], width: int) -> str:
     return "\n".join(part for line in lines for part in wrap_values(visible(line), width, "    "))
 
 
-def _searched(of: GoalResult) -> Iterator[str]:
+def _searched(searched: Sequence[Searched]) -> Iterator[str]:
     """Yield notes that list the instances that were searched for a violation.
 
     Example: `note: searched (Node, MAX) = (1, 1), (2, 1)`
@@ -354,8 +362,11 @@ def _searched(of: GoalResult) -> Iterator[str]:
     def together(words: Sequence[str]) -> str:
         return words[0] if len(words) == 1 else f"({', '.join(words)})"
 
+    # An instance may have been searched several times, with different fault budgets.
+    whole = {each.instance for each in searched if each.complete}
+    instances = dict.fromkeys(each.instance for each in searched)
     for complete, how in ((True, "searched"), (False, "partly searched")):
-        some = [dict(each.instance) for each in of.searched if each.complete is complete]
+        some = [dict(each) for each in instances if (each in whole) is complete]
         if some and some[0]:
             some.sort(key=lambda each: [(len(value), value) for value in each.values()])
             values = ", ".join(together([each[name] for name in some[0]]) for each in some)
@@ -407,7 +418,7 @@ def unknown(of: GoalResult, command: str, width: int = WIDTH, stopped: str | Non
         notes.append(f"note: {query(evolve(each, reason=None) if each.reason in said else each)}")
     if len(unanswered) > _MOST_OPEN:
         notes.append(f"note: and {len(unanswered) - _MOST_OPEN} more")
-    notes += _searched(of)
+    notes += _searched(of.searched)
     if command:
         notes.append(f"reproduce: {command}")
     return _noted(f"unknown: {argument(of.argument)}", notes, width)

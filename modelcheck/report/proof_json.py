@@ -17,6 +17,7 @@ from modelcheck.results.proof import (
     ProofResult,
     QueryResult,
     RejectedInstance,
+    Searched,
 )
 from modelcheck.results.trace import Trace
 from modelcheck.source import Span
@@ -36,6 +37,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "nonvacuous_instance": None if proof_result.alive is None else dict(proof_result.alive),
         "seconds": round(proof_result.seconds, 3),
         "stopped": proof_result.stopped,
+        "goals_searched": [_searched(each) for each in proof_result.goals_searched],
         "arguments": [_goal_result(each) for each in proof_result.goal_results],
         "runtime_errors": _goal_result(proof_result.runtime_errors),
     }
@@ -54,12 +56,13 @@ def _goal_result(of: GoalResult) -> dict[str, Any]:
         "queries": [_query(each) for each in of.queries],
         "counterexample": None if met is None else _counterexample(met),
         "rejected": None if of.rejected is None else _rejected(of.rejected),
-        "searched": [
-            {"instance": dict(each.instance), "states": each.states, "complete": each.complete}
-            for each in of.searched
-        ],
+        "searched": [_searched(each) for each in of.searched],
         "searched_larger": of.searched_larger,
     }
+
+
+def _searched(of: Searched) -> dict[str, Any]:
+    return {"instance": dict(of.instance), "states": of.states, "complete": of.complete}
 
 
 def _query(of: QueryResult) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from modelcheck.diagnostics import Collector, Diagnostic, SpecError
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.capacities import MODERATE, SIZES, Inferred
 from modelcheck.model.model import Action, Check, Model, Property
-from modelcheck.model.terms import Let, Number, Term
+from modelcheck.model.terms import Let, Number, Term, Truth
 from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
 from modelcheck.model.values import show
 from modelcheck.parse import tree
@@ -88,6 +88,24 @@ def instantiate(
         sizes=lambda **how: dict(sizes_of(made.model, closing, **how)),
         growth=lambda: growth_of(made.model, closing, file.table.restrictions(declared)),
     )
+
+
+def sizes_and_budgets(file: ResolvedFile, name: str) -> tuple[dict[str, int], Budgets]:
+    """Evaluate the settings of the check `name` without building its model. Raises SpecError.
+
+    Return the values of all sorts, numbers and Booleans (as 0 or 1), including the defaults, and
+    the fault budgets that the check sets.
+    """
+    declared = file.table.checks[name]
+    closing = _closing(file, declared, Overrides(), {})
+    closing.everything()
+    budgets, _ = _Instance(file, declared, None, closing).budgets()
+    closing.collector.raise_if_errors()
+    sizes = {key: each.size or 0 for key, each in closing.sorts.items() if isinstance(each, Sort)}
+    for entity, term in closing.values.items():
+        if isinstance(term, Number | Truth) and file.module.upper.get(entity.name) is entity:
+            sizes[entity.name] = int(term.value)
+    return sizes, budgets or {}
 
 
 def _closing(

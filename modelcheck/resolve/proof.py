@@ -8,10 +8,14 @@ from functools import cache
 from attrs import evolve
 
 from modelcheck.diagnostics import SpecError
-from modelcheck.model.proof import Instances, Proof
+from modelcheck.model.model import ExpectProperty
+from modelcheck.model.proof import CheckScope, Instances, Proof
+from modelcheck.model.settings import LINES, WITH, left_out
 from modelcheck.parse import tree
-from modelcheck.resolve.file import ResolvedFile
+from modelcheck.resolve.file import CheckInfo, ResolvedFile
+from modelcheck.resolve.instance import sizes_and_budgets
 from modelcheck.resolve.proof_model import elaborate_proof
+from modelcheck.resolve.symbols.names import ParameterEntity
 
 
 def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Proof:
@@ -27,6 +31,42 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
         for each in file.checks
     )
     return evolve(proof, checked=tuple(dict.fromkeys(checked)))
+
+
+def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:
+    """Return the sizes and fault budgets of the file's checks, for a search of the proof's goals.
+
+    The checks whose other settings differ least from the proof's come first. A check with invalid
+    settings is left out.
+    """
+    # A size that the command line fixes does not make another variant of the protocol.
+    open_names = {each.name for each in file.proof_table.proofs[proof.name].generalised}
+    defaults = {
+        name: entity.default.span.text
+        for name, entity in file.module.upper.items()
+        if isinstance(entity, ParameterEntity) and entity.default is not None
+    }
+
+    def variant(settings: Sequence[tuple[str, str]]) -> set[tuple[str, str]]:
+        values = (defaults | dict(settings)).items()
+        return {(n, text) for n, text in values if n not in (*open_names, *LINES) and text != WITH}
+
+    def differences(check: CheckInfo) -> int:
+        return len(variant(check.settings) ^ variant(proof.settings))
+
+    removed = set(left_out(proof.settings))
+    scopes = []
+    for check in sorted(file.checks, key=differences):
+        try:
+            values, budgets = sizes_and_budgets(file, check.name)
+        except SpecError:
+            continue
+        is_alike = not differences(check) or (removed and removed == set(left_out(check.settings)))
+        expected = (each for each in check.expectations if isinstance(each, ExpectProperty))
+        failures = frozenset(each.name for each in expected if is_alike and each.verdict == "fails")
+        sizes = {name: values[name] for name in proof.general if name in values}
+        scopes.append(CheckScope(sizes, budgets, failures))
+    return scopes
 
 
 def proof_instance(

@@ -167,7 +167,10 @@ class ProofResult:
     runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
     alive           the smallest instance in which the axioms hold and a step can be taken; None if
                     none was found, and then the proof is not `proved`
-    stopped         what ended the work early, as a message: a timeout, or an interruption
+    stopped         what ended the work early, as a message: a timeout, an interruption, or a
+                    false goal
+    goals_searched  if a lemma is violated: the instances in which a search found no violation of
+                    any goal of the proof
     """
 
     proof: Proof
@@ -176,6 +179,7 @@ class ProofResult:
     alive: tuple[tuple[str, str], ...] | None
     seconds: float = field(default=0.0, eq=False)
     stopped: str | None = None
+    goals_searched: tuple[Searched, ...] = ()
 
     @property
     def lines(self) -> tuple[GoalResult, ...]:

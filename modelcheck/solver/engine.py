@@ -78,12 +78,14 @@ def prove_by_induction(
     settings: Settings,
     certificate: Certificate | None = None,
     on_progress: Callable[[str], None] | None = None,
+    on_undecided: Callable[[], None] = lambda: None,
 ) -> InductionResult:
     """Try to prove the goals of one argument by induction or k-induction.
 
-    known        invariants that earlier arguments have proved
-    certificate  receives the queries that were proved
-    on_progress  called with a short description of the current activity
+    known         invariants that earlier arguments have proved
+    certificate   receives the queries that were proved
+    on_progress   called with a short description of the current activity
+    on_undecided  called when the solver gives no answer to a query; it may raise to end the work
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
     induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
@@ -128,6 +130,8 @@ def prove_by_induction(
                 if answer.status == "unsat":
                     keep(query, answer)
                 else:
+                    if answer.status == "unknown":
+                        on_undecided()
                     show_progress(f"looking for a counterexample to {query.name} ({query.about})")
                     seconds = None if answer.status == "sat" else how.seconds
                     found = example(induction, query, instances, settings, seconds)

@@ -49,8 +49,9 @@ class Settings:
     threads      the number of queries that run at a time
     certificate  a directory for the queries, as SMT-LIB 2 files
     deadline     the time limit of all the work
-    suggest      whether to go on after a counterexample to induction: to search larger instances,
-                 and to look for a lemma
+    suggest      whether to explain a failure: to search for a false goal in the instances of the
+                 checks and in larger ones, and to look for a lemma. Tests of the encoding switch
+                 this off, so that a search cannot answer in place of the solver
     pdr_seconds  the time limit for finding the lemmas of one line `by pdr`
     self_check   whether a proof that goes through is compared with searches of small instances;
                  only tests of the encoding switch this off

@@ -1,0 +1,158 @@
+"""A false goal is found with the sizes and budgets of the file's checks, and only a false one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+import pytest
+
+from modelcheck import api
+from modelcheck.report import proof, proof_json
+from modelcheck.resolve.proof import check_scopes, open_proof
+from modelcheck.results.proof import ProofResult, ProofStatus
+from modelcheck.solver import engine
+from modelcheck.solver.queries import Answer, Query, Settings
+from modelcheck.source import Source
+
+# Without `checks_limit`, the level exceeds LIMIT after one glitch if LIMIT is at least 6.
+TANK = """\
+protocol Tank
+
+param LIMIT: int = 6
+param STRICT: bool = true
+
+axiom Positive
+  LIMIT >= 1
+
+state
+  tank
+    level: 0..LIMIT + 1 = 0
+    warm: bool = false
+
+action fill
+  when tank.level < LIMIT
+  tank.level += 1
+
+fault glitch at most 1
+  when tank.level == LIMIT and LIMIT >= 6
+  checks_limit: when not STRICT
+  tank.level += 1
+  tank.warm  := true
+
+invariant NoOverflow
+  tank.level <= LIMIT
+
+lemma StaysCold
+  not tank.warm
+
+check correct
+  expect holds
+
+check unchecked like correct
+  without checks_limit
+  faults glitch = 1
+  expect NoOverflow fails
+
+proof AnySize
+  for any LIMIT
+  StaysCold by induction
+  NoOverflow by induction
+"""
+WITHOUT = [("checks_limit", "without")]
+BROKEN = TANK.replace("STRICT: bool = true", "STRICT: bool = false")
+
+
+@pytest.fixture(autouse=True)
+def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", lambda *_: None)
+
+
+def prove(text: str, replaced: Iterable[tuple[str, str]] = (), **settings: Any) -> ProofResult:
+    file = api.load_source(Source("tank.model", text))
+    (result,) = api.prove(file, None, Settings(**settings), replaced=list(replaced))
+    return result
+
+
+def used_solver(result: ProofResult) -> bool:
+    return result.alive is not None
+
+
+def test_a_violation_that_a_check_expects_is_found_without_the_solver() -> None:
+    result = prove(TANK, WITHOUT)
+    assert result.status is ProofStatus.VIOLATED and not used_solver(result)
+    met = result.goal_results[1].counterexample
+    assert met is not None
+    assert (met.name, met.instance, len(met.trace.steps)) == ("NoOverflow", (("LIMIT", "6"),), 7)
+    assert "a goal is false, so the rest of the proof was skipped" in proof.report(result)
+
+
+def test_a_test_of_the_solver_can_switch_the_search_off() -> None:
+    assert used_solver(prove(TANK, WITHOUT, suggest=False))
+
+
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize(
+    ("text", "replaced"),
+    [
+        pytest.param(TANK, [], id="the check removes a rule that the proof has"),
+        pytest.param(TANK, [*WITHOUT, ("LIMIT", "5")], id="the proof fixes another size"),
+        pytest.param(TANK.replace("at most 1", "at most 0"), WITHOUT, id="a lower budget"),
+        pytest.param(
+            BROKEN.replace("at most 1", "at most 0").replace(
+                "expect holds", "faults glitch = 1\n  expect NoOverflow fails"
+            ),
+            [],
+            id="only the budget differs",
+        ),
+        pytest.param(TANK.replace(">= 1", ">= 1 and LIMIT <= 5"), WITHOUT, id="an axiom"),
+    ],
+)
+def test_a_check_outside_the_proof_does_not_refute_it(
+    text: str, replaced: list[tuple[str, str]]
+) -> None:
+    assert prove(text, replaced).status is ProofStatus.PROVED
+
+
+@pytest.mark.always_in("ci")
+def test_the_search_after_a_failure_does_not_raise_a_budget() -> None:
+    text = BROKEN.replace("at most 1", "at most 0").replace("not tank.warm", "tank.level == 0")
+    lemma, goal = prove(text).goal_results
+    assert (lemma.status, goal.status) == (ProofStatus.VIOLATED, ProofStatus.PROVED)
+
+
+def test_a_failed_lemma_leads_to_the_false_goal_of_a_later_line() -> None:
+    result = prove(BROKEN)
+    goal = result.goal_results[1]
+    assert goal.status is ProofStatus.VIOLATED and not goal.queries
+    assert not result.goals_searched
+
+
+def test_an_undecided_query_leads_to_the_false_goal(monkeypatch: pytest.MonkeyPatch) -> None:
+    def undecided(queries: Iterable[Query], _: Settings) -> Iterator[tuple[Query, Answer]]:
+        yield from ((each, Answer("unknown", 0.0, "timeout")) for each in queries)
+
+    monkeypatch.setattr(engine, "ask_all", undecided)
+    monkeypatch.setattr(engine, "example", lambda *_: pytest.fail("the solver continued"))
+    monkeypatch.setattr("modelcheck.driver.prove._SECONDS_IN_DOUBT", None)
+    assert prove(BROKEN).goal_results[1].status is ProofStatus.VIOLATED
+
+
+def test_the_report_says_when_only_a_lemma_is_false() -> None:
+    result = prove(TANK.replace("not tank.warm", "tank.level == 0"))
+    assert result.status is ProofStatus.VIOLATED
+    shown = " ".join(proof.report(result).split())
+    assert "a lemma is false, but the search found no run that violates `NoOverflow`" in shown
+    assert "note: searched: LIMIT = 1, 2, 6" in shown
+    searched = proof_json.record(result)["goals_searched"]
+    assert {"instance": {"LIMIT": "6"}, "states": 7, "complete": True} in searched
+
+
+def test_the_sizes_of_a_check_include_defaults_and_computed_values() -> None:
+    text = TANK.replace("  without checks_limit", "  LIMIT = 2 * 4\n  without checks_limit")
+    file = api.load_source(Source("tank.model", text.replace("any LIMIT", "any LIMIT, STRICT")))
+    scopes = check_scopes(file.resolved, open_proof(file.resolved, "AnySize"))
+    assert [(each.sizes, each.budgets) for each in scopes] == [
+        ({"LIMIT": 6, "STRICT": 1}, {}),
+        ({"LIMIT": 8, "STRICT": 1}, {"glitch": 1}),
+    ]
