@@ -1,0 +1,91 @@
+"""Without anything that exactly-once needs, the proof of a stream system is `violated`.
+
+The variants come from the files: each check that expects `OneEffect` or `NoLoss` to fail names the
+rules and parameters that these properties need. This tests the answer that users get, which comes
+from a search. `unit/solver/test_shipped_proofs.py` gives broken variants to the solver instead.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from typing import Any
+
+import pytest
+
+from modelcheck import api
+from modelcheck.model.model import ExpectProperty
+from modelcheck.model.settings import LINES
+from modelcheck.reference.replay import replay
+from modelcheck.reference.semantics import Semantics
+from modelcheck.resolve.proof import open_proof
+from modelcheck.results.proof import ProofStatus
+from tests import declared
+
+from .mechanisms import ROOT, load
+from .systems import EXACTLY_ONCE, SECTIONS
+
+PROVED = [
+    name
+    for _, name, _ in SECTIONS["Exactly-once effects"]
+    if declared.proofs(ROOT / "protocols" / f"{name}.model")
+]
+
+_FAILURE = re.compile(r"^\s+(?!#).*\bExactlyOnce\.(OneEffect|NoLoss) fails", re.MULTILINE)
+
+loaded = cache(load)
+
+
+def broken_checks(name: str) -> list[str]:
+    """The checks that expect exactly-once to fail, by the text, so that collecting is cheap."""
+    text = (ROOT / "protocols" / f"{name}.model").read_text("utf-8")
+    blocks = re.findall(r"^check (\w+).*\n((?: .*\n)+)", text, re.MULTILINE)
+    return [check for check, body in blocks if _FAILURE.search(body)]
+
+
+def expected_failures(file: api.File, check: str) -> set[str]:
+    """The exactly-once properties that a check expects to fail."""
+    (info,) = (each for each in file.checks if each.name == check)
+    expected = (each for each in info.expectations if isinstance(each, ExpectProperty))
+    return {each.name for each in expected if each.verdict == "fails"} & set(EXACTLY_ONCE)
+
+
+def variants() -> list[Any]:
+    """One case for each broken check. The CI tier always runs the first of each system."""
+    return [
+        pytest.param(name, check, marks=[] if number else [pytest.mark.always_in("ci")])
+        for name in PROVED
+        for number, check in enumerate(broken_checks(name))
+    ]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", PROVED)
+def test_no_broken_check_is_overlooked(name: str) -> None:
+    file = loaded(name)
+    assert broken_checks(name) == [each for each in file if expected_failures(file, each)] != []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "check"), variants())
+def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> None:
+    file = loaded(name)
+    (info,) = (each for each in file.checks if each.name == check)
+    proofs = (open_proof(file.resolved, each.name) for each in file.proofs)
+    proof = next(each for each in proofs if set(EXACTLY_ONCE) <= set(each.goal_names))
+    excluded = {each.name for each in proof.model.actions if each.at_most == 0}
+    if any(each.name in excluded and each.at_most != 0 for each in file[check].model.actions):
+        pytest.skip("the check enables a fault that the proof assumes not to happen")
+    switches = [each for each in info.settings if each[0] not in (*proof.general, *LINES)]
+
+    (result,) = api.prove(file, proof.name, replaced=switches)
+
+    assert result.status is ProofStatus.VIOLATED
+    assert not any(each.queries for each in result.lines), "the solver was not needed"
+    runs = {met.name: met for each in result.lines if (met := each.counterexample)}
+    assert expected_failures(file, check) & set(runs)
+    for met in runs.values():
+        assert replay(met.model, met.trace) is None
+        if met.name in EXACTLY_ONCE:
+            line = met.model.property(met.name).parts[met.line]  # type: ignore[union-attr]
+            assert not Semantics(met.model).evaluate(line, met.trace.states[-1])
