@@ -133,6 +133,8 @@ class _Strategy(NamedTuple):
     share    the fraction of the query's time limit that the attempt gets
     order    whether quantified numbers are rewritten to ordered sorts (see `solver/order.py`)
     costly   whether the costly facts about sizes are among the assertions
+    bare     whether all background facts, such as those about sizes and sums, are left out. With
+             them, Z3 finds no candidate model, and so misses a witness that no pattern matches
     at_most  an absolute time limit in seconds
     """
 
@@ -140,6 +142,7 @@ class _Strategy(NamedTuple):
     options: dict[str, Any]
     order: bool = False
     costly: bool = False
+    bare: bool = False
     at_most: float | None = None
 
 
@@ -163,6 +166,7 @@ _DEPTHS = (
 _STRATEGIES = (
     *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in ({}, *_DEPTHS)),
     _Strategy(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
+    _Strategy(0.1, {"rlimit": 300_000}, bare=True),
     _Strategy(0.2, {}, order=True, at_most=0.3),
     *(_Strategy(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
     _Strategy(0.2, {}, order=True),
@@ -265,6 +269,11 @@ def _ask(
         with _COPYING:
             copies = [assertion.translate(context) for assertion in query.assertions]
         kept = [each for each in copies if strategy.costly or not is_costly(each)]
+        if strategy.bare:
+            # Leaving out assertions is sound: if the others contradict each other, so do all.
+            kept = [each for each in copies if not _is_background(each)]
+            if len(kept) == len(copies):
+                continue
         rewritten = ordered(kept) if strategy.order else None
         solver = z3.Solver(ctx=context)
         share = None if settings.seconds is None else strategy.share * settings.seconds
@@ -279,6 +288,8 @@ def _ask(
         seconds = time.monotonic() - started
         if status == z3.unsat:
             return Answer("unsat", seconds)
+        if strategy.bare:
+            continue  # any other answer is about a different query
         if status == z3.sat and (rewritten is not None or len(kept) < len(copies)):
             # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
             too_weak.append(strategy._replace(costly=len(kept) == len(copies)))
@@ -287,6 +298,11 @@ def _ask(
             return Answer("sat", seconds)
         reason = solver.reason_unknown()
     return Answer("unknown", time.monotonic() - started, words(reason))
+
+
+def _is_background(assertion: Any) -> bool:
+    """Return true for an axiom of the encoding. Only these have instantiation patterns."""
+    return isinstance(assertion, z3.QuantifierRef) and assertion.num_patterns() > 0
 
 
 def words(reason: str) -> str:

@@ -1,0 +1,60 @@
+"""That MillWheel loses nothing can be proved with `exists`, without a proof variable as witness.
+
+The solver once gave no answer for `NothingIsDropped` after `commit`, although that step adds the
+very record that the lemma asks for. The facts about the sizes in the other lemmas distracted it.
+"""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck import api
+from modelcheck.model.model import Invariant
+from modelcheck.resolve.proof import open_proof
+from modelcheck.results.proof import ProofStatus
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.queries import Settings, ask
+from modelcheck.source import Source
+
+from .mechanisms import PROTOCOLS
+
+PROOF = """
+lemma AtMostOneProduction
+  forall r in produced: r.event in backing_store.journal
+  forall r in produced, s in produced: r.event == s.event implies r == s
+
+lemma NothingIsDropped
+  forall e in backing_store.journal: exists r in produced: r.event == e
+
+invariant NoneMissing
+  done implies forall e in Event: exists r in receiver.records: r.event == e
+
+proof WithoutWitness
+  for any EVENTS, WORKERS, IDS, LUCK
+  FactStable by induction using CachesFollowRow, AckedIsInJournal, AtMostOneProduction,
+      NumbersAreBounded
+  ExactlyOnce.OneEffect, AnIdIsLeft by induction
+  NothingIsDropped by induction
+  NoneMissing by induction
+"""
+
+
+@pytest.mark.slow
+def test_no_loss_follows_from_an_existential_lemma() -> None:
+    text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
+    file = api.load_source(Source("millwheel.model", text))
+    (result,) = api.prove(file, "WithoutWitness", Settings(suggest=False))
+    assert result.status is ProofStatus.PROVED, result
+
+
+@pytest.mark.slow
+def test_a_false_existential_lemma_is_not_proved_without_the_facts_about_sizes() -> None:
+    """If the production needs a write of its own, `commit` adds no witness."""
+    text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
+    text = text.replace("LATE: Column? = none", "LATE: Column? = Productions")
+    proof = open_proof(api.load_source(Source("millwheel.model", text)).resolved, "WithoutWitness")
+    counting = proof.model.property("ExactlyOnce.OneEffect")
+    assert isinstance(counting, Invariant)
+    queries = Induction(proof, proof.arguments[2], (counting,)).queries()
+    (query,) = (each for each in queries if str(each.about) == "commit")
+    assert ask(query, Settings(seconds=1.0)).status != "unsat"
