@@ -289,6 +289,38 @@ def quantified(term: Collect | Forall | Exists | Count | Sum | The, frame: Frame
             assert_never(term)
 
 
+def assumption(line: Term, frame: Frame) -> Any:
+    """Encode a line for a formula that requires the line to be both defined and true.
+
+    In general, an undefined case of a `forall` is an error only if no other case is false. That
+    condition repeats the body, so it doubles the formula for each nested binder, and its witnesses
+    keep the solver instantiating. At the top of a line it can be left out: if some case is false,
+    the line is not true, and so the whole formula is false whether or not an error is recorded.
+    """
+    if isinstance(line, Forall):
+        return _assume_all(line.binders, line.body, frame)
+    return frame.truth(line)
+
+
+def _assume_all(binders: Sequence[Binder], body: Term, frame: Frame) -> Any:
+    """Encode a `forall` in which every undefined case is an error; see `assumption`."""
+    if not binders:
+        return assumption(body, frame)
+    first = binders[0]
+    parts = []
+    for option in [each for each in alternatives(first, frame) if each.condition is not False]:
+        frame.names[first.name] = option.value
+        with frame.reach.for_any(option.variables, option.condition):
+            fits = accepted(first, frame)
+            if fits is False:
+                continue
+            with frame.reach.under(fits):
+                bind_lets(first, frame)
+                inner = _assume_all(binders[1:], body, frame)
+        parts.append(for_all(option.variables, implied(both(option.condition, fits), inner)))
+    return every(parts)
+
+
 def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bool) -> Any:
     if not binders:
         return frame.truth(body)

@@ -35,7 +35,13 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 from modelcheck.solver.formulas.bounds import check_bounds
-from modelcheck.solver.formulas.choices import Alternative, accepted, alternatives, bind_lets
+from modelcheck.solver.formulas.choices import (
+    Alternative,
+    accepted,
+    alternatives,
+    assumption,
+    bind_lets,
+)
 from modelcheck.solver.formulas.containers import contains, is_subset
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.next_state import state_after
@@ -201,7 +207,7 @@ class System:
         values = []
         with frame.reach.going_on():
             for part in parts:
-                value = frame.truth(part)
+                value = assumption(part, frame) if frame.reach.assumed else frame.truth(part)
                 values.append(value)
                 frame.reach.settle(value)
         return both(*values, frame.reach.fine())
