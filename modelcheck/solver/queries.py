@@ -157,6 +157,9 @@ def _shallow(first: float, last: float, **more: Any) -> dict[str, Any]:
 
 _DEPTHS = (
     _shallow(3.0, 8.0),
+    # In `forall a: forall b: P(a, b)`, no term mentions only `a`. Z3 may then choose an arithmetic
+    # pattern for the outer quantifier, which never matches. This option merges the two.
+    _shallow(4.0, 8.0, pull_nested_quantifiers=True),
     _shallow(3.0, 8.0, relevancy=0),
     _shallow(5.0, 20.0),
     _shallow(4.0, 8.0, mbqi=True),
