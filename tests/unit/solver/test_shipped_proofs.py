@@ -49,6 +49,7 @@ LONG = (
     "raft",
     "raft_log",
     "sealed_ledgers",
+    "spark_microbatch",
 )
 """These proofs, or their failures, take many seconds: one broken variant of each will do."""
 SLOW = ("consumer_group", "paxos", "raft_election", "stored_results", "tas_epoch")
