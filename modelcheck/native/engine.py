@@ -7,7 +7,7 @@ runs. Properties of the whole state graph, such as liveness, are left to `native
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from contextlib import ExitStack, closing
 from copy import copy
 from typing import TypeAlias, TypeVar
@@ -24,6 +24,7 @@ from modelcheck.model.model import (
     ErrorKind,
     Invariant,
     Linearizable,
+    Model,
     Property,
     Reachable,
     SequentiallyConsistent,
@@ -51,6 +52,7 @@ from modelcheck.native.search.breadth_first import (
     memory_allowed,
 )
 from modelcheck.native.search.checkpoint import Checkpoint
+from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.marks import Goal, StatesLost
 from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
 from modelcheck.native.search.stepper import Record, Stepper
@@ -167,7 +169,10 @@ class Run:
                 Budget(self.deadline, memory).applied(),
                 stopping_when(self._interruptible.is_over),
             ):
-                self.prepared = prepare(self.model, self.options.tuning, symmetry)
+                tuning = self.options.tuning
+                self.prepared = self.compiled(
+                    ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
+                )
         except OutOfTime:
             raise NotCompiled(self._interruptible.reason) from None
         except OutOfMemory:
@@ -190,13 +195,27 @@ class Run:
             if self.explored.elsewhere is not None:
                 self._opened = self._opened.pop_all()
 
+    def compiled(self, what: Hashable, make: Callable[[Model], T]) -> T:
+        """Return the code that `make` compiles for the model, or an earlier search's, if shared.
+
+        what  identifies `make` and everything else that it depends on
+        """
+        shared = self.options.shared
+        return make(self.model) if shared is None else shared.compiled(self.model, what, make)
+
+    def _combinations(self) -> Combinations:
+        """The candidate initial states. Raises OutOfTime."""
+        lowered, shared = self.prepared.lowered, self.options.shared
+        found = combinations(lowered, self.prepared.program.native)
+        return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
+
     def _explore(self) -> Explored:
         prepared = self.prepared
         options = self.options
         checkpoint = None
         try:
             with stopping_when(self._interruptible.is_over):
-                initial = combinations(prepared.lowered, prepared.program.native)
+                initial = self._combinations()
         except OutOfTime:
             raise NotCompiled(self._interruptible.reason) from None
         if options.checkpoint is not None:
@@ -233,7 +252,7 @@ class Run:
         other = copy(self)
         other.explored = explore(
             program,
-            combinations(self.prepared.lowered, program.native),
+            self._combinations(),
             Limits(seconds=seconds, memory=max(1, self.store.budget - self.store.bytes)),
             decided=lambda _: False,
             threads=self.options.threads,
@@ -498,7 +517,9 @@ class Run:
             optimised = self.has_many_steps and not self._interruptible.is_over()
             level = FOR_LONG_SEARCHES if optimised else AT_ONCE
             with Budget().applied():  # no memory limit here; `in_time` limits the time
-                self._stepper = Stepper(self.model, level, self.shape)
+                self._stepper = self.compiled(
+                    ("stepper", level, self.shape), lambda model: Stepper(model, level, self.shape)
+                )
         return self._stepper
 
     def in_time(self, work: Callable[[], T]) -> T | None:
@@ -577,8 +598,7 @@ class Run:
 
     def _no_initial(self, kind: ErrorKind) -> tuple[State, Failure]:
         """Return the first candidate initial state in which `init` fails, and the failure."""
-        lowered = self.prepared.lowered
-        first = combinations(lowered, self.prepared.program.native)
+        first = self._combinations()
         for values in itertools.product(*(choice.values for choice in first.choices)):
             code = first.base
             for choice, value in zip(first.choices, values, strict=True):

@@ -16,6 +16,7 @@ from modelcheck.model.limits import NOT_IN_CACHE_KEY, Limits
 if TYPE_CHECKING:
     from modelcheck.native.cluster.exchange import Exchange
     from modelcheck.native.shape import Tuning
+    from modelcheck.native.shared_code import SharedCode
 
 HAND_OVER = 1_000_000
 
@@ -31,9 +32,11 @@ class SearchOptions:
     until            if given, search until each of these properties or errors was seen violated
     least            of all shortest traces, show the first in file order
     unexpected_only  build only the traces of violations that the check does not expect
+    liveness_traces  if false, a violated liveness property has a verdict, but no trace or length
     symmetry         store one state for all that differ by a renaming of members
     tuning           sizes and switches of the kernel, for tests
     threads          the number of threads that search
+    shared           machine code to reuse; the model must come from its method `selecting`
     cache            the folder of the verdict cache
     checkpoint       the folder in which searches keep their finished levels
     cluster          the address of a Ray cluster, or an exchange, that takes over a large search
@@ -48,10 +51,12 @@ class SearchOptions:
     until: tuple[str, ...] = ()
     least: bool = False
     unexpected_only: bool = False
+    liveness_traces: bool = True
     symmetry: bool = True
     tuning: Tuning | None = None
     # These say where the work is done. Verdicts, counts and traces do not depend on them.
     threads: int = field(default=1, metadata=NOT_IN_CACHE_KEY)
+    shared: SharedCode | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     cache: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     checkpoint: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     cluster: Exchange | str | None = field(default=None, metadata=NOT_IN_CACHE_KEY)

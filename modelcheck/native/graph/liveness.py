@@ -26,6 +26,7 @@ from attrs import evolve
 
 from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model.model import Model
 from modelcheck.model.values import cardinality
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.engine import MOST_STEPS, Run, TooLong
@@ -63,7 +64,7 @@ _FEW_STATES = 5_000_000
 
 @frozen
 class TraceOmitted:
-    """A liveness violation whose trace is too long to build, with its length if known."""
+    """A liveness violation whose trace is too long or not wanted, with its length if known."""
 
     verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
     steps: int | None
@@ -100,16 +101,33 @@ class FairRuns:
 
     @classmethod
     def of(
-        cls, run: Run, predicates: Sequence[Predicate], level: int, monitor: PassMonitor
+        cls,
+        run: Run,
+        names: tuple[str, ...],
+        predicates: Sequence[Predicate],
+        level: int,
+        monitor: PassMonitor,
     ) -> FairRuns:
-        """Compile the liveness predicates and the fair-component search. Raises Unsupported."""
-        model = evolve(run.model, properties=(), stops=None)
-        program = lower_claims(model, predicates, level, run.shape.symmetry, fair=True)
-        strong = any(each.fairness and each.fairness.strong for each in model.actions)
-        constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
-        native = with_kernel("components", program.module, run.shape, level, **constants)
-        code = Predicates(native, program, places_of(program, run.options.threads))
-        back = partial(PossibilityChecker, run.model, (), run.shape, run.options.threads, level)
+        """Compile the liveness predicates and the fair-component search. Raises Unsupported.
+
+        names  the properties that the predicates belong to, in their order
+        """
+        shape, threads = run.shape, run.options.threads
+
+        def compile_predicates(whole: Model) -> Predicates:
+            model = evolve(whole, properties=(), stops=None)
+            program = lower_claims(model, predicates, level, shape.symmetry, fair=True)
+            strong = any(each.fairness and each.fairness.strong for each in model.actions)
+            constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
+            native = with_kernel("components", program.module, shape, level, **constants)
+            return Predicates(native, program, places_of(program, threads))
+
+        code = run.compiled(("liveness", names, level, shape, threads), compile_predicates)
+        back = partial(
+            run.compiled,
+            ("backwards", level, shape, threads),
+            lambda model: PossibilityChecker(model, (), shape, threads, level),
+        )
         return cls(run, code, cache(back), monitor)
 
     def truths(self) -> Truths:
@@ -290,6 +308,8 @@ class Obligations:
                 return None
             verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
             verdict = Verdict.BLOCKS if blocked else Verdict.LIVELOCKS
+            if not self.run.options.liveness_traces:
+                return TraceOmitted(verdict, None)
             try:
                 stem = self._stem(claim, must, blocked or found.fair)
                 trace = stem if blocked else self._lasso(stem, found, must)

@@ -243,7 +243,10 @@ class GraphChecker:
         shape, threads = run.shape, run.options.threads
 
         def run_check() -> None:
-            code = PossibilityChecker(self.model, properties, shape, threads, self._level)
+            code = run.compiled(
+                ("always possible", self._level, shape, threads),
+                lambda model: PossibilityChecker(model, properties, shape, threads, self._level),
+            )
             self._unseen[name] = code.may_meet
             self._in_passes(code.places, partial(check_in, code))
 
@@ -285,7 +288,10 @@ class GraphChecker:
         shape, threads = run.shape, run.options.threads
 
         def run_check() -> None:
-            code = RefinementChecker(self.model, each, shape, threads, self._level)
+            code = run.compiled(
+                ("refines", each.name, self._level, shape, threads),
+                lambda model: RefinementChecker(model, each, shape, threads, self._level),
+            )
             self._unseen[each.name] = code.may_meet
             self._in_passes(code.places, partial(check_in, code))
 
@@ -401,7 +407,7 @@ class GraphChecker:
                     each.name, each.obligations, choices, predicates, each.through
                 )
                 own[each.name] = predicates[first:]
-            runs = FairRuns.of(self.run, tuple(predicates), self._level, self._monitor)
+            runs = FairRuns.of(self.run, tuple(own), tuple(predicates), self._level, self._monitor)
             self._unseen[name] = runs.code.program.may_meet
             truths = runs.truths()
             self._met(name, truths.errors)

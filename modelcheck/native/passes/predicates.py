@@ -48,6 +48,7 @@ class Predicates:
         assert store is not None
         maps = tuple(Bitmap(store, store.c.next) for _ in range(count))
         for place in self.places:
+            place.hits[:] = bytes(len(place.hits))  # the code may have served another search
             place.c.predicates = count
             place.c.allocate("truths", count)[:] = [each.address for each in maps]
         passes.go(self.native, "evaluate", store.used())
