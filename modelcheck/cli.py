@@ -367,6 +367,10 @@ def matrix(
     "--larger", type=click.IntRange(min=0, max=8), default=1, show_default=True, metavar="N",
     help="Try the mutants that no check notices with sizes that are larger by up to N in total.",
 )  # fmt: skip
+@click.option(
+    "--thorough", is_flag=True,
+    help="Skip no search of a large check or instance, and exit with 3 if one does not finish.",
+)  # fmt: skip
 @click.option("--html", type=_OUT, metavar="OUT", help="Write a page for a design review to OUT.")
 @click.option(
     "--markdown", "markdown_page", type=_OUT, metavar="OUT",
@@ -378,8 +382,8 @@ def matrix(
 )  # fmt: skip
 @click.option(
     "--states", type=click.IntRange(min=1), metavar="N",
-    help="Give up an instance with more faults or larger sizes after N states, and a mutant after "
-    "at least 10 times as many.  [default: 200,000]",
+    help="Give up an instance with more faults or larger sizes after at most N states, and a "
+    "mutant after at least 10 times as many.  [default: 200,000]",
 )  # fmt: skip
 @shared("-j", "--format", "--color")
 def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **how: Any) -> None:

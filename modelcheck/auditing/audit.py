@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
+from math import inf
 
 from attrs import evolve
 
@@ -35,6 +36,7 @@ def audit(
     lines: Sequence[int] = (),
     max_faults: int = _DEFAULTS.max_faults,
     larger: int = _DEFAULTS.larger,
+    thorough: bool = False,
     states: int = _DEFAULTS.states,
     seconds: float | None = None,
     processes: int = 1,
@@ -49,6 +51,9 @@ def audit(
     lines       if given, only mutate these lines, and do not examine faults and properties
     max_faults  try each fault budget from 0 to this number, the check's own, and any number
     larger      raise the sizes of a check by up to this much in total; 0 tries no larger instance
+    thorough    search the mutants in every check and larger instance, and do not end as `clean`
+                if one of these searches does not finish. Otherwise the audit saves time where the
+                instances are large; see `Audit.large` and `Audit.unfinished_larger`
     states      give up an instance with more faults or larger sizes after this many states. A
                 mutant gets at least ten times as many
     seconds     the time limit of the whole audit
@@ -61,7 +66,8 @@ def audit(
     ValueError for a negative setting.
 
     Cost: one search for each mutant that the smallest check kills, and one per check for the
-    others. A protocol has about two mutants per line of its actions.
+    others. Most mutants are compiled together. A protocol has about two mutants per line of its
+    actions.
     """
     if min(max_faults, larger, states - 1, processes - 1) < 0:
         raise ValueError("`max_faults` and `larger` must be at least 0, `states` and `processes` 1")
@@ -71,6 +77,7 @@ def audit(
         lines=tuple(lines),
         max_faults=max_faults,
         larger=larger,
+        thorough=thorough,
         states=states,
         seconds=seconds,
         processes=processes,
@@ -120,15 +127,19 @@ class _Stages:
         targets = [e for e in map(Target.of, outcomes) if e.claims or e.scenarios]
         if not any(each.claims for each in targets):
             raise _nothing_to_audit("no selected check requires a property to hold")
+        main, large = fates.split_by_size(targets)
+        if self.settings.thorough or self.is_named:
+            main, large = sorted(targets, key=lambda each: each.stored), []
         audit = evolve(
             audit,
             audited=tuple(each.check for each in targets),
-            too_large=tuple(fates.too_large_to_compare(targets)),
+            too_large=tuple(fates.too_large_to_compare(main)),
+            large=tuple(each.check for each in large),
             properties=tuple(_properties(outcomes, targets)),
         )
         if not self.settings.lines:
             audit = self._with_assumptions(audit, targets)
-        audit = self._with_mutants(audit, sorted(targets, key=lambda each: each.states))
+        audit = self._with_mutants(audit, main, large)
         if self.settings.review:
             audit = evolve(audit, rules=tuple(self._rules(audit)), proofs=self._proofs())
         return evolve(audit, stopped=self.monitor.stopped)
@@ -154,26 +165,30 @@ class _Stages:
             outcomes.append(outcome)
         return evolve(audit, outcomes=tuple(outcomes), tolerances=tuple(filter(None, tolerances)))
 
-    def _with_mutants(self, audit: Audit, targets: Sequence[Target]) -> Audit:
+    def _with_mutants(self, audit: Audit, main: Sequence[Target], large: Sequence[Target]) -> Audit:
         """Add the fates of the mutants, the larger instances, and the findings."""
-        settings = self.settings
+        settings, targets = self.settings, [*main, *large]
         is_whole = len(audit.outcomes) == len(self.file.checks) and not settings.lines
         warnings = hollow_parts(self.file, audit.outcomes) if is_whole else []
-        examined = fates.examine_all(self.workers, targets)
+        examined = fates.examine_all(self.workers, main)
         if settings.lines and not examined and not self.monitor.stopped:
             raise _nothing_to_audit("the selected lines have no well-typed mutant")
+        fates.try_controls(self.workers, audit.outcomes, examined)
+        fates.confirm_survivors(self.workers, large, examined)
         unbroken: dict[str, int] = {}
         if not settings.lines:
             known = {each.subject for each in warnings if each.id == "tautology"}
+            # A property that fails in some check evidently can fail.
+            known |= {r.name for e in audit.outcomes for r in e.results if r.verdict in VIOLATED}
             names = [each for each in audit.properties if each not in known]
-            fates.try_to_break(self.workers, targets, examined, names)
+            work = inf if settings.thorough else 5 * settings.states
+            fates.try_to_break(self.workers, targets, examined, names, work)
             unbroken = {} if self.monitor.stopped else _unbroken(names, list(examined.values()))
-        unnoticed = [i for i, e in examined.items() if e.fate in (Fate.SURVIVED, Fate.EQUIVALENT)]
-        larger, killed = try_larger(
-            self.workers, targets, unnoticed, settings.larger, settings.states
-        )
+        larger, killed = try_larger(self.workers, targets, examined, settings)
         mutants = (
-            evolve(e.result(self.bench, i), larger=killed.get(i)) for i, e in examined.items()
+            evolve(each.result(self.bench, index), larger=killed.get(index))
+            for index, each in examined.items()
+            if not (self.monitor.stopped and each.fate is Fate.UNDECIDED)
         )
         audit = evolve(
             audit, mutants=tuple(mutants), larger=tuple(larger), stopped=self.monitor.stopped

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
-from functools import lru_cache
+from enum import Enum, auto
+from functools import lru_cache, partial
+from typing import TypeAlias, TypeVar
 
 from attrs import evolve
 
 from modelcheck import api
 from modelcheck.auditing import equivalence
-from modelcheck.auditing.mutants import Mutant
+from modelcheck.auditing.mutants import Mutant, Mutation
 from modelcheck.auditing.result import Sizes, Violation
 from modelcheck.auditing.rewriting import Separated
-from modelcheck.auditing.switch import with_switch
+from modelcheck.auditing.switch import Switched, with_switch
 from modelcheck.diagnose.empty_check import nothing_to_check
 from modelcheck.diagnose.scenarios import run_scenarios
 from modelcheck.diagnostics import SpecError
@@ -29,14 +31,33 @@ from modelcheck.model.model import (
     Model,
 )
 from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.model.values import State
 from modelcheck.native.options import SearchOptions
+from modelcheck.native.shared_code import SharedCode
 from modelcheck.results.expectations import matters
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import ANY_VIOLATION
 
 _INTERPRETED_STATES = 150
 """For a check with at most this many states, the reference engine is done before the compiler."""
+_SHORT_SEARCH = 30_000
+"""The number of states in which a mutant is searched for all its violations, not just the first."""
+
+Group: TypeAlias = tuple[int, ...]
+"""The indexes of mutants that are compiled together."""
+
+T = TypeVar("T")
+_Work: TypeAlias = Callable[[Check, SharedCode | None], T]
+
+
+class Effort(Enum):
+    """How far a mutant is searched. Many mutants have far more states than the protocol."""
+
+    FIRST = auto()
+    """Up to its first violation, in about three times as many states as the protocol has."""
+    ALL = auto()
+    """For all its violations, in about three times as many states as the protocol has."""
+    PERSIST = auto()
+    """Up to its first violation, or else to the audit's limit on states."""
 
 
 @frozen
@@ -47,6 +68,9 @@ class Target:
     scenarios  the names of its scenarios
     errors     the kinds of runtime error that the protocol is not known to be free of
     states     its number of states; `stored` is the number after symmetry reduction
+    generated  its number of initial states and steps
+    actions    the names of the actions that are enabled in some state
+    has_liveness  whether a claim can depend on fairness
     sizes      how it differs from the check
     """
 
@@ -56,6 +80,9 @@ class Target:
     errors: frozenset[str] = frozenset()
     states: int = 0
     stored: int = 0
+    generated: int = 0
+    actions: frozenset[str] = frozenset()
+    has_liveness: bool = True
     sizes: Sizes = ()
 
     @classmethod
@@ -71,6 +98,9 @@ class Target:
             frozenset(ERROR_KINDS) - {each.name for each in holding},
             stats.distinct,
             stats.measured.stored if stats.measured else stats.distinct,
+            stats.generated,
+            frozenset(name for name, count in stats.enabled if count),
+            any(each.kind in ("liveness", "refines") for each in required),
         )
 
 
@@ -80,11 +110,13 @@ class Trial:
 
     errors  new kinds of runtime error, or the id of the diagnostic that rejects the mutant
     open    the claims that have no verdict
+    counts  the numbers of distinct and of generated states, if the search was complete
     """
 
     violations: tuple[Violation, ...] = ()
     errors: tuple[str, ...] = ()
     open: frozenset[str] = frozenset()
+    counts: tuple[int, int] | None = None
 
     @property
     def is_noticed(self) -> bool:
@@ -95,7 +127,7 @@ class Trial:
 class Bench:
     """Builds and searches the mutants of one file. Mutants are given by their index.
 
-    most_states  a mutant that violates nothing in this many states, or in 30 times as many as its
+    most_states  a mutant that violates nothing in this many states, or in 10 times as many as its
                  check has, is given up
     is_over      returns true when the audit must end
     """
@@ -114,7 +146,9 @@ class Bench:
         self._tree = separated.file
         self._most_states = most_states
         self._resolved = lru_cache(maxsize=256)(self._resolve)
-        self._reachable = lru_cache(maxsize=None)(self._list_reachable)
+        self._together = lru_cache(maxsize=4)(self._resolve_together)
+        self._switched = lru_cache(maxsize=1)(self._switch)
+        self._original = lru_cache(maxsize=None)(self._list_states)
 
     # --- building ---
 
@@ -131,12 +165,36 @@ class Bench:
         rule = None if index is None else self.mutants[index].rule
         return instance(self._resolved(index), target.check, target.sizes, [rule] if rule else [])
 
-    def switched_check(self, indexes: Sequence[int], target: Target) -> Check:
-        """Instantiate several mutants behind a switch. Raises SpecError."""
-        tree = with_switch(self._tree, [self.mutants[each] for each in indexes])
-        return instance(
-            api.load_parsed(self.file.resolved.source, tree), target.check, target.sizes
-        )
+    def can_share(self, group: Group) -> bool:
+        """Return true if the resolver accepts these mutants behind a switch."""
+        try:
+            self._together(group)
+        except SpecError:
+            return False
+        return True
+
+    def _resolve_together(self, group: Group) -> api.File:
+        tree = with_switch(self._tree, [self.mutants[each] for each in group])
+        return api.load_parsed(self.file.resolved.source, tree)
+
+    def _switch(self, group: Group, check: str, sizes: Sizes) -> Switched | None:
+        try:
+            return Switched(instance(self._together(group), check, sizes))
+        except SpecError:  # one of the mutants is rejected at these sizes
+            return None
+
+    def _searched(self, index: int, target: Target, group: Group, work: _Work[T]) -> T:
+        """Apply `work` to the check of a mutant, with the code of its group if that is possible."""
+        if index in group and len(group) > 1:
+            switched = self._switched(group, target.check, target.sizes)
+            if switched is not None:
+                try:
+                    return work(switched.selecting(group.index(index)), switched.code)
+                except SpecError as rejected:
+                    # Any other error may be due to another mutant of the group.
+                    if rejected.diagnostics[0].id == "keeps-growing":
+                        raise
+        return work(self.check_of(index, target), None)
 
     def _resolve(self, index: int | None) -> api.File:
         tree = self._tree if index is None else self.mutants[index].applied(self._tree)
@@ -148,13 +206,15 @@ class Bench:
         """Search a check until the audit must end. Raises SpecError."""
         return search(check, options, lambda _: self.is_over())
 
-    def verdicts(self, check: Check, states: int, *, is_small: bool = False) -> Outcome:
+    def verdicts(
+        self, check: Check, states: int, code: SharedCode | None = None, *, is_small: bool = False
+    ) -> Outcome:
         """Decide all properties of a check within `states` states, without building traces.
 
         is_small  the check probably has so few states that compiling it is not worth while
         """
         check = evolve(check, expectations=tuple(_expecting_failure(check.model, ())))
-        options = SearchOptions(limits=Limits(states=states), keep_going=True, unexpected_only=True)
+        options = evolve(_without_traces(states, code), keep_going=True)
         if is_small:
             few = Limits(states=min(states, 3 * _INTERPRETED_STATES))
             outcome = self.search(check, evolve(options, limits=few, engine="reference"))
@@ -162,66 +222,90 @@ class Bench:
                 return outcome
         return self.search(check, options)
 
-    def first_violation(self, check: Check, target: Target, states: int) -> Outcome:
-        """Search a check up to the first violation of a claim or new runtime error, with traces."""
+    def _first_violation(
+        self, check: Check, target: Target, states: int, code: SharedCode | None
+    ) -> Outcome:
+        """Search a check up to the first violation of a claim or new runtime error."""
         required = target.claims | frozenset(ERROR_KINDS) - target.errors
         expectations = (ExpectHolds(), *_expecting_failure(check.model, required))
-        options = SearchOptions(
-            limits=Limits(states=states), until=(ANY_VIOLATION,), unexpected_only=True
-        )
+        options = evolve(_without_traces(states, code), until=(ANY_VIOLATION,))
         return self.search(evolve(check, expectations=expectations), options)
 
-    def trial(self, index: int, target: Target, *, persist: bool = True) -> Trial:
+    def trial(self, index: int, target: Target, group: Group, effort: Effort) -> Trial:
         """Search a mutant in a target, and run the target's scenarios.
 
-        persist  search up to the full limit if a short search finds nothing and does not finish
+        group  the mutants that are searched in this target next; it need not contain this one
         """
         unfinished = Trial(open=target.claims | target.scenarios)
         if self.is_over():
             return unfinished
+        if self.mutants[index].kind is Mutation.FAIRNESS and not target.has_liveness:
+            return Trial()
         try:
             with stopping_when(self.is_over):
-                return self._trial(self.check_of(index, target), target, persist)
+                return self._searched(index, target, group, partial(self._trial, target, effort))
         except SpecError as rejected:
             return evolve(unfinished, errors=(rejected.diagnostics[0].id,))
         except (OutOfTime, MemoryError):
             return unfinished
 
-    def _trial(self, check: Check, target: Target, persist: bool) -> Trial:
+    def _trial(
+        self, target: Target, effort: Effort, check: Check, code: SharedCode | None
+    ) -> Trial:
         scenarios = run_scenarios(check) if target.scenarios else ()
         if not target.claims:
             return _concluded(scenarios, target, None)
-        # Most mutants are killed early, and many of those have no end of states.
-        is_small = target.states <= _INTERPRETED_STATES
-        outcome = self.verdicts(check, 3 * target.states + 5000, is_small=is_small)
+        most = 3 * target.states + 5000
+        first = most if effort is Effort.ALL else min(most, _SHORT_SEARCH)
+        if effort is Effort.PERSIST:
+            most = max(self._most_states, 10 * target.states)
+        is_small = code is None and target.states <= _INTERPRETED_STATES
+        outcome = self.verdicts(check, first, code, is_small=is_small)
         trial = _concluded((*outcome.results, *scenarios), target, outcome)
-        if persist and outcome.limits and not trial.is_noticed:
-            outcome = self.first_violation(
-                check, target, max(self._most_states, 30 * target.states)
-            )
+        if first < most and outcome.limits and not trial.is_noticed:
+            outcome = self._first_violation(check, target, most, code)
             trial = _concluded((*outcome.results, *scenarios), target, outcome)
         if (nothing := nothing_to_check(outcome)) is not None:
             raise SpecError([nothing])
         return trial
+
+    def lost_failures(self, index: int, control: Target, group: Group) -> list[Violation]:
+        """Return the failures that a check expects, and that a mutant is shown not to have.
+
+        control  its `claims` are the names of these failures
+        """
+
+        def search_for_failures(check: Check, code: SharedCode | None) -> Outcome:
+            check = evolve(check, expectations=tuple(_expecting_failure(check.model, ())))
+            options = _without_traces(3 * control.states + _SHORT_SEARCH, code)
+            return self.search(check, evolve(options, until=tuple(sorted(control.claims))))
+
+        if self.is_over():
+            return []
+        try:
+            with stopping_when(self.is_over):
+                outcome = self._searched(index, control, group, search_for_failures)
+        except (SpecError, OutOfTime, MemoryError):
+            return []
+        expected = (each for each in outcome.results if each.name in control.claims)
+        return [Violation.of(e, control.check) for e in expected if e.verdict is Verdict.HOLDS]
 
     # --- comparing ---
 
     def is_equivalent(self, index: int, target: Target) -> bool:
         """Return true if a mutant has the same runs as the protocol. Raises OutOfTime."""
         with stopping_when(self.is_over):
-            original, searched, states = self._reachable(target)
-            mutant = self.check_of(index, target).model
-            return equivalence.is_equivalent(original, mutant, searched, states)
+            return self._original(target).is_equivalent(self.check_of(index, target).model)
 
-    def _list_reachable(self, target: Target) -> tuple[Model, Model, list[State]]:
-        """The protocol's model, the same with sufficient inferred bounds, and its states."""
+    def _list_states(self, target: Target) -> equivalence.Original:
         sized = original = self.check_of(None, target)
         if original.model.inferred:
             outcome = self.verdicts(original, target.states + 1)
             if not outcome.complete:
                 raise OutOfTime
             sized = outcome.check
-        return original.model, sized.model, equivalence.reachable_states(sized, self.is_over)
+        states = equivalence.reachable_states(sized, self.is_over)
+        return equivalence.Original(original.model, sized.model, states)
 
 
 def instance(file: api.File, name: str, sizes: Sizes, without: Sequence[str] = ()) -> Check:
@@ -234,6 +318,11 @@ def instance(file: api.File, name: str, sizes: Sizes, without: Sequence[str] = (
 def is_budget(size: str) -> bool:
     """Return true if the name of a size is that of a fault, and not of a sort or parameter."""
     return not size[0].isupper()
+
+
+def _without_traces(states: int, code: SharedCode | None) -> SearchOptions:
+    limits = Limits(states=states)
+    return SearchOptions(limits=limits, unexpected_only=True, liveness_traces=False, shared=code)
 
 
 def _expecting_failure(model: Model, but: Collection[str]) -> Iterator[Expectation]:
@@ -265,4 +354,5 @@ def _concluded(results: Sequence[PropertyResult], target: Target, outcome: Outco
         tuple(violations),
         tuple(dict.fromkeys(errors)),
         (required - holding - {each.name for each in violations}) | unsearched,
+        (outcome.stats.distinct, outcome.stats.generated) if outcome and outcome.complete else None,
     )

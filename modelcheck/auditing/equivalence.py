@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from contextlib import closing
+from functools import lru_cache, partial
 from operator import itemgetter
 
 from attrs import evolve
@@ -24,6 +25,8 @@ from modelcheck.native.engine import NotCompiled, OrderMatters, Run
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.options import SearchOptions
 from modelcheck.reference.semantics import Semantics
+
+_MOST_KEPT = 50_000
 
 
 def reachable_states(check: Check, is_over: Callable[[], bool]) -> list[State]:
@@ -53,29 +56,44 @@ def _stored_states(check: Check, is_over: Callable[[], bool], *, symmetry: bool)
         return states
 
 
-def is_equivalent(original: Model, mutant: Model, searched: Model, states: Sequence[State]) -> bool:
-    """Return true if a mutant is shown to have the same runs as the original. Raises OutOfTime.
+class Original:
+    """The unchanged protocol in one check, with which mutants are compared.
 
-    searched  the model whose reachable states are `states`: the original, perhaps with other sizes
-              of its inferred bounds
-
-    Cost: the interpreter executes each changed action in the states in which it can act
-    differently, until it finds a difference.
+    searched  the model whose reachable states are `states`: the protocol's, perhaps with other
+              sizes of its inferred bounds
     """
-    if _frame(original) != _frame(mutant):
-        return False
-    # A state has the number of its history, and the numbers belong to the model that was searched.
-    before, after = (Semantics(evolve(e, history=searched.history)) for e in (original, mutant))
-    same_variables = original.variables == mutant.variables  # else `lose` has another effect
-    for old, new in zip(original.actions, mutant.actions, strict=True):
-        if same_variables and old == new:
-            continue
-        relevant = itemgetter(*_relevant_positions(original, old, new))
-        for state in polling({relevant(each): each for each in reversed(states)}.values()):
-            successors = _successors(before, old.name, state)
-            if successors is None or successors != _successors(after, old.name, state):
-                return False
-    return True
+
+    def __init__(self, model: Model, searched: Model, states: Sequence[State]) -> None:
+        self._model = model
+        self._searched = searched
+        self._states = states
+        # The mutants of one action come one after the other, and need the same successors.
+        self._successors = lru_cache(_MOST_KEPT)(partial(_successors, self._semantics(model)))
+
+    def is_equivalent(self, mutant: Model) -> bool:
+        """Return true if a mutant is shown to have the same runs. Raises OutOfTime.
+
+        Cost: the interpreter executes each changed action in the states in which it can act
+        differently, until it finds a difference.
+        """
+        original = self._model
+        if _frame(original) != _frame(mutant):
+            return False
+        after = self._semantics(mutant)
+        same_variables = original.variables == mutant.variables  # else `lose` has another effect
+        for old, new in zip(original.actions, mutant.actions, strict=True):
+            if old == new and (same_variables or not any(isinstance(e, Lose) for e in walk(old))):
+                continue
+            relevant = itemgetter(*_relevant_positions(original, old, new))
+            for state in polling({relevant(e): e for e in reversed(self._states)}.values()):
+                successors = self._successors(old.name, state)
+                if successors is None or successors != _successors(after, old.name, state):
+                    return False
+        return True
+
+    def _semantics(self, model: Model) -> Semantics:
+        # A state has the number of its history, and the numbers belong to the searched model.
+        return Semantics(evolve(model, history=self._searched.history))
 
 
 def _frame(model: Model) -> object:

@@ -2,33 +2,71 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
-from attrs import evolve
+from attrs import Factory
 
-from modelcheck.auditing.bench import Bench, Target, Trial
+from modelcheck.auditing.bench import Bench, Effort, Group, Target, Trial
 from modelcheck.auditing.mutants import Mutation
-from modelcheck.auditing.result import Fate, MutantResult
+from modelcheck.auditing.result import Fate, MutantResult, Violation
+from modelcheck.auditing.switch import can_be_switched
 from modelcheck.auditing.workers import Workers
-from modelcheck.lazy_attrs import frozen
+from modelcheck.diagnose.accepted import acceptance_of
+from modelcheck.diagnostics import SpecError
+from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import OutOfTime
+from modelcheck.results.expectations import is_listed
+from modelcheck.results.outcome import VIOLATED, Outcome
 
-MOST_COMPARED = 20_000
+MOST_COMPARED = 200_000
 """Mutants are compared with the protocol in checks with at most this many stored states."""
+LARGE = 20_000
+"""A check with more stored states than this takes seconds for all the mutants that reach it."""
+_BATCH = 4
 
 
-@frozen
+@define
 class Examined:
-    """The fate of a mutant, and its trial in each check in which it was searched."""
+    """What is known of a well-typed mutant so far.
 
-    fate: Fate
-    trials: dict[str, Trial]
+    can_share      it can be compiled together with others
+    trials         its trial in each check in which it was searched
+    is_equivalent  None until it has been compared with the protocol
+    lost           the failures that a check expects, and that the mutant does not have
+    """
+
+    can_share: bool
+    trials: dict[str, Trial] = Factory(dict)
+    is_equivalent: bool | None = None
+    lost: tuple[Violation, ...] = ()
+
+    @property
+    def has_passed(self) -> bool:
+        """True if all its searches were complete, and found nothing."""
+        return not any(each.is_noticed or each.open for each in self.trials.values())
+
+    @property
+    def fate(self) -> Fate:
+        """The fate that follows from what is known."""
+        if self.lost or any(each.violations for each in self.trials.values()):
+            return Fate.KILLED
+        if any(each.errors for each in self.trials.values()):
+            return Fate.ERROR
+        if self.is_equivalent is None or not self.has_passed:
+            return Fate.UNDECIDED
+        return Fate.EQUIVALENT if self.is_equivalent else Fate.SURVIVED
 
     def result(self, bench: Bench, index: int) -> MutantResult:
         """Summarise the trials of the mutant with this index."""
         violations = tuple(each for trial in self.trials.values() for each in trial.violations)
         errors = dict.fromkeys(each for trial in self.trials.values() for each in trial.errors)
-        return MutantResult(bench.mutants[index], self.fate, violations, tuple(errors))
+        mutant = bench.mutants[index]
+        return MutantResult(mutant, self.fate, violations, tuple(errors), lost=self.lost)
+
+
+def group_of(found: dict[int, Examined], indexes: Sequence[int]) -> Group:
+    """Return those of the mutants that can be compiled together."""
+    return tuple(each for each in indexes if found[each].can_share)
 
 
 def too_large_to_compare(targets: Sequence[Target]) -> list[str]:
@@ -36,71 +74,194 @@ def too_large_to_compare(targets: Sequence[Target]) -> list[str]:
     return [each.check for each in targets if each.claims and each.stored > MOST_COMPARED]
 
 
+def split_by_size(targets: Sequence[Target]) -> tuple[list[Target], list[Target]]:
+    """Return the main targets, and the large ones that add no claim, action or scenario to them.
+
+    Both lists are in ascending order of size.
+    """
+    main: list[Target] = []
+    large: list[Target] = []
+    for each in sorted(targets, key=lambda each: each.stored):
+        claims = frozenset[str]().union(*(smaller.claims for smaller in main))
+        actions = frozenset[str]().union(*(smaller.actions for smaller in main))
+        adds_nothing = each.claims <= claims and each.actions <= actions and not each.scenarios
+        (large if each.stored > LARGE and adds_nothing else main).append(each)
+    return main, large
+
+
 def examine_all(workers: Workers, targets: Sequence[Target]) -> dict[int, Examined]:
-    """Examine the well-typed mutants, by index, until the audit must end.
+    """Search each well-typed mutant until a check notices it; return the results by index.
 
     `targets` are in ascending order of size.
     """
-    tasks = [(index, targets) for index in range(len(workers.bench.mutants))]
-    found = workers.map("mutants", _examine, tasks)
-    return {index: each for index, each in enumerate(found) if each is not None}
+    found = _well_typed(workers)
+    _search(workers, targets, found, list(found))
+    passed = [index for index, each in found.items() if each.has_passed]
+    comparisons = [(each, targets, found[each].trials) for each in passed]
+    answers = workers.map("equivalent mutants", _is_equivalent, comparisons)
+    for index, answer in zip(passed, answers, strict=True):
+        found[index].is_equivalent = answer
+    return found
 
 
-def _examine(bench: Bench, index: int, targets: Sequence[Target]) -> Examined | None:
-    """Search a mutant until a check notices it; None if it is not known to be well-typed."""
-    try:
-        if bench.is_over() or not bench.is_well_typed(index):
-            return None
-    except OutOfTime:
-        if bench.is_over():  # the audit is marked as stopped, so it cannot end as clean
-            return None
-        raise
-    trials: dict[str, Trial] = {}
+def confirm_survivors(
+    workers: Workers, targets: Sequence[Target], found: dict[int, Examined]
+) -> None:
+    """Search the mutants that would be reported as findings in further targets."""
+    mutants = workers.bench.mutants
+    reported = [
+        index
+        for index, each in found.items()
+        if each.fate in (Fate.SURVIVED, Fate.UNDECIDED)
+        and not mutants[index].environment
+        and acceptance_of("survivor", mutants[index].span) is None
+    ]
+    _search(workers, targets, found, reported)
+
+
+def _search(
+    workers: Workers, targets: Sequence[Target], found: dict[int, Examined], waiting: list[int]
+) -> None:
+    """Search these mutants in one target after the other, until they are noticed."""
+    mutants = workers.bench.mutants
     for target in targets:
-        trial = trials[target.check] = bench.trial(index, target)
-        if trial.is_noticed:
-            return Examined(Fate.KILLED if trial.violations else Fate.ERROR, trials)
-    if any(each.open for each in trials.values()):
-        return Examined(Fate.UNDECIDED, trials)
-    try:
-        is_equivalent = _is_equivalent(bench, index, targets)
-    except (OutOfTime, MemoryError):
-        return Examined(Fate.UNDECIDED, trials)
-    return Examined(Fate.EQUIVALENT if is_equivalent else Fate.SURVIVED, trials)
+        group = group_of(found, waiting)
+        tasks = [
+            (each, target, group, Effort.FIRST if mutants[each].environment else Effort.PERSIST)
+            for each in waiting
+        ]
+        trials = workers.map(f"mutants in {target.check}", Bench.trial, tasks)
+        for index, trial in zip(waiting, trials, strict=True):
+            found[index].trials[target.check] = trial
+        waiting = [each for each in waiting if not found[each].trials[target.check].is_noticed]
 
 
-def _is_equivalent(bench: Bench, index: int, targets: Sequence[Target]) -> bool:
-    # An equivalent mutant is no finding, so this must be exact in every check. Neither equal state
-    # counts nor equal runs in smaller checks show that the runs of a large check are the same.
-    if too_large_to_compare(targets) or bench.mutants[index].kind is Mutation.FAIRNESS:
+def _well_typed(workers: Workers) -> dict[int, Examined]:
+    """Find the well-typed mutants. Resolving is slow, so most of them are resolved together."""
+    mutants = workers.bench.mutants
+    doubtful = [i for i, e in enumerate(mutants) if e.may_be_ill_typed or not can_be_switched(e)]
+    rejected = _ill_typed(workers, doubtful)
+    together = tuple(i for i, e in enumerate(mutants) if can_be_switched(e) and i not in rejected)
+    (shared,) = workers.map("types of mutants", _shareable, [(together,)])
+    rejected |= _ill_typed(workers, sorted(set(together).difference(shared, doubtful)))
+    return {i: Examined(i in shared) for i in range(len(mutants)) if i not in rejected}
+
+
+def _ill_typed(workers: Workers, indexes: Sequence[int]) -> set[int]:
+    answers = workers.map("types of mutants", _is_well_typed, [(each,) for each in indexes])
+    return {index for index, answer in zip(indexes, answers, strict=True) if not answer}
+
+
+def _is_well_typed(bench: Bench, index: int) -> bool:
+    # A stopped audit cannot end as clean, so it may leave mutants out.
+    return not bench.is_over() and bench.is_well_typed(index)
+
+
+def _shareable(bench: Bench, group: Group) -> Group:
+    """Those mutants of a group that the resolver accepts behind a switch, found by bisection."""
+    if not group or bench.is_over():
+        return ()
+    if bench.can_share(group):
+        return group
+    half = len(group) // 2
+    return (*_shareable(bench, group[:half]), *_shareable(bench, group[half:])) if half else ()
+
+
+def _is_equivalent(
+    bench: Bench, index: int, targets: Sequence[Target], trials: dict[str, Trial]
+) -> bool | None:
+    """Return true if a mutant is shown to have the protocol's runs; None if the audit must end.
+
+    An equivalent mutant is no finding, so this must be exact in every check. Neither equal numbers
+    of states nor equal runs in smaller checks show that the runs of a large check are the same.
+    """
+    mutant = bench.mutants[index]
+    if mutant.kind is Mutation.FAIRNESS:
         return False
-    return all(bench.is_equivalent(index, each) for each in targets if each.claims)
+    compared = []
+    for target in (each for each in targets if each.claims):
+        counts = trials[target.check].counts
+        if mutant.adds_steps and counts == (target.states, target.generated):
+            continue  # it has all steps of the protocol, and no more
+        # A fault that changes no variable still adds states, because it is counted.
+        if not mutant.environment and counts is not None and counts[0] != target.states:
+            return False
+        compared.append(target)
+    try:
+        return not too_large_to_compare(compared) and all(
+            bench.is_equivalent(index, each) for each in compared
+        )
+    except (OutOfTime, MemoryError):
+        return None
+    except SpecError:
+        return False
+
+
+def try_controls(workers: Workers, outcomes: Sequence[Outcome], found: dict[int, Examined]) -> None:
+    """Search the survivors in the checks that expect a failure, and record which ones lose it.
+
+    Such a check does not pass with the mutant, just as a `reachable` property would not.
+    """
+    mutants = workers.bench.mutants
+    for control, is_monotone in sorted(_controls(outcomes), key=lambda each: each[0].states):
+        waiting = [
+            index
+            for index, each in found.items()
+            if each.fate is Fate.SURVIVED
+            and not mutants[index].environment
+            and mutants[index].kind is not Mutation.FAIRNESS
+            and not (is_monotone and mutants[index].adds_steps)
+        ]
+        group = group_of(found, waiting)
+        tasks = [(each, control, group) for each in waiting]
+        answers = workers.map(f"mutants in {control.check}", Bench.lost_failures, tasks)
+        for index, lost in zip(waiting, answers, strict=True):
+            found[index].lost = tuple(lost)
+
+
+def _controls(outcomes: Sequence[Outcome]) -> Iterator[tuple[Target, bool]]:
+    """Yield each check that expects failures, and whether more steps would keep them all."""
+    for outcome in outcomes:
+        violated = (each for each in outcome.results if each.verdict in VIOLATED)
+        if expected := [each for each in violated if is_listed(outcome.check, each.name)]:
+            names = frozenset(each.name for each in expected)
+            control = Target(outcome.check.name, names, states=outcome.stats.distinct)
+            yield control, all(each.kind in ("invariant", "step") for each in expected)
 
 
 def try_to_break(
-    workers: Workers, targets: Sequence[Target], found: dict[int, Examined], names: Collection[str]
+    workers: Workers,
+    targets: Sequence[Target],
+    found: dict[int, Examined],
+    names: Collection[str],
+    work: float,
 ) -> None:
-    """Search noticed mutants in further checks, until each of these properties is violated.
+    """Search noticed mutants further, until each of these properties is violated.
 
-    A mutant is not searched again once a check has noticed it. But a property that only a later
-    check requires, or that only a larger one can violate, must not look as if nothing breaks it.
-    The new trials are added to `found`.
+    A mutant is not searched further once a check has noticed it. But a property that only a later
+    check requires, or that fails only later, must not look as if nothing breaks it. The new trials
+    are added to `found`.
+
+    work  about this many states are searched in each target, though at least a few mutants
     """
     for target in targets:
         broken = {v.name for e in found.values() for t in e.trials.values() for v in t.violations}
         wanted = target.claims & set(names) - broken
-        waiting = [index for index, each in found.items() if target.check not in each.trials]
+        waiting = [
+            index
+            for index, each in found.items()
+            if each.fate in (Fate.KILLED, Fate.ERROR)
+            and (target.check not in each.trials or wanted & each.trials[target.check].open)
+        ]
+        group = group_of(found, waiting)
+        waiting.sort(key=lambda each: each not in group)  # the others must be compiled one by one
+        del waiting[int(max(_BATCH, min(len(waiting), work / (3 * target.stored + 1)))) :]
         while wanted and waiting:
             # A fixed batch size gives the same result with any number of workers.
-            batch, waiting = waiting[:8], waiting[8:]
-            tasks = [(index, target) for index in batch]
-            trials = workers.map(f"properties in {target.check}", _short_trial, tasks)
+            batch, waiting = waiting[:_BATCH], waiting[_BATCH:]
+            tasks = [(index, target, group, Effort.ALL) for index in batch]
+            trials = workers.map(f"properties in {target.check}", Bench.trial, tasks)
             for index, trial in zip(batch, trials, strict=True):
-                found[index].trials[target.check] = trial
-                if trial.violations:
-                    found[index] = evolve(found[index], fate=Fate.KILLED)
+                if trial.violations or target.check not in found[index].trials:
+                    found[index].trials[target.check] = trial
                 wanted -= {each.name for each in trial.violations}
-
-
-def _short_trial(bench: Bench, index: int, target: Target) -> Trial:
-    return bench.trial(index, target, persist=False)

@@ -12,10 +12,9 @@ from modelcheck.auditing.bench import instance, is_budget
 from modelcheck.auditing.result import Audit, Fate, Finding, MutantResult, Violation
 from modelcheck.auditing.words import sizes_text, trace_command, violation_text
 from modelcheck.diagnose.accepted import acceptance_of, acceptances
-from modelcheck.diagnose.hollow import idle_rule, idle_rules, redundant_controls, tautologies
+from modelcheck.diagnose.hollow import hollow_warnings, idle_rule
 from modelcheck.diagnose.vacuity import file_warnings
 from modelcheck.diagnostics import Diagnostic, Label, Severity
-from modelcheck.model.model import has_only_scenarios
 from modelcheck.parse import tree
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.source import Span, one_line
@@ -29,11 +28,7 @@ def hollow_parts(file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic
     `outcomes` are those of all checks of the file.
     """
     found = [e for e in file_warnings(outcomes, error=True) if e.severity is Severity.ERROR]
-    searched = [each for each in outcomes if not has_only_scenarios(each.check.expectations)]
-    vacuous = {each.subject for each in found if each.id == "vacuous"}
-    found += (each for each in tautologies(searched) if each.subject not in vacuous)
-    found += idle_rules(searched, file.rule_guards)
-    found += redundant_controls(searched)
+    found += hollow_warnings(outcomes, file.rule_guards, found)
     return [e for e in found if e.primary and e.primary.span.source is file.resolved.source]
 
 
@@ -62,6 +57,8 @@ def with_findings(
         used.add(accepted)
     undecided = []
     for result in (each for each in audit.mutants if each.fate is Fate.UNDECIDED):
+        if result.mutant.environment:
+            continue
         used.add(accepted := acceptance_of("survivor", result.mutant.span))
         if accepted is None:
             undecided.append(result.mutant)
@@ -81,7 +78,7 @@ def _of_mutants(audit: Audit, idle: Collection[object], is_whole: bool) -> Itera
         results = list(on_line)
         if larger := [each for each in results if each.larger]:
             yield _too_small(audit, larger)
-        if survivors := [e for e in results if e.fate is Fate.SURVIVED and not e.larger]:
+        if survivors := [each for each in results if each.is_survivor and not each.larger]:
             # A stopped audit may not have reached the other mutants of the line.
             is_alone = not audit.stopped and all(e.is_unnoticed and not e.larger for e in results)
             yield _survivors(survivors, is_alone=is_alone)

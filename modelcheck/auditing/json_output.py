@@ -19,6 +19,7 @@ def record(audit: Audit) -> dict[str, Any]:
         "stopped": audit.stopped,
         "audited": list(audit.audited),
         "too_large": list(audit.too_large),
+        "large": list(audit.large),
         "tolerance": [_tolerance(each) for each in audit.tolerances],
         "mutants": [_mutant(each) for each in audit.mutants],
         "properties": [
@@ -86,7 +87,9 @@ def _mutant(result: MutantResult) -> dict[str, Any]:
         "description": mutant.description,
         "place": json_output.place(mutant.span),
         "fate": result.fate.value,
+        "environment": mutant.environment,
         "violations": list(map(_violation, result.violations)),
+        "lost_failures": list(map(_violation, result.lost)),
         "errors": list(result.errors),
         "larger": larger and {"sizes": dict(larger.sizes), **_violation(larger.violation)},
     }

@@ -15,10 +15,13 @@ from attrs import evolve, field
 
 from modelcheck.auditing.rewriting import Separated, rewritten
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model import terms
 from modelcheck.model.model import Model
 from modelcheck.model.statements import Lose
+from modelcheck.model.types import Option
 from modelcheck.model.visit import walk
 from modelcheck.parse import tree
+from modelcheck.resolve.expressions.operators import numbers_of
 from modelcheck.source import Span
 from modelcheck.text import clipped
 
@@ -62,12 +65,17 @@ class Mutant:
     span         the source text that is changed
     description  the change as a phrase: "without `n.up`", "with `>` for `>=`"
     rule         the name of the named rule that is removed; None for other kinds
+    environment  it changes a fault, or lets a channel keep a delivered message. If no property
+                 fails, the protocol tolerates that too, so it is no finding
+    adds_steps   it has every step of the protocol, because it only drops the guard of an action
     """
 
     kind: Mutation
     span: Span = field(repr=False)
     description: str
     rule: str | None = None
+    environment: bool = False
+    adds_steps: bool = field(default=False, repr=False)
     _declaration: tree.AnyDeclaration | None = field(default=None, repr=False)
     _node: tree.Node | None = field(default=None, repr=False)
     _replacement: tree.Node | None = field(default=None, repr=False)
@@ -76,6 +84,15 @@ class Mutant:
     def line(self) -> int:
         """The line, from 1, on which the changed text begins."""
         return self.span.line
+
+    @property
+    def may_be_ill_typed(self) -> bool:
+        """True if the change orders what was compared for equality, or can unbind or widen."""
+        if self._node is None or self.kind in (Mutation.UPDATE, Mutation.FAIRNESS):
+            return False
+        if self.kind is Mutation.CONDITION:
+            return any(isinstance(e, tree.Is | tree.NoneLiteral) for e in tree.nodes(self._node))
+        return not isinstance(self._node, tree.Compare) or self._node.operator == "=="
 
     def applied(self, file: tree.File) -> tree.File:
         """Return the mutated syntax tree. A named rule is removed by a setting instead."""
@@ -125,6 +142,15 @@ class _Finder:
         )
         self.labels = [each.rule for each in labelled if each.rule is not None]
         self.uses = Counter(each.name for each in self.labels)
+        self.environment = {id(each) for each in _of_environment(file)}
+        self.guards = {id(each) for each in _guards(file)}
+        # An optional value may be ordered where it is narrowed, so the resolver must decide.
+        equalities = (each for each in walk(model.actions) if isinstance(each, terms.Equal))
+        self.unordered = {
+            each.span
+            for each in equalities
+            if not (numbers_of(each.left) or isinstance(each.left.type, Option))
+        }
 
     def rules(self) -> Iterator[Mutant]:
         """Yield a mutant for each named rule, at the first line with its label."""
@@ -137,13 +163,28 @@ class _Finder:
         """Yield the mutants of durable variables and of `fair one of`."""
         for declaration in self.file.file.declarations:
             if isinstance(declaration, tree.State):
-                yield from _made(declaration, self._volatile(declaration))
+                yield from self._made(declaration, self._volatile(declaration))
             elif isinstance(declaration, tree.FairGroup):
-                yield from _made(declaration, _less_fair(declaration.fairness, declaration))
+                yield from self._made(declaration, _less_fair(declaration.fairness, declaration))
 
     def inside(self, declaration: tree.AnyDeclaration) -> Iterator[Mutant]:
         """Yield the mutants of an action, a process, an effect or a `let`."""
-        return _made(declaration, self._changes(declaration))
+        return self._made(declaration, self._changes(declaration))
+
+    def _made(
+        self, declaration: tree.AnyDeclaration, changes: Iterator[_Change]
+    ) -> Iterator[Mutant]:
+        for kind, node, replacement, description in changes:
+            yield Mutant(
+                kind,
+                node.span,
+                description,
+                environment=id(node) in self.environment,
+                adds_steps=kind is Mutation.CONDITION and id(node) in self.guards,
+                declaration=declaration,
+                node=node,
+                replacement=replacement,
+            )
 
     def _volatile(self, state: tree.State) -> Iterator[_Change]:
         for group in (each for each in state.groups if each.name.name in self.lost):
@@ -168,7 +209,7 @@ class _Finder:
                     yield from self._made_true(condition)
             case tree.Update() | tree.Lose() | tree.EffectCall() if not self._is_whole_rule(node):
                 yield Mutation.UPDATE, node, None, f"without {_quoted(node)}"
-            case tree.Compare():
+            case tree.Compare() if not self._is_unordered(node):
                 yield from _other_comparisons(node)
             case tree.Call():
                 yield from _other_calls(node)
@@ -195,6 +236,12 @@ class _Finder:
         if not (isinstance(inner, tree.And | tree.BoolLiteral) or self._is_whole_rule(inner)):
             true = tree.BoolLiteral(True, span=condition.span)
             yield Mutation.CONDITION, condition, true, f"without the test {_quoted(inner)}"
+
+    def _is_unordered(self, node: tree.Compare) -> bool:
+        """Return true for an equality of values that are known to have no order."""
+        if node.operator != "==" or isinstance(node.left, tree.TupleTerm):
+            return False
+        return isinstance(node.right, tree.NoneLiteral) or node.span in self.unordered
 
     def _is_whole_rule(self, node: tree.Node) -> bool:
         """Return true if removing a named rule removes this node and nothing else."""
@@ -228,9 +275,29 @@ class _Finder:
         return False
 
 
-def _made(declaration: tree.AnyDeclaration, changes: Iterator[_Change]) -> Iterator[Mutant]:
-    for kind, node, replacement, description in changes:
-        yield Mutant(kind, node.span, description, None, declaration, node, replacement)
+def _of_environment(file: Separated) -> Iterator[tree.Node]:
+    """Yield every node of a fault, and each update that removes a message from a channel."""
+    states = (each for each in file.file.declarations if isinstance(each, tree.State))
+    channels = {e.name.name for state in states for e in state.groups if e.kind == "channel"}
+    for each in tree.nodes(file.protocol):
+        match each:
+            case tree.Action(fault=True):
+                yield from tree.nodes(each)
+            case tree.Update(tree.Get(tree.Name(group)), "-=") if group in channels:
+                yield each
+            case _:
+                pass
+
+
+def _guards(file: Separated) -> Iterator[tree.Term]:
+    """Yield the conjuncts of the guards of actions.
+
+    Processes are left out: a local that no guard reads any more is not stored, which merges states.
+    """
+    for action in (each for each in file.protocol if isinstance(each, tree.Action)):
+        conditions = [each.where for each in action.binders if each.where is not None]
+        conditions += (each.condition for each in action.body if isinstance(each, tree.When))
+        yield from (conjunct for each in conditions for conjunct in _conjuncts(each))
 
 
 def _conjuncts(term: tree.Term) -> list[tree.Term]:

@@ -22,6 +22,7 @@ class AuditSettings:
     lines: tuple[int, ...] = ()
     max_faults: int = 3
     larger: int = 1
+    thorough: bool = False
     states: int = 200_000
     seconds: float | None = None
     processes: int = 1
@@ -101,13 +102,15 @@ class Fate(Enum):
     """What the audited checks make of a mutant."""
 
     KILLED = "killed"
-    """A property or scenario that a check requires to hold is violated, or there is a deadlock."""
+    """A property or scenario that a check requires to hold is violated, there is a deadlock, or a
+    failure that a check expects does not occur."""
     ERROR = "error"
     """A check finds a runtime error or rejects the mutant, but no violation of a property."""
     EQUIVALENT = "equivalent"
-    """Nothing is violated, and the mutant has the same runs as the protocol in every check."""
+    """Nothing is violated, and the mutant has the same runs as the protocol in every check, except
+    perhaps in those of `Audit.large`."""
     SURVIVED = "survived"
-    """Complete searches of all audited checks find no violation; equivalence was not shown."""
+    """Complete searches of the checks find no violation; equivalence was not shown."""
     UNDECIDED = "undecided"
     """No violation was found, but a search did not finish."""
 
@@ -150,6 +153,7 @@ class MutantResult:
     violations  what it violates in the smallest check that kills it, and perhaps in others
     errors      the kinds of runtime error that it has, or the ids of the diagnostics that reject it
     larger      for a mutant that no check notices, a larger instance that does
+    lost        the failures that a check expects and that it does not have, as verdicts `holds`
     """
 
     mutant: Mutant
@@ -157,10 +161,16 @@ class MutantResult:
     violations: tuple[Violation, ...] = ()
     errors: tuple[str, ...] = ()
     larger: LargerViolation | None = None
+    lost: tuple[Violation, ...] = ()
+
+    @property
+    def is_survivor(self) -> bool:
+        """True if it has survived, and is a bug in the protocol and not a harsher environment."""
+        return self.fate is Fate.SURVIVED and not self.mutant.environment
 
     @property
     def is_unnoticed(self) -> bool:
-        """True if complete searches of all audited checks pass with this mutant."""
+        """True if the checks in which this mutant was searched pass with it."""
         return self.fate in (Fate.SURVIVED, Fate.EQUIVALENT)
 
 
@@ -170,7 +180,7 @@ class LargerInstance:
 
     finished    false if the protocol itself has no verdict there, so that no mutant was tried
     violations  the safety properties of the check that the protocol itself violates there
-    unfinished  the number of mutants whose search there did not finish
+    unfinished  the number of mutants whose search there did not finish or was skipped
     """
 
     check: str
@@ -212,6 +222,9 @@ class Audit:
     audited     the names of those that require something to hold; mutants are tried in these
     too_large   the audited checks that are too large to compare a mutant with the protocol. If
                 there is one, equivalent mutants count as survivors
+    large       the audited checks that are large, and add no property or action to the others.
+                Only mutants that would be open findings were searched in them. Empty if the
+                audit is thorough, or the checks were named
     properties  the properties that the audited checks require to hold, without lemmas
     mutants     in source order, without those that are not well-typed or that a stopped audit
                 did not reach
@@ -226,6 +239,7 @@ class Audit:
     outcomes: tuple[Outcome, ...] = field(repr=False)
     audited: tuple[str, ...] = ()
     too_large: tuple[str, ...] = ()
+    large: tuple[str, ...] = ()
     properties: tuple[str, ...] = ()
     tolerances: tuple[Tolerance, ...] = ()
     mutants: tuple[MutantResult, ...] = field(default=(), repr=False)
@@ -235,7 +249,7 @@ class Audit:
     rules: tuple[RuleEffect, ...] = field(default=(), repr=False)
     proofs: tuple[ProofResult, ...] = field(default=(), repr=False)
     undecided: tuple[Mutant, ...] = ()
-    """The mutants without a verdict, except those on lines where the file accepts a survivor."""
+    """The mutants without a verdict, except those that would be no open finding as survivors."""
     stopped: bool = False
 
     @property
@@ -244,16 +258,24 @@ class Audit:
         return tuple(each for each in self.findings if each.accepted is None)
 
     @property
+    def unfinished_larger(self) -> tuple[LargerInstance, ...]:
+        """The larger instances in which the protocol or some mutant has no verdict."""
+        return tuple(each for each in self.larger if not each.finished or each.unfinished)
+
+    @property
     def verdict(self) -> Literal["clean", "findings", "check failed", "undecided"]:
         """The overall result. It is `clean` only if each mutant has a fate or is accepted.
 
-        Fault budgets and larger instances that exceed the state limit do not affect it.
+        Unfinished larger instances make it `undecided` only if the audit is thorough.
+        Fault budgets that exceed the state limit do not affect it: they cannot lead to a finding.
         """
         if any(each.as_expected is False for each in self.outcomes):
             return "check failed"
         if self.open_findings:
             return "findings"
         unfinished = any(each.as_expected is None for each in self.outcomes)
+        if self.settings.thorough and self.unfinished_larger:
+            return "undecided"
         return "undecided" if unfinished or self.stopped or self.undecided else "clean"
 
     def broken_by(self, name: str) -> tuple[MutantResult, ...]:

@@ -379,7 +379,8 @@ def _findings(audit: Audit) -> Iterator[Block]:
     yield Text(
         "A mutant is the protocol with one deliberate bug. It is killed if a property then fails, "
         "and equivalent if it has the same runs. If it survives, a line is unnecessary or a "
-        f"property is missing. There are {words.counts_text(audit)}."
+        "property is missing. A change to a fault, or a duplicate message, that violates nothing "
+        f"is tolerated. There are {words.counts_text(audit)}."
     )
     accepted = [each for each in audit.findings if each.accepted is not None]
     if audit.open_findings:
@@ -404,7 +405,8 @@ def _mutant(audit: Audit, result: MutantResult, code: str) -> Text:
         Fate.EQUIVALENT: "soft",
     }
     text = f"{words.change_text(result.mutant, code)}: {words.fate_text(audit, result)}"
-    return Text(text, "bad" if result.larger else tones.get(result.fate, "plain"))
+    tone = "soft" if result.mutant.environment and result.is_unnoticed else tones.get(result.fate)
+    return Text(text, "bad" if result.larger else tone or "plain")
 
 
 def _finding_row(audit: Audit, each: Finding) -> list[list[Text]]:

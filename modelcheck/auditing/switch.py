@@ -1,20 +1,22 @@
-"""Puts several mutants into one model, so that they are compiled once and searched together.
+"""Puts several mutants into one model, so that they are compiled only once.
 
 The model has one more variable, the *switch*. Its initial value selects a mutant, and no step
-changes it. The state graph is therefore the disjoint union of the graphs of the mutants.
+changes it. From one value of the switch, the model therefore has the state graph of that mutant.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cache
 from typing import Any
 
 from attrs import evolve
 
 from modelcheck.auditing.mutants import Mutant, Mutation
 from modelcheck.auditing.rewriting import rewritten
-from modelcheck.model.model import Model
-from modelcheck.model.values import State
+from modelcheck.model.capacities import Inferred
+from modelcheck.model.model import Check, Model
+from modelcheck.native.shared_code import SharedCode
 from modelcheck.parse import tree
 from modelcheck.source import Span
 
@@ -43,11 +45,30 @@ def with_switch(file: tree.File, mutants: Sequence[Mutant]) -> tree.File:
     return evolve(file, declarations=tuple(declarations))
 
 
-def selected(model: Model, state: State) -> int:
-    """Return the index of the mutant that a state of a model with a switch belongs to."""
-    index = next(state[each.position] for each in model.variables if each.name == _VARIABLE)
-    assert isinstance(index, int)
-    return index
+class Switched:
+    """A check of a file from `with_switch`, which has at least two mutants.
+
+    code  the machine code that the searches of its mutants share
+    """
+
+    def __init__(self, check: Check) -> None:
+        self._check = check
+        position = next(each.position for each in check.model.variables if each.name == _VARIABLE)
+        self.code = SharedCode(check.model, position)
+        self._resized = cache(self._resize)
+
+    def selecting(self, number: int) -> Check:
+        """Return the check of one mutant, given by its position in the list of `with_switch`."""
+
+        def resized(sizes: dict[Inferred, int]) -> Model:
+            return self.code.selecting(self._resized(tuple(sizes.items())), number)
+
+        model = self.code.selecting(self._check.model, number)
+        return evolve(self._check, model=model, resized=self._check.resized and resized)
+
+    def _resize(self, sizes: tuple[tuple[Inferred, int], ...]) -> Model:
+        assert self._check.resized is not None
+        return self._check.resized(dict(sizes))
 
 
 def _switched(declaration: tree.AnyDeclaration, mutants: Sequence[Mutant]) -> tree.AnyDeclaration:

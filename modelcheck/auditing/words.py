@@ -32,6 +32,7 @@ _FATES = {
     Fate.SURVIVED: "survived",
     Fate.UNDECIDED: "undecided",
 }
+_TOLERATED = "tolerated"
 
 
 def sizes_text(sizes: Sizes) -> str:
@@ -133,6 +134,9 @@ def fate_text(audit: Audit, result: MutantResult) -> str:
         sizes = sizes_text(result.larger.sizes)
         return f"not noticed, but with {sizes}, {_violated(result.larger.violation)}"
     match result.fate:
+        case Fate.KILLED if not result.violations:
+            first = result.lost[0]
+            return f"{first.check} loses its expected failure of {first.name}"
         case Fate.KILLED:
             lemmas = lemmas_of(audit)
             shown = [each for each in result.violations if each.name not in lemmas]
@@ -143,7 +147,7 @@ def fate_text(audit: Audit, result: MutantResult) -> str:
         case Fate.EQUIVALENT:
             return "same runs"
         case Fate.SURVIVED:
-            return "nothing fails"
+            return "nothing fails" if result.is_survivor else _TOLERATED
         case Fate.UNDECIDED:
             return "undecided: a search did not finish"
 
@@ -156,8 +160,12 @@ def lemmas_of(audit: Audit) -> set[str]:
 
 def counts_text(audit: Audit) -> str:
     """Count the mutants by fate: `12 mutants: 9 killed, 3 survived`."""
-    counts = Counter(each.fate for each in audit.mutants)
-    parts = ", ".join(f"{counts[fate]:,} {word}" for fate, word in _FATES.items() if counts[fate])
+    counts = Counter(
+        _TOLERATED if each.fate is Fate.SURVIVED and not each.is_survivor else _FATES[each.fate]
+        for each in audit.mutants
+    )
+    order = (*_FATES.values(), _TOLERATED)
+    parts = ", ".join(f"{counts[word]:,} {word}" for word in order if counts[word])
     return f"{plural(len(audit.mutants), 'mutant')}{': ' if parts else ''}{parts}"
 
 
@@ -198,8 +206,14 @@ def caveats(audit: Audit) -> list[str]:
     if skipped := [each for each in audit.larger if not each.finished]:
         found.append(f"no mutant was tried in {instances_text(skipped)}: the search did not finish")
     if partly := [each for each in audit.larger if each.unfinished]:
-        found.append(f"some mutants have no verdict in {instances_text(partly)}")
-    if audit.too_large and any(each.fate is Fate.SURVIVED for each in audit.mutants):
+        found.append(f"some or all mutants have no verdict in {instances_text(partly)}")
+    if audit.large:
+        found.append(
+            f"only the mutants that would be findings were tried in {', '.join(audit.large)}"
+        )
+    if (audit.unfinished_larger or audit.large) and not (audit.stopped or audit.settings.thorough):
+        found.append("`--thorough` and a higher `--states` search more of the large instances")
+    if audit.too_large and any(each.is_survivor for each in audit.mutants):
         large = ", ".join(audit.too_large)
         found.append(f"some survivors may be equivalent: too many states to compare in {large}")
     return found
@@ -211,7 +225,12 @@ def verdict_text(audit: Audit) -> str:
         return "not audited, because a check has failed"
     accepted = len(audit.findings) - len(audit.open_findings)
     text = plural(len(audit.open_findings), "finding") if audit.open_findings else audit.verdict
-    return f"{text}, {accepted:,} accepted" if accepted else text
+    if accepted:
+        text += f", {accepted:,} accepted"
+    skipped = len(audit.unfinished_larger) + len(audit.large)
+    if skipped and not audit.open_findings:
+        text += f"; {plural(skipped, 'large instance')} not fully searched"
+    return text
 
 
 def change_text(mutant: Mutant, code: str) -> str:

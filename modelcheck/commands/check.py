@@ -30,6 +30,8 @@ from modelcheck.commands.terminal import (
     worst,
 )
 from modelcheck.diagnose import vacuity
+from modelcheck.diagnose.accepted import acceptance_of
+from modelcheck.diagnose.hollow import hollow_warnings
 from modelcheck.diagnose.lint import no_fairness
 from modelcheck.diagnostics import Severity
 from modelcheck.driver.grow import grow
@@ -180,6 +182,11 @@ class Checking:
         if wanted == "off" or (wanted is None and not whole):
             return 0
         found = vacuity.file_warnings(outcomes, error=wanted == "error")
+        found += (
+            evolve(each, severity=Severity.ERROR) if wanted == "error" else each
+            for each in hollow_warnings(outcomes, file.rule_guards, found)
+            if each.primary is None or acceptance_of(each.id, each.primary.span) is None
+        )
         errors = [each for each in found if each.severity is Severity.ERROR]
         self.out.report([each for each in found if each.severity is Severity.WARNING])
         self.out.report(errors, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read

@@ -1,6 +1,6 @@
 """Warns of properties, named rules and negative checks that cannot show anything.
 
-`modelcheck audit` reports them. None of these warnings needs a search of its own.
+None of these warnings needs a search of its own, so both `check` and `audit` report them.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from modelcheck.model.model import (
     Model,
     Reachable,
     StepProperty,
+    has_only_scenarios,
 )
 from modelcheck.model.settings import WITH, WITHOUT, is_rule, left_out, setting_text
 from modelcheck.model.statements import Guard
@@ -25,7 +26,27 @@ from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from modelcheck.source import Span, one_line
 
 
-def tautologies(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
+def hollow_warnings(
+    outcomes: Sequence[Outcome], guards: Mapping[str, Sequence[Span]], known: Sequence[Diagnostic]
+) -> list[Diagnostic]:
+    """Return the tautologies, idle rules and redundant controls of a file, accepted or not.
+
+    outcomes  those of the file's checks; nothing is reported if a limit stopped one of them
+    guards    for each named rule that consists only of `when` lines, these lines
+    known     the other warnings about the file; a vacuous property is not named again
+    """
+    searched = [each for each in outcomes if not has_only_scenarios(each.check.expectations)]
+    if not searched or any(each.limits for each in searched):
+        return []
+    named = {each.subject for each in known if each.id in ("vacuous", "condition-not-needed")}
+    return [
+        *(each for each in _tautologies(searched) if each.subject not in named),
+        *_idle_rules(searched, guards),
+        *_redundant_controls(searched),
+    ]
+
+
+def _tautologies(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
     """Yield a warning for each property that no state could violate, at the sizes of any check.
 
     Lemmas and the properties of templates are skipped: they are often trivial on purpose.
@@ -70,13 +91,10 @@ def _why_it_cannot_fail(outcomes: Sequence[Outcome]) -> str:
     return f"no check is large enough for it to fail ({shown}), or it cannot fail at any size"
 
 
-def idle_rules(
+def _idle_rules(
     outcomes: Sequence[Outcome], guards: Mapping[str, Sequence[Span]]
 ) -> Iterator[Diagnostic]:
-    """Yield a warning for each named rule whose guards are true in every state of their types.
-
-    guards  for each named rule that consists only of `when` lines, these lines
-    """
+    """Yield a warning for each named rule whose guards are true in every state of their types."""
     for name, lines in guards.items():
         models = [e.check.model for e in outcomes if name not in left_out(e.check.model.settings)]
         if models and all(_is_never_false(line, model) for model in models for line in lines):
@@ -113,7 +131,7 @@ def _is_inside(span: Span, outer: Span) -> bool:
     return span.source is outer.source and outer.start <= span.start < outer.end
 
 
-def redundant_controls(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
+def _redundant_controls(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
     """Yield a warning for each check with `without` whose results occur with the rules too."""
     for control in outcomes:
         removed = set(left_out(control.check.model.settings))

@@ -1,7 +1,7 @@
 """Decides whether conditions are true for all values that the types of their variables allow.
 
 The conditions are evaluated for every combination of the variables that they read. That is only
-tried if there are few combinations, so that an audit can afford it for every property.
+tried if there are few combinations, so that `check` can afford it for every property.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from itertools import product
 from math import gcd, prod
 
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.interpreter.terms import Evaluators
+from modelcheck.interpreter.memo import MemoizingEvaluators
 from modelcheck.model import terms as core
 from modelcheck.model import types
 from modelcheck.model.model import Model
@@ -23,6 +23,8 @@ from modelcheck.model.visit import walk
 
 MOST_COMBINATIONS = 2048
 """Conditions that depend on more combinations of values than this are not examined."""
+_MOST_ITERATIONS = 1 << 18
+"""The limit on the combinations times the choices of all quantifiers, which bounds the time."""
 
 
 def is_tautology(conditions: Sequence[core.Term], model: Model) -> bool:
@@ -46,9 +48,12 @@ def is_tautology(conditions: Sequence[core.Term], model: Model) -> bool:
     ]
     if not all(is_finite(type_) and not _is_inferred(type_) for type_, _ in slots):
         return False
-    if not 0 < prod(_count(*each) for each in slots) <= MOST_COMBINATIONS:
+    combinations = prod(_count(*each) for each in slots)
+    if not 0 < combinations <= MOST_COMBINATIONS:
         return False
-    evaluators = list(map(Evaluators().of, conditions))
+    if combinations * _iterations(nodes) > _MOST_ITERATIONS:
+        return False
+    evaluators = list(map(MemoizingEvaluators().of, conditions))
     for chosen in _scattered([_values(*each) for each in slots]):
         rest = iter(chosen)
         state, next_state = _state(model, before, rest), _state(model, after, rest)
@@ -59,6 +64,15 @@ def is_tautology(conditions: Sequence[core.Term], model: Model) -> bool:
         except Failed:
             return False
     return True
+
+
+def _iterations(nodes: Sequence[object]) -> int:
+    """The product of the sizes of all loops, as if they were nested; large if one is unknown."""
+    looped = [each.type for each in nodes if isinstance(each, core.Binder)]
+    looped += (
+        e.type.key for e in nodes if isinstance(e, core.MapOf) and isinstance(e.type, types.Map)
+    )
+    return prod(max(1, cardinality(e)) if is_finite(e) else _MOST_ITERATIONS + 1 for e in looped)
 
 
 def _variables(nodes: Sequence[object], model: Model) -> list[Variable]:

@@ -51,7 +51,7 @@ def test_the_json_has_the_results_and_only_documented_keys(audit):
     (file,) = json.loads(audit(DEPOSITS, "--format", "json").out)["files"]
     found = file["audit"]
     assert (found["verdict"], found["stopped"]) == ("findings", False)
-    assert [bool(each["accepted"]) for each in found["findings"]] == [False, False, True, True]
+    assert [bool(each["accepted"]) for each in found["findings"]] == [False, False, True]
     (tolerance,) = found["tolerance"]
     arrives = next(each for each in tolerance["properties"] if each["name"] == "Arrives")
     (fails,) = arrives["fails"]
@@ -80,7 +80,7 @@ def test_the_review_pages_of_the_example_with_the_property_from_the_guide(audit,
 @pytest.mark.slow
 def test_the_page_tells_proofs_that_were_not_run_from_proofs_that_were():
     text = TANK + "\nproof Always\n  Safe by induction\n"
-    stopped = audited(text, review=True, progress=lambda at: at.stage == "mutants")
+    stopped = audited(text, review=True, progress=lambda at: "mutants" in at.stage)
     assert "did not run the model's proofs" in modelcheck.review_page(stopped)
     assert "Proved beyond the sizes of the checks: `Safe`" in modelcheck.review_page(
         audited(text, review=True)

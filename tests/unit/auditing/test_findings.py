@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
+from modelcheck.diagnose.tautology import is_tautology
 from tests.command import run
 
-from .models import TANK, UNCOVERED, audited, findings
+from .models import TANK, UNCOVERED, audited, findings, loaded
 from .test_mutants import SEMAPHORE
 
 
@@ -29,8 +32,7 @@ def test_a_property_that_no_state_violates_is_a_tautology(condition, expected):
 
 @pytest.mark.slow
 def test_a_check_that_is_too_small_for_a_broken_protocol_to_fail():
-    broken = SEMAPHORE.replace("(count m in Node: m.inside) < 2", "not n.inside")
-    assert {("tautology", 15), ("check-too-small", 18)} <= set(findings(audited(broken)))
+    assert {("tautology", 15), ("check-too-small", 18)} <= set(findings(audited(TOO_SMALL)))
 
 
 def test_a_property_that_no_mutant_violates():
@@ -74,10 +76,35 @@ def test_a_control_must_fail_differently_and_a_rule_must_have_an_effect():
     assert "redundant-control" not in dict(findings(audited(repaired)))
 
 
-def test_a_plain_check_does_not_report_the_findings_of_an_audit(tmp_path):
-    (tmp_path / "control.model").write_text(CONTROL + "\ninvariant Any\n  box.n <= 3\n", "utf-8")
-    ran = run("check", "control.model", "--vacuity", "error", cwd=tmp_path)
-    assert ran.code == 0 and "warning" not in ran.out + ran.err
+TOO_SMALL = SEMAPHORE.replace("(count m in Node: m.inside) < 2", "not n.inside")
+
+
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize(
+    ("text", "ids"),
+    [
+        (with_property("tank.level <= 3"), ["tautology"]),
+        (with_property("tank.level <= 2"), []),
+        (TOO_SMALL, ["tautology"]),
+        (CONTROL, ["idle-rule", "redundant-control"]),
+        (CONTROL.replace(">= 0", "!= 3").replace("expect Low fails", "expect Capped fails"), []),
+        (with_property("tank.level <= 3").replace("Extra", "Extra # audit(tautology): a type"), []),
+    ],
+    ids=["tautology", "no tautology", "too small", "control", "repaired control", "accepted"],
+)
+def test_a_plain_check_warns_of_what_shows_nothing(tmp_path, text, ids):
+    (tmp_path / "example.model").write_text(text, "utf-8")
+    warned = run("check", "example.model", cwd=tmp_path)
+    assert (warned.code, re.findall(r"warning\[(.*)\]", warned.out + warned.err)) == (0, ids)
+    strict = run("check", "example.model", "--vacuity", "error", cwd=tmp_path)
+    assert (strict.code, re.findall(r"error\[(.*)\]", strict.out + strict.err)) == (bool(ids), ids)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("most", "expected"), [(1 << 16, True), ((1 << 16) + 1, False)])
+def test_a_tautology_with_a_long_loop_is_not_examined(most, expected):
+    model = loaded(with_property(f"forall i in 1..{most}: tank.level < 3 + i"))["small"].model
+    assert is_tautology(model.property("Extra").parts, model) == expected
 
 
 UPDATE = "  tank.level += 1"

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from itertools import count
+
 import pytest
 
 import modelcheck
@@ -39,16 +42,16 @@ def test_a_let_is_mutated_in_the_protocol_but_not_in_the_property():
     ]
 
 
-IMPLIED = TANK.replace("  when tank", "  when tank.level != 3\n  when tank")
-"""The guard on line 8 is true in all 3 reachable states."""
+IMPLIED = TANK.replace("  tank.level += 1", "  if tank.level != 3\n    tank.level += 1")
+"""The condition on line 9 is true in all 3 reachable states."""
 
 
 @pytest.mark.always_in("ci")
 @pytest.mark.parametrize(("most", "fate"), [(3, "equivalent"), (2, "survived")])
 def test_a_mutant_is_equivalent_only_if_all_states_were_compared(monkeypatch, most, fate):
     monkeypatch.setattr(fates_module, "MOST_COMPARED", most)
-    audit = audited(IMPLIED, lines=[8])
-    assert fates(audit) == [(8, fate)]
+    audit = audited(IMPLIED, lines=[9])
+    assert fates(audit) == [(9, fate)]
     assert (audit.verdict == "clean") == (fate == "equivalent")
     assert ("may be equivalent" in modelcheck.describe_audit(audit)) == (fate == "survived")
 
@@ -143,9 +146,137 @@ ILL_TYPED = TANK.replace("  tank.level += 1", "  when (tank.level != 3) == true\
 def test_a_stopped_audit_is_never_clean_and_counts_only_real_mutants():
     whole = audited(ILL_TYPED)
     assert (whole.verdict, len(whole.mutants)) == ("clean", 4)
-    for done in range(6):
+    for reports in count():
+        # The audit is stopped at the first report after this many different ones.
+        seen = set()
         audit = audited(
-            ILL_TYPED, progress=lambda at, done=done: at.stage == "mutants" and at.done >= done
+            ILL_TYPED, progress=lambda at, seen=seen, most=reports: seen.add(at) or len(seen) > most
         )
-        assert (audit.verdict, audit.stopped, audit.findings) == ("undecided", True, ())
-        assert fates(audit) == fates(whole)[: len(audit.mutants)]
+        if not audit.stopped:
+            break
+        assert (audit.verdict, audit.findings) == ("undecided", ())
+        assert Counter(fates(audit)) <= Counter(fates(whole))
+    assert reports > 4
+
+
+def of_kind(audit: modelcheck.Audit, kind: str) -> dict[str, list[str]]:
+    """For each mutant of one kind, the names of what it violates."""
+    results = (each for each in audit.mutants if each.mutant.kind.value == kind)
+    return {each.mutant.description: [v.name for v in each.violations] for each in results}
+
+
+VOTES = """\
+protocol Votes
+
+sort Node
+
+state
+  each Node
+    vote: Node? = none
+    leads: bool = false
+    volatile busy: bool = false
+    has_crashed: bool = false
+
+action vote(n in Node, m in Node)
+  when n.vote == none
+  n.vote := m
+
+action lead(n in Node)
+  when majority({m | m in Node where m.vote == n})
+  n.leads := true
+
+fault crash(n in Node) at most 1
+  lose n
+  n.has_crashed := true
+
+stops when true
+
+invariant OneLeader
+  (count n in Node: n.leads) <= 1
+
+check small
+  Node = 3
+  expect holds
+"""
+
+
+@pytest.mark.slow
+def test_an_election_needs_a_majority_and_durable_votes():
+    audit = audited(VOTES, larger=0, max_faults=0)
+    assert of_kind(audit, "majority") == {"with one member as a majority": ["OneLeader"]}
+    assert of_kind(audit, "durability") == {
+        "with `vote` volatile": ["OneLeader"],
+        "with `leads` volatile": [],
+        "with `has_crashed` volatile": [],
+    }
+    # Nothing depends on the updates of the fault either, but these are the environment.
+    assert {line for _, line in findings(audit)} == {8, 14, 18}
+
+
+CLOCK = """\
+protocol Clock
+
+state
+  clock
+    time: 0..2 = 0
+    seen: set of 0..2 = {0}
+
+action merge(t in 0..2)
+  clock.time := max(clock.time, t)
+  clock.seen += t
+
+action reload
+  clock.time := max t in clock.seen by t
+
+stops when true
+
+step Monotonic
+  clock.time' >= clock.time
+
+reachable Advances
+  clock.time == 2
+
+check small
+  expect holds
+"""
+
+
+@pytest.mark.slow
+def test_a_maximum_is_replaced_by_each_argument_or_by_the_minimum():
+    assert of_kind(audited(CLOCK), "min-max") == {
+        "with `clock.time` for `max(clock.time, t)`": [],  # `reload` still advances the clock
+        "with `t` for `max(clock.time, t)`": ["Monotonic"],
+        "with `min` for `max`": ["Monotonic"],
+    }
+
+
+def test_a_mutant_with_which_an_expected_failure_does_not_occur_is_killed():
+    text = UNCOVERED.replace("  when", "  capped: when")
+    text = text.replace("  tank.level +=", "  limit tank.level < 3\n  tank.level +=")
+    audit = audited(text + "\ncheck uncapped\n  without capped\n  expect Safe fails\n", lines=[10])
+    ((lost,),) = (each.lost for each in audit.mutants)
+    assert (audit.verdict, lost.check, lost.name) == ("clean", "uncapped", "Safe")
+
+
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+def test_a_large_check_can_kill_what_would_be_a_finding_and_is_otherwise_named(monkeypatch):
+    monkeypatch.setattr(fates_module, "LARGE", 2)
+    text = SHORTCUT.replace("level != 2", "level == 1").replace("TOP = 1", "TOP = 2")
+    text += "\nstep NotFromThree on reset\n  tank.level != 3\n"
+    audit = audited(text, lines=[14], larger=0)
+    # Without the guard, with `<=`, which adds only a step that changes nothing, and with `>=`.
+    assert [fate for _, fate in fates(audit)] == ["killed", "equivalent", "killed"]
+    assert audit.large == ("large",)
+    assert "clean; 1 large instance not fully searched" in modelcheck.describe_audit(audit)
+    assert audited(text, lines=[14], larger=0, thorough=True).large == ()
+
+
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize(("states", "verdict"), [(4, "undecided"), (100, "findings")])
+def test_a_thorough_audit_is_not_clean_if_a_larger_instance_is_unfinished(states, verdict):
+    # The check has 4 states, and the instance with three nodes has 7.
+    assert audited(SEMAPHORE, lines=[10], states=states, thorough=True).verdict == verdict
+    report = modelcheck.describe_audit(audited(SEMAPHORE, lines=[10], states=states))
+    assert ("clean; 1 large instance not fully searched" in report) == (verdict == "undecided")

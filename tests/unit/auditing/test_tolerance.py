@@ -52,7 +52,7 @@ def test_the_lattice_finds_the_frontier_of_random_monotone_properties(limited):
 def tolerance_by_brute_force(file, check: str):
     """Return the audit's fault tolerance, after comparing it with the reference engine."""
     # The fault tolerance is complete when the first mutant is reached.
-    audit = modelcheck.audit(file, check, max_faults=2, progress=lambda at: at.stage == "mutants")
+    audit = modelcheck.audit(file, check, max_faults=2, progress=lambda at: "mutants" in at.stage)
     (tolerance,) = audit.tolerances
 
     def numbers(budgets):
