@@ -37,7 +37,7 @@ from modelcheck.results.expectations import matters
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import ANY_VIOLATION
 
-_INTERPRETED_STATES = 150
+INTERPRETED_STATES = 150
 """For a check with at most this many states, the reference engine is done before the compiler."""
 _SHORT_SEARCH = 30_000
 """The number of states in which a mutant is searched for all its violations, not just the first."""
@@ -127,7 +127,7 @@ class Trial:
 class Bench:
     """Builds and searches the mutants of one file. Mutants are given by their index.
 
-    most_states  a mutant that violates nothing in this many states, or in 10 times as many as its
+    most_states  a mutant that violates nothing in this many stored states, or in 10 times as many as its
                  check has, is given up
     is_over      returns true when the audit must end
     """
@@ -216,7 +216,7 @@ class Bench:
         check = evolve(check, expectations=tuple(_expecting_failure(check.model, ())))
         options = evolve(_without_traces(states, code), keep_going=True)
         if is_small:
-            few = Limits(states=min(states, 3 * _INTERPRETED_STATES))
+            few = Limits(states=min(states, 3 * INTERPRETED_STATES))
             outcome = self.search(check, evolve(options, limits=few, engine="reference"))
             if not outcome.limits:
                 return outcome
@@ -257,9 +257,11 @@ class Bench:
             return _concluded(scenarios, target, None)
         most = 3 * target.states + 5000
         first = most if effort is Effort.ALL else min(most, _SHORT_SEARCH)
-        if effort is Effort.PERSIST:
-            most = max(self._most_states, 10 * target.states)
-        is_small = code is None and target.states <= _INTERPRETED_STATES
+        if effort is Effort.PERSIST:  # a limit counts the states before symmetry reduction
+            most = max(
+                self._most_states * target.states // max(1, target.stored), 10 * target.states
+            )
+        is_small = code is None and target.states <= INTERPRETED_STATES
         outcome = self.verdicts(check, first, code, is_small=is_small)
         trial = _concluded((*outcome.results, *scenarios), target, outcome)
         if first < most and outcome.limits and not trial.is_noticed:

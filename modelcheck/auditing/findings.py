@@ -9,7 +9,7 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.auditing.bench import instance, is_budget
-from modelcheck.auditing.result import Audit, Fate, Finding, MutantResult, Violation
+from modelcheck.auditing.result import Audit, Fate, Finding, LargerInstance, MutantResult, Violation
 from modelcheck.auditing.words import sizes_text, trace_command, violation_text
 from modelcheck.diagnose.accepted import acceptance_of, acceptances
 from modelcheck.diagnose.hollow import hollow_warnings, idle_rule
@@ -137,7 +137,7 @@ def _failing_instances(audit: Audit) -> Iterator[Diagnostic]:
         if not larger.violations:
             continue
         settings = instance(audit.file, larger.check, larger.sizes).model.settings
-        if unknown := list(_not_in_a_check(larger.violations, settings, audit)):
+        if unknown := list(_not_in_a_check(larger, settings, audit)):
             reported.add(larger.check)
             span = next(each.span for each in audit.file.checks if each.name == larger.check)
             options = [word for name, size in larger.sizes for word in ("-D", f"{name}={size}")]
@@ -151,11 +151,19 @@ def _failing_instances(audit: Audit) -> Iterator[Diagnostic]:
 
 
 def _not_in_a_check(
-    violations: Iterable[Violation], settings: Sequence[tuple[str, str]], audit: Audit
+    larger: LargerInstance, settings: Sequence[tuple[str, str]], audit: Audit
 ) -> Iterator[Violation]:
-    """The violations of an instance that no check of the file with the same settings shows."""
-    same = [e for e in audit.outcomes if sorted(e.check.model.settings) == sorted(settings)]
-    return (v for v in violations if not any(e[v.name].verdict in VIOLATED for e in same))
+    """The violations of an instance that the file does not already show at the raised sizes.
+
+    A check shows one if it differs from the instance at most in other sizes and in its faults.
+    """
+    free = {*audit.file[larger.check].growth().sizes, "faults"} - dict(larger.sizes).keys()
+
+    def fixed(all_settings: Iterable[tuple[str, str]]) -> set[tuple[str, str]]:
+        return {each for each in all_settings if each[0] not in free}
+
+    same = [each for each in audit.outcomes if fixed(each.check.model.settings) == fixed(settings)]
+    return (v for v in larger.violations if not any(e[v.name].verdict in VIOLATED for e in same))
 
 
 def _never_broken(audit: Audit, name: str, unfinished: int) -> Diagnostic:

@@ -19,7 +19,7 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.auditing.bench import Bench
+from modelcheck.auditing.bench import INTERPRETED_STATES, Bench
 from modelcheck.auditing.result import AuditSettings, Breach, Budgets, Frontier, Tolerance
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
@@ -67,6 +67,9 @@ def tolerance_of(bench: Bench, base: Outcome, settings: AuditSettings) -> Tolera
         except (SpecError, OutOfTime, MemoryError):  # a number may keep growing with more faults
             return None
 
+    def without_traces(sized: Check) -> Outcome:
+        return bench.verdicts(sized, states, is_small=3 * base.stats.distinct <= INTERPRETED_STATES)
+
     def with_traces(sized: Check) -> Outcome:
         options = SearchOptions(limits=Limits(states=states), keep_going=True)
         return bench.search(evolve(sized, expectations=(ExpectHolds(),)), options)
@@ -74,7 +77,7 @@ def tolerance_of(bench: Bench, base: Outcome, settings: AuditSettings) -> Tolera
     lattice = Lattice(
         [len(each) for each in levels],
         [*names, "deadlock", *ERROR_KINDS],
-        lambda point: _verdicts(search(point, lambda sized: bench.verdicts(sized, states))),
+        lambda point: _verdicts(search(point, without_traces)),
     )
     own = tuple(each.index(fault.at_most) for each, fault in zip(levels, faults, strict=False))
     lattice.record(own, {n: v for n, v in _verdicts(base).items() if v is not Verdict.UNDECIDED})

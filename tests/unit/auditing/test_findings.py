@@ -35,6 +35,12 @@ def test_a_check_that_is_too_small_for_a_broken_protocol_to_fail():
     assert {("tautology", 15), ("check-too-small", 18)} <= set(findings(audited(TOO_SMALL)))
 
 
+@pytest.mark.slow
+def test_a_check_is_not_too_small_if_another_one_expects_the_failure():
+    text = TOO_SMALL + "\ncheck three\n  Node = 3\n  expect AtMostTwo fails\n"
+    assert "check-too-small" not in dict(findings(audited(text)))
+
+
 def test_a_property_that_no_mutant_violates():
     text = with_property("tank.sealed").replace("= 0\n\n", "= 0\n    sealed: bool = true\n", 1)
     assert findings(audited(text)) == [("never-broken", 19)]

@@ -12,6 +12,7 @@ import modelcheck
 from modelcheck.auditing import fates, json_output
 from modelcheck.auditing.bench import Bench
 from modelcheck.native import engine
+from tests import corpus
 
 from .models import TANK, audited
 from .test_command import DEPOSITS
@@ -78,6 +79,14 @@ def assert_same_alone(monkeypatch, run_audit) -> None:
 )
 def test_mutants_have_the_same_results_together_and_alone(monkeypatch, text):
     assert_same_alone(monkeypatch, lambda: audited(text, max_faults=0))
+
+
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+def test_the_mutants_of_a_refinement_have_the_same_results_together_and_alone(monkeypatch):
+    path = corpus.ROOT / "tests" / "differential" / "calibration" / "alternating_bit.model"
+    first = next(iter(modelcheck.load(path)))
+    assert_same_alone(monkeypatch, lambda: modelcheck.audit(path, first, max_faults=0, larger=0))
 
 
 @pytest.mark.full
