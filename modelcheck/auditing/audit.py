@@ -182,7 +182,7 @@ class _Stages:
             known |= {r.name for e in audit.outcomes for r in e.results if r.verdict in VIOLATED}
             names = [each for each in audit.properties if each not in known]
             work = inf if settings.thorough else 5 * settings.states
-            fates.try_to_break(self.workers, targets, examined, names, work)
+            fates.try_to_break(self.workers, main, examined, names, work)
             unbroken = {} if self.monitor.stopped else _unbroken(names, list(examined.values()))
         larger, killed = try_larger(self.workers, targets, examined, settings)
         mutants = (

@@ -127,8 +127,8 @@ class Trial:
 class Bench:
     """Builds and searches the mutants of one file. Mutants are given by their index.
 
-    most_states  a mutant that violates nothing in this many stored states, or in 10 times as many as its
-                 check has, is given up
+    most_states  a mutant that violates nothing in this many stored states, or in 10 times as many
+                 as its check has, is given up
     is_over      returns true when the audit must end
     """
 
