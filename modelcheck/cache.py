@@ -1,4 +1,4 @@
-"""A disk cache for machine code, syntax trees and parser tables. Cache failures are ignored.
+"""A disk cache for generated code, syntax trees and parser tables. Cache failures are ignored.
 
 A key contains everything that its entry depends on, so no entry is ever stale. An entry begins with
 a digest of key and content, which detects corruption. Entries are executed as the user, and an
@@ -11,12 +11,14 @@ from __future__ import annotations
 
 import os
 import re
+import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
 
+_STARTED_NS = time.time_ns()
 _MOST_BYTES = 256 << 20
 _DIGEST_BYTES = sha256().digest_size
 _ENTRY = re.compile(r"[0-9a-f]{64}(\.[0-9a-f]{16})?")
@@ -38,10 +40,22 @@ def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
     return content
 
 
+def read_entry(key: Sequence[str]) -> bytes | None:
+    """Return the bytes that the user's cache has for a key; None if it has no valid entry."""
+    path = _path(key)
+    return None if path is None else _read(path, _is_private)
+
+
+def write_entry(key: Sequence[str], content: bytes) -> None:
+    """Store bytes for a key in the user's cache, replacing any earlier entry."""
+    if (path := _path(key)) is not None:
+        with suppress(OSError):
+            _write(path, content)
+
+
 def is_cached(key: Sequence[str]) -> bool:
     """Return true if the user's cache has a valid entry for the key."""
-    path = _path(key)
-    return path is not None and _read(path, _is_private) is not None
+    return read_entry(key) is not None
 
 
 def load(folder: Path, key: Sequence[str]) -> bytes | None:
@@ -67,9 +81,35 @@ def code_digest() -> str:
 
     A version number would not change while the code is being edited.
     """
-    files = sorted(Path(__file__).parent.rglob("*"))
-    code = (each.read_bytes() for each in files if each.suffix in (".py", ".c", ".h", ".bc"))
-    return sha256(b"".join(code)).hexdigest()
+    return sha256(b"".join(sha256(each.read_bytes()).digest() for each in _code())).hexdigest()
+
+
+def is_code_current(*, recheck: bool = False) -> bool:
+    """Return true if the user's cache is on, and `code_digest` describes the code that is running.
+
+    After an upgrade or an edit of the package, a process that is still running has other code than
+    the files. It must neither read nor write entries whose key is the digest of those files.
+
+    recheck  look at the files again, which takes milliseconds. Do so before writing an entry: a
+             module that was imported late may be newer than the digest
+    """
+    if recheck:
+        _is_code_unchanged.cache_clear()
+    return user_folder() is not None and _is_code_unchanged()
+
+
+@cache
+def _is_code_unchanged() -> bool:
+    with suppress(OSError):
+        code_digest()  # read the files first: a change after this line is seen below
+        return all(each.stat().st_ctime_ns <= _STARTED_NS for each in _code())
+    return False
+
+
+@cache
+def _code() -> list[Path]:
+    files = Path(__file__).parent.rglob("*")
+    return sorted(each for each in files if each.suffix in (".py", ".c", ".h", ".bc"))
 
 
 def _name(key: Sequence[str]) -> str:
@@ -78,15 +118,17 @@ def _name(key: Sequence[str]) -> str:
 
 
 def _path(key: Sequence[str]) -> Path | None:
-    return (folder := _folder()) and folder / _name(key)
+    return (folder := user_folder()) and folder / _name(key)
 
 
-def _folder() -> Path | None:
+def user_folder(*, create: bool = True) -> Path | None:
+    """Return the folder of the user's cache; None if the cache is off or cannot be trusted."""
     base = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
     folder = Path(base, "modelcheck")
     with suppress(OSError):
         if folder.is_absolute() and os.environ.get("MODELCHECK_CACHE") != "off":
-            folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+            if create:
+                folder.mkdir(parents=True, exist_ok=True, mode=0o700)
             return folder if _is_private(folder.lstat()) else None
     return None
 

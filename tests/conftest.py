@@ -11,11 +11,15 @@ from collections.abc import Iterator
 import pytest
 
 from tests import plugin
+from tests.uncached import uncached
 
 pytest_plugins = ["pytester"]
 
 # Expected output is as wide as where there is no terminal, whatever the tests are run in.
 os.environ["COLUMNS"] = "100"
+
+# No compiler may outlive the test that has started it.
+os.environ["MODELCHECK_BACKGROUND_COMPILE"] = "off"
 
 # Graphs of states are millions of tuples without a cycle: to look for cycles often is wasted time.
 gc.set_threshold(50_000, 20, 100)
@@ -57,6 +61,13 @@ def _runs_take_no_time() -> Iterator[None]:
     """Stop the clock of the summary line, so that a command in this process prints `in 0.0 s`."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("modelcheck.commands.console.monotonic", lambda: 0.0)
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _models_are_lowered_anew() -> Iterator[None]:
+    """Let any test patch the code generator: see `uncached.py`."""
+    with uncached():
         yield
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from enum import Enum
+from functools import cache
 from typing import Any
 
 from attrs import fields
@@ -29,20 +30,24 @@ class Content:
         return repr(list(self._described))
 
     def _describe(self, part: Any) -> str:
-        if type(part) in PLAIN or isinstance(part, Enum):
+        kind = type(part)
+        if kind in PLAIN:
             return repr(part)
-        if id(part) not in self._numbers:
-            if isinstance(part, Span):
+        number = self._numbers.get(id(part))
+        if number is None:
+            if kind is Span:
                 # Record only which spans are equal, not their positions.
-                inside = [str(self._spans.setdefault(part, len(self._spans)))]
+                inside = str(self._spans.setdefault(part, len(self._spans)))
+            elif isinstance(part, Enum):
+                return repr(part)
             else:
-                inside = list(map(self._describe, _content(part)))
-            text = f"{type(part).__module__}.{type(part).__name__}({','.join(inside)})"
-            number = self._described.setdefault(text, len(self._parts))
-            self._numbers[id(part)] = number
+                # Not `map`: a recursion through C code could overflow the stack of the process.
+                inside = ",".join([self._describe(each) for each in _content(part)])
+            text = f"{kind.__module__}.{kind.__name__}({inside})"
+            number = self._numbers[id(part)] = self._described.setdefault(text, len(self._parts))
             if number == len(self._parts):
                 self._parts.append(part)
-        return f"#{self._numbers[id(part)]}"
+        return f"#{number}"
 
 
 def _content(part: Any) -> tuple[object, ...]:
@@ -54,5 +59,10 @@ def _content(part: Any) -> tuple[object, ...]:
         return part
     if isinstance(part, Check):
         return part.name, part.model, part.expectations, part.span
-    names = (each.name for each in fields(type(part)))
-    return tuple(getattr(part, n) for n in names if n != "doc" or not isinstance(part, Documented))
+    return tuple([getattr(part, name) for name in _field_names(part.__class__)])
+
+
+@cache
+def _field_names(kind: Any) -> list[str]:
+    names = (each.name for each in fields(kind))
+    return [name for name in names if name != "doc" or not issubclass(kind, Documented)]

@@ -19,6 +19,7 @@ from attrs import Factory, evolve
 
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.driver.remembered_capacities import Raised
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import LONGEST_RUN, MODERATE, SIZES, Inferred
 from modelcheck.model.limits import INTERRUPTION, StopReason
@@ -34,10 +35,19 @@ Probe: TypeAlias = Callable[[Check, int | None], Outcome]
 """Searches all runs of up to this many steps, or all runs for None, whatever it finds violated."""
 
 
-def with_enough_capacity(check: Check, search: Search, probe: Probe | None = None) -> Outcome:
+def with_enough_capacity(
+    check: Check,
+    search: Search,
+    probe: Probe | None = None,
+    recall: Callable[[], Raised | None] = lambda: None,
+    remember: Callable[[Raised], None] = lambda _: None,
+) -> Outcome:
     """Run `search`, repeating it with larger inferred bounds until none is exceeded.
 
-    probe  None for an engine that claims neither that something holds nor that a trace is shortest
+    probe     None for an engine that claims neither that something holds nor that a trace is
+              shortest
+    recall    returns the bounds to start with, if an earlier search has raised some
+    remember  called whenever bounds are raised, before the search with them
 
     Costs a search each time that a bound is raised, and a probe as well if the protocol has a
     `range` or `capacity` error of its own. Raises SpecError if the largest bounds are too small.
@@ -45,7 +55,9 @@ def with_enough_capacity(check: Check, search: Search, probe: Probe | None = Non
     if check.resized is None or not check.model.inferred:
         return search(check)
     sizes = {each: SIZES[each.kind][0] for each in check.model.inferred}
-    return _Sizing(check, check.resized, search, probe, sizes).run()
+    if (raised := recall()) is not None:
+        sizes = dict(raised.sizes)
+    return _Sizing(check, check.resized, search, probe, remember, sizes, raised).run()
 
 
 @define(eq=False)
@@ -53,17 +65,18 @@ class _Sizing:
     """The state of the repeated searches that find large enough bounds for one check.
 
     sizes    the current size of each inferred bound
+    raised   the bound that was raised last, or that should have been; None if none was too small
     real     the kinds of error that the protocol itself has; a search does not end at these
-    growing  a warning about the bound that was raised last
     """
 
     check: Check
     resized: Callable[[dict[Inferred, int]], Model]
     search: Search
     probe: Probe | None
+    remember: Callable[[Raised], None]
     sizes: dict[Inferred, int]
+    raised: Raised | None
     real: set[str] = Factory(set)
-    growing: Diagnostic | None = None
 
     def run(self) -> Outcome:
         """Search until the bounds suffice, or until it is clear that this cannot be known."""
@@ -84,10 +97,11 @@ class _Sizing:
             if not small:
                 self.real.add(error.kind)
                 continue
-            self.growing = _growing(small[0], error)
+            self.raised = Raised(self.sizes, small[0], _last_action(error))
             enlarged = self._enlarged(small, error)
             if isinstance(enlarged, Model):
                 model = enlarged
+                self.remember(evolve(self.raised, sizes=self.sizes))
             elif so_far.verdict == "violated":
                 return self._finished(so_far, still_small=True)
             else:
@@ -189,10 +203,10 @@ class _Sizing:
         """Return the final outcome, in which the model's bounds are no longer marked inferred."""
         model = evolve(outcome.check.model, inferred=())
         outcome = evolve(outcome, check=evolve(outcome.check, model=model))
-        if self.growing is None:
+        if self.raised is None:
             return outcome
         if outcome.limits or still_small:
-            outcome = evolve(outcome, warnings=(*outcome.warnings, self.growing))
+            outcome = evolve(outcome, warnings=(*outcome.warnings, _growing(self.raised)))
         if outcome.stats.measured:  # the estimate is for these bounds only
             measured = evolve(outcome.stats.measured, estimate=None)
             outcome = evolve(outcome, stats=evolve(outcome.stats, measured=measured))
@@ -257,19 +271,25 @@ def _maybe_not_shortest(result: PropertyResult) -> Diagnostic:
     )
 
 
-def _growing(small: Inferred, error: PropertyResult) -> Diagnostic:
-    headline = f"`{small.owner}.{small.name}` was still growing{_by(error)}"
-    if error.failure is None:
+def _growing(raised: Raised) -> Diagnostic:
+    small = raised.last
+    headline = f"`{small.owner}.{small.name}` was still growing{_by(raised.action)}"
+    if raised.action is None:
         headline = (
-            f"a `{error.kind}` error has no trace, so it is not known which bound is too small"
+            f"a `{small.kind}` error has no trace, so it is not known which bound is too small"
         )
     return note("keeps-growing", headline)
 
 
-def _by(error: PropertyResult) -> str:
-    if error.trace is None or not error.trace.steps:
-        return ""
-    return f" in `{error.trace.steps[-1].action.name}`"
+def _last_action(error: PropertyResult) -> str | None:
+    """Return the action that ends an error's trace, as in `Raised.action`."""
+    if error.failure is None:
+        return None
+    return error.trace.steps[-1].action.name if error.trace and error.trace.steps else ""
+
+
+def _by(action: str | None) -> str:
+    return f" in `{action}`" if action else ""
 
 
 def _keeps_growing(each: Inferred, error: PropertyResult, *notes: str) -> Diagnostic:
@@ -277,7 +297,7 @@ def _keeps_growing(each: Inferred, error: PropertyResult, *notes: str) -> Diagno
     assert error.failure is not None
     return Diagnostic(
         "keeps-growing",
-        f"`{each.owner}.{each.name}` keeps growing{_by(error)}",
+        f"`{each.owner}.{each.name}` keeps growing{_by(_last_action(error))}",
         Label(error.failure.span) if error.failure.span else None,
         notes=(f"after {error.steps:,} steps {error.failure.reason}", *notes),
         help=(

@@ -9,8 +9,9 @@ from contextlib import suppress
 from attrs import evolve
 
 from modelcheck.driver.capacities import with_enough_capacity
+from modelcheck.driver.remembered_capacities import Raised, RememberedCapacities
 from modelcheck.model.deadline import Deadline
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, Model
 from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.conclude import broken_off
@@ -38,6 +39,18 @@ def search(
         """The one deadline of all tries. It starts with the first, once the engine is imported."""
         return Deadline(options.limits.seconds)
 
+    capacities = RememberedCapacities(check, options)
+    searched: list[Model] = []
+
+    def remember(raised: Raised) -> None:
+        capacities.remember(raised)
+        if options.checkpoint is not None:  # no search will read the levels with smaller bounds
+            from modelcheck.native.engine import discard_checkpoints
+
+            for model in searched:
+                discard_checkpoints(options.checkpoint, model)
+        searched.clear()
+
     def by_engine(sized: Check, options: SearchOptions, on_progress: Progress | None) -> Outcome:
         if options.engine == "reference":
             from modelcheck.reference import engine as reference
@@ -57,6 +70,7 @@ def search(
     def look_up(
         sized: Check, options: SearchOptions = options, on_progress: Progress | None = on_progress
     ) -> Outcome:
+        searched.append(sized.model)
         if options.cache is None:
             return by_engine(sized, options, on_progress)
         from modelcheck.driver.verdict_cache import cached_search
@@ -77,7 +91,7 @@ def search(
     try:
         # The engines stop by themselves. This covers what is evaluated before and between them.
         with stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
-            outcome = with_enough_capacity(check, look_up, probe)
+            outcome = with_enough_capacity(check, look_up, probe, capacities.recall, remember)
     except OutOfTime:
         return broken_off(
             check, NOTHING if on_progress is None else on_progress.last, deadline.reason

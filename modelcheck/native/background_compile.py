@@ -2,7 +2,7 @@
 
 The optimising compiler leaves about 15 MB behind in the process it runs in, as much as a search
 of 700,000 small states needs. Run as a program, this module is the subprocess: it reads LLVM IR
-from stdin and writes an object file to stdout.
+from stdin and writes an object file to stdout. It may outlive its search: see `handover.py`.
 """
 
 from __future__ import annotations
@@ -18,8 +18,9 @@ from functools import cache, lru_cache
 from hashlib import sha256
 from threading import Thread
 
-from modelcheck.cache import cached
+from modelcheck.cache import cached, user_folder, write_entry
 from modelcheck.native.budget import Budget, OutOfMemory, current_budget
+from modelcheck.native.handover import Handover, is_given, supervise
 from modelcheck.native.jit import BadIR, Native, cache_key, link, object_code
 
 _BETWEEN_LOOKS_SECONDS = 0.05
@@ -35,11 +36,7 @@ _KEPT = 4
 
 @lru_cache(maxsize=_KEPT)
 def compile_ir(
-    text: str,
-    level: int = 3,
-    parts: tuple[str, ...] = (),
-    addresses: str = "",
-    memory: int | None = None,
+    text: str, level: int = 3, parts: tuple[str, ...] = (), addresses: str = ""
 ) -> Native:
     """Compile and load a module of LLVM IR, using the cached object code if there is any.
 
@@ -47,7 +44,6 @@ def compile_ir(
     parts      the kernel files to link in. At level 0 nothing is inlined, so each is compiled once
                for all models
     addresses  the IR of a second module, with the constants that differ from run to run
-    memory     if given, even a short module is compiled in a subprocess, with this limit in bytes
 
     Raises BadIR; in a subprocess also OutOfTime and OutOfMemory, according to the current budget.
     """
@@ -55,16 +51,33 @@ def compile_ir(
     shared = () if level else parts
 
     def make() -> bytes:
-        if memory or text.count("\n") >= (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
-            return object_code_in_subprocess(
-                text, level, memory or current_budget().memory, inlined
-            )
+        if text.count("\n") >= (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
+            return object_code_in_subprocess(text, level, current_budget().memory, inlined)
         return object_code(text, level, inlined)
 
-    codes = [cached(cache_key(text, level, inlined), make), *map(_kernel_code, shared)]
-    if addresses:
-        codes.append(object_code(addresses, 0))
-    return link(*codes)
+    code = cached(cache_key(text, level, inlined), make)
+    return _loaded([code, *map(_kernel_code, shared)], addresses)
+
+
+def optimise_ir(
+    text: str,
+    level: int,
+    parts: tuple[str, ...],
+    addresses: str,
+    memory: int,
+    handover: Handover | None,
+) -> Native:
+    """Do as `compile_ir` at a level above 0, but always in a subprocess of `memory` bytes.
+
+    handover  once it is given, the end of the current budget leaves the subprocess running
+    """
+    key = cache_key(text, level, parts)
+    code = cached(key, lambda: object_code_in_subprocess(text, level, memory, parts, handover))
+    return _loaded([code], addresses)
+
+
+def _loaded(codes: Sequence[bytes], addresses: str) -> Native:
+    return link(*codes, object_code(addresses, 0)) if addresses else link(*codes)
 
 
 @cache
@@ -73,7 +86,11 @@ def _kernel_code(part: str) -> bytes:
 
 
 def object_code_in_subprocess(
-    text: str, level: int, memory: float, parts: Sequence[str] = ()
+    text: str,
+    level: int,
+    memory: float,
+    parts: Sequence[str] = (),
+    handover: Handover | None = None,
 ) -> bytes:
     """Compile LLVM IR to an object file in a subprocess that may grow by `memory` bytes.
 
@@ -81,11 +98,13 @@ def object_code_in_subprocess(
     Raises BadIR, OutOfMemory, and OutOfTime according to the current budget.
     """
     with contextlib.suppress(OSError, ValueError, MemoryError):
-        status, code = _run_compiler(text, str(level), str(memory), _digest(level, parts), *parts)
+        arguments = str(level), str(memory), _digest(level, parts), *parts
+        status, code = _run_compiler(text, *arguments, handover=handover)
         if status == _OUT_OF_MEMORY:
             raise OutOfMemory("the compiler needs more memory")
         if status == 0 and code:
             return code
+    current_budget().check()  # nobody waits for a compiler that has given up after a handover
     return object_code(text, level, parts)
 
 
@@ -93,57 +112,82 @@ def _digest(level: int, parts: Sequence[str]) -> str:
     return sha256(str(cache_key("", level, parts)).encode()).hexdigest()
 
 
-def _run_compiler(text: str, *arguments: str) -> tuple[int, bytes]:
+def _run_compiler(
+    text: str, *arguments: str, handover: Handover | None = None
+) -> tuple[int, bytes]:
     """Run the compiler subprocess on `text`, and return its exit code and output."""
-    with tempfile.TemporaryFile() as module:
+    shared = () if handover is None else (handover.descriptor,)
+    # Files, not pipes: the subprocess may still write when nobody reads any more.
+    with tempfile.TemporaryFile() as module, tempfile.TemporaryFile() as output:
         module.write(text.encode())
         module.seek(0)
         process = subprocess.Popen(
-            [sys.executable, "-P", "-m", __name__, *arguments],
+            [sys.executable, "-P", "-m", __name__, str(shared[0]) if shared else "", *arguments],
             env=os.environ | {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))},
             stdin=module,
-            stdout=subprocess.PIPE,
+            stdout=output,
             stderr=subprocess.DEVNULL,
+            pass_fds=shared,
             start_new_session=True,  # Ctrl-C must reach only the parent
         )
-    with process:
         try:
-            while True:
+            while process.poll() is None:
                 current_budget().check()
                 with contextlib.suppress(subprocess.TimeoutExpired):
-                    code, _ = process.communicate(timeout=_BETWEEN_LOOKS_SECONDS)
-                    return process.returncode, code
+                    process.wait(_BETWEEN_LOOKS_SECONDS)
         finally:
-            process.kill()
+            if handover is not None and is_given(handover.descriptor):
+                with contextlib.suppress(RuntimeError):  # no thread can start while Python exits
+                    Thread(target=process.wait, daemon=True).start()  # leave no zombie
+            else:
+                process.kill()
+                process.wait()
+        output.seek(0)
+        return process.returncode, output.read()
 
 
-def _watch(budget: Budget, parent: int) -> None:
-    """Exit this process when it exceeds the memory budget or its parent has died."""
+def _watch(budget: Budget, parent: int, handover: int | None, job: str) -> None:
+    """Exit this process when it exceeds a limit, or its parent has died without a handover."""
     try:
-        while os.getppid() == parent:
+        while True:
+            is_orphan = os.getppid() != parent  # look first: the parent hands over before it exits
+            if handover is not None and is_given(handover):
+                supervise(job, budget)
+                break
+            if is_orphan:
+                break
             budget.check()
             time.sleep(_BETWEEN_LOOKS_SECONDS)
     except OutOfMemory:
         os._exit(_OUT_OF_MEMORY)
-    os._exit(1)
+    finally:
+        os._exit(1)
 
 
 def main() -> int:
     """Run the compiler subprocess: compile the IR on stdin, and write an object file to stdout.
 
-    The command-line arguments are the optimisation level, the memory limit in bytes, a digest of
-    the parent's compiler and kernel, and the kernel files to link in. Returns the exit code.
+    The command-line arguments are the file descriptor of a `Handover` or "", the optimisation
+    level, the memory limit in bytes, a digest of the parent's compiler and kernel, and the kernel
+    files to link in. Returns the exit code.
     """
-    level = int(sys.argv[1])
+    descriptor, written_level, memory, digest, *parts = sys.argv[1:]
+    handover, level = int(descriptor) if descriptor else None, int(written_level)
     parent = os.getppid()
     object_code("define void @warm() { ret void }", level)  # load LLVM before measuring
-    Thread(target=_watch, args=(Budget(memory=float(sys.argv[2])), parent), daemon=True).start()
+    budget = Budget(memory=float(memory))
+    text = sys.stdin.buffer.read().decode()
+    job = sha256(text.encode()).hexdigest()
+    Thread(target=_watch, args=(budget, parent, handover, job), daemon=True).start()
     try:
-        if sys.argv[3] != _digest(level, sys.argv[4:]):  # the installed version has changed
+        if digest != _digest(level, parts):  # the installed version has changed
             return 1
-        code = object_code(sys.stdin.buffer.read().decode(), level, sys.argv[4:])
+        code = object_code(text, level, parts)
     except BadIR:
         return 1
+    # Even if no handover has been given yet: one may come before the parent has read the output.
+    if handover is not None and user_folder(create=False) is not None:
+        write_entry(cache_key(text, level, parts), code)
     sys.stdout.buffer.write(code)
     return 0
 

@@ -10,6 +10,7 @@ import itertools
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from contextlib import ExitStack, closing
 from copy import copy
+from pathlib import Path
 from typing import TypeAlias, TypeVar
 
 from modelcheck.analysis.members import Member
@@ -51,10 +52,16 @@ from modelcheck.native.search.breadth_first import (
     explore,
     memory_allowed,
 )
-from modelcheck.native.search.checkpoint import Checkpoint
+from modelcheck.native.search.checkpoint import Checkpoint, discard
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.marks import Goal, StatesLost
-from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, prepare
+from modelcheck.native.search.prepare import (
+    AT_ONCE,
+    FOR_LONG_SEARCHES,
+    combinations,
+    model_digest,
+    prepare,
+)
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
@@ -609,6 +616,12 @@ class Run:
                 if each.failure is not None and each.failure.kind == kind:
                     return self.unpack(self.stepper.code), each.failure
         raise AssertionError("some combination has the failure that was seen")
+
+
+def discard_checkpoints(folder: Path, model: Model) -> None:
+    """Delete what searches of a model have written to a checkpoint folder, unless it is in use."""
+    for each in folder.glob(f"{model.name}-{model_digest(model)}*"):
+        discard(each)
 
 
 def _at(expansion: int, later: int) -> int | None:

@@ -17,6 +17,7 @@ import ctypes
 import threading
 from collections.abc import Callable, Sequence
 from functools import partial
+from typing import Any, TypeAlias
 from weakref import WeakKeyDictionary
 
 from modelcheck.histories.numbering import BITS, HistoryQuery, Renaming, Tracker, tracker_of
@@ -39,16 +40,22 @@ _KINDS = len(ERROR_KINDS)
 _BROKEN = Failure("undefined", "the history could not be followed")
 
 
+Request: TypeAlias = tuple[str, tuple[Any, ...]]
+"""The name of the method of `Histories` that created a marker, and its arguments."""
+
+
 @frozen
 class Marker:
     """Describes how to decode one `call`, `return`, `abandon` or renaming from machine code.
 
-    types  the types of the values that machine code passes
-    make   builds the event from these values
+    types    the types of the values that machine code passes
+    make     builds the event from these values
+    request  creates the same marker in another process
     """
 
     types: tuple[Type, ...]
     make: Callable[[tuple[Value, ...]], Event | Renaming]
+    request: Request
 
     @property
     def words(self) -> int:
@@ -84,6 +91,7 @@ class Histories:
             ("call", claim, operation),
             (caller, *types),
             lambda who, values: Called(claim, operation, values, who),
+            ("call", (claim, operation, tuple(types), caller)),
         )
 
     def give_back(self, result: Type | None, caller: Type) -> int:
@@ -93,25 +101,40 @@ class Histories:
             ("return",),
             (caller,) if result is None else (caller, result),
             lambda who, values: Returned(values, kind, who),
+            ("give_back", (result, caller)),
         )
 
     def abandon(self, caller: Type) -> int:
         """Return the marker number for a caller abandoning its pending operation."""
-        return self._number(("abandon",), (caller,), lambda who, values: Abandoned(who))
+        return self._number(
+            ("abandon",), (caller,), lambda who, values: Abandoned(who), ("abandon", (caller,))
+        )
 
     def _number(
         self,
         key: tuple[object, ...],
         types: tuple[Type, ...],
         make: Callable[[Caller, tuple[Value, ...]], Event],
+        request: Request,
     ) -> int:
         caller = self.tracker.kind(types[0])
-        marker = Marker(types, lambda values: make(Caller(caller, values[0]), values[1:]))
+        marker = Marker(types, lambda values: make(Caller(caller, values[0]), values[1:]), request)
         return self._add((*key, caller, types), marker)
 
     def renaming(self, sorts: tuple[Sort, ...]) -> int:
         """Return the marker number for a renaming of members, given as one map for each sort."""
-        return self._add(sorts, Marker(tuple(Map(s, s) for s in sorts), partial(Renaming, sorts)))
+        maps = tuple(Map(s, s) for s in sorts)
+        return self._add(sorts, Marker(maps, partial(Renaming, sorts), ("renaming", (sorts,))))
+
+    def requests(self) -> tuple[Request, ...]:
+        """Return the requests that created the markers so far, in the order of their numbers."""
+        with self._lock:
+            return tuple(each.request for each in self._markers)
+
+    def repeat(self, request: Request) -> int:
+        """Return the marker number for a request that was made in another process."""
+        method, arguments = request
+        return int(getattr(self, method)(*arguments))
 
     def _add(self, key: tuple[object, ...], marker: Marker) -> int:
         with self._lock:
@@ -207,8 +230,14 @@ class Histories:
         """Link `kernel/history.c` into an LLVM module, with this object's cache and callback."""
         module.parts.append("history")
         module.address("POLL", poll_address())
-        module.address("HISTORY_CACHE", ctypes.addressof(self._table))
-        module.address("HISTORY_CALLBACK", ctypes.cast(self._function, ctypes.c_void_p).value or 0)
+        for name, address in self.addresses.items():
+            module.address(name, address)
+
+    @property
+    def addresses(self) -> dict[str, int]:
+        """The addresses of the cache and the callback, by their names in `kernel/history.c`."""
+        callback = ctypes.cast(self._function, ctypes.c_void_p).value or 0
+        return {"HISTORY_CACHE": ctypes.addressof(self._table), "HISTORY_CALLBACK": callback}
 
 
 _HISTORIES: WeakKeyDictionary[History, Histories] = WeakKeyDictionary()

@@ -53,11 +53,23 @@ class Module:
         self._frame_words = 0
         self.parts: list[str] = []
         """The kernel files that the module's own code calls."""
-        self.addresses = ""
-        """IR that defines the address constants. Kept apart so that `text` can be cached."""
+        self._addresses: dict[str, int] = {}
         self.polls = False
         """True if some of the module's code may run for long, and polls for cancellation."""
         self.budget = current_budget()
+
+    def __getstate__(self) -> dict[str, object]:
+        return vars(self) | {"budget": None, "_addresses": dict.fromkeys(self._addresses)}
+
+    def relocate(self, address_of: Callable[[str], int]) -> None:
+        """Prepare a module that was unpickled for use: give it the addresses of this process."""
+        self._addresses = {name: address_of(name) for name in self._addresses}
+        self.budget = current_budget()
+
+    @property
+    def addresses(self) -> str:
+        """IR that defines the address constants. Kept apart so that `text` can be cached."""
+        return "".join(f"@{name} = constant i64 {at}\n" for name, at in self._addresses.items())
 
     def declare(self, name: str, text: str) -> str:
         """Add a declaration or global to the module unless it is there; return `@name`."""
@@ -66,8 +78,7 @@ class Module:
 
     def address(self, name: str, value: int) -> str:
         """Declare a global constant that holds an address in this process; return `@name`."""
-        if name not in self._declarations:
-            self.addresses += f"@{name} = constant i64 {value}\n"
+        self._addresses.setdefault(name, value)
         return self.declare(name, f"@{name} = external constant i64")
 
     def table(self, values: Iterable[int]) -> str:

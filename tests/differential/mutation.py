@@ -13,6 +13,8 @@ from typing import Any
 
 from attrs import frozen
 
+from tests.uncached import uncached
+
 Make = Callable[[Callable[..., Any]], Callable[..., Any]]
 """From what an operation does to what it does when it is mutated."""
 
@@ -43,7 +45,8 @@ class Mutant:
         for place in places:
             setattr(place, self.name, after)
         try:
-            yield
+            with uncached():
+                yield
         finally:
             for place in places:
                 setattr(place, self.name, before)

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from contextlib import AbstractContextManager
+from collections.abc import Iterator
+from contextlib import contextmanager
 from unittest import mock
 
 from modelcheck.analysis import shared_calls
+from tests.uncached import uncached
 
 
-def every_let_shared() -> AbstractContextManager[object]:
+@contextmanager
+def every_let_shared() -> Iterator[None]:
     """Open a block in which all engines treat every `let` as a shared function."""
-    return mock.patch.multiple(shared_calls, LARGEST_INLINED=0, MOST_GROWTH=0)
+    with mock.patch.multiple(shared_calls, LARGEST_INLINED=0, MOST_GROWTH=0), uncached():
+        yield

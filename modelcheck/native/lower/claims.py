@@ -22,10 +22,17 @@ from modelcheck.native.layout import Layout, layout_of
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.mapping import abstract_of, map_function
-from modelcheck.native.lower.program import Program, check_property, context_of, write_program
+from modelcheck.native.lower.program import (
+    Program,
+    cached_program,
+    check_property,
+    context_of,
+    write_program,
+)
 from modelcheck.native.lower.renaming import rename_instance_function
 from modelcheck.native.lower.scope import Value, Word
 from modelcheck.native.lower.steps import instance_words
+from modelcheck.native.lower.stored import digest_of
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 Names: TypeAlias = Mapping[str, tuple[Type, core.Value]]
@@ -77,11 +84,20 @@ def lower_claims(
     Raises Unsupported.
     """
     invariants = tuple(each.invariant for each in predicates)
-    known = len(model.properties)
     model = evolve(model, properties=(*model.properties, *invariants))
-    c = context_of(model, level, symmetry, detailed=detailed)
-    c.fair = fair
-    if fair:
+
+    def start() -> Context:
+        c = context_of(model, level, symmetry, detailed=detailed)
+        c.fair = fair
+        return c
+
+    inputs = tuple((tuple(each.names.items()), digest_of(each.through)) for each in predicates)
+    return cached_program(start, lambda c: _write_claims(c, predicates), ("claims", inputs))
+
+
+def _write_claims(c: Context, predicates: Sequence[Predicate]) -> Program:
+    known = len(c.model.properties) - len(predicates)
+    if c.fair:
         rename_instance_function(c)
     maps: dict[Refinement, tuple[Layout, str]] = {}
     for through in dict.fromkeys(each.through for each in predicates if each.through):

@@ -21,8 +21,9 @@ from modelcheck.native.lower.bits import offset_of, write_value, zero_words
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.enumeration import rank_of
-from modelcheck.native.lower.program import Program, context_of, write_program
+from modelcheck.native.lower.program import Program, cached_program, context_of, write_program
 from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.lower.stored import digest_of
 from modelcheck.native.lower.terms import evaluate
 from modelcheck.native.lower.values import coerce
 
@@ -58,9 +59,15 @@ def evaluated(each: Refinement) -> Invariant:
 def lower_mapped(model: Model, each: Refinement, level: int) -> tuple[Program, Layout]:
     """Lower a model with its `@map`; also return the abstract layout. Raises Unsupported."""
     abstract = layout_of(abstract_of(each))
-    c = context_of(evolve(model, properties=()), level)
-    map_function(c, each, abstract)
-    return write_program(c), abstract
+    bare = evolve(model, properties=())
+
+    def write(c: Context) -> Program:
+        map_function(c, each, abstract)
+        return write_program(c)
+
+    return cached_program(
+        lambda: context_of(bare, level), write, ("mapped", digest_of(each))
+    ), abstract
 
 
 def map_function(c: Context, each: Refinement, abstract: Layout, function: str = "@map") -> None:

@@ -9,7 +9,7 @@ only looks them up in its bitmaps.
 
 from __future__ import annotations
 
-from attrs import evolve
+from attrs import asdict, evolve
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant, Model, Reachable
@@ -19,7 +19,7 @@ from modelcheck.native.ir import Function, Operand
 from modelcheck.native.layout import WORD, Entry, Layout
 from modelcheck.native.lower.bits import read_bits, write_bits
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.program import Program, context_of, write_program
+from modelcheck.native.lower.program import Program, cached_program, context_of, write_program
 from modelcheck.native.lower.reporting import report_event
 from modelcheck.native.lower.steps import copy_state
 from modelcheck.native.symmetry import Symmetry
@@ -60,8 +60,18 @@ def lower_pending(
     The product's only property is violated in target states whose pending bit is set.
     """
     target = Invariant("pending", (Truth(True),))
-    c = context_of(evolve(model, properties=(target,)), level, symmetry, detailed=detailed)
-    c.layout = pending_layout(c.layout)
+
+    def start() -> Context:
+        c = context_of(evolve(model, properties=(target,)), level, symmetry, detailed=detailed)
+        c.layout = pending_layout(c.layout)
+        return c
+
+    addresses = {f"known.{name}": at for name, at in asdict(known).items()}
+    inputs = "pending", tuple(map(bool, addresses.values()))  # an empty bitmap needs no code
+    return cached_program(start, lambda c: _write_pending(c, known), inputs, addresses)
+
+
+def _write_pending(c: Context, known: SearchAddresses) -> Program:
     offset = c.layout.entries[-1].offset
 
     def at(name: str) -> str:

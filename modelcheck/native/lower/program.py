@@ -15,8 +15,10 @@ In detailed mode, functions that report events also take `ptr rec`, and pass rec
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from functools import partial
-from typing import TypeAlias
+from functools import cache, partial
+from typing import Any, TypeAlias
+
+from attrs import fields
 
 from modelcheck.analysis.equations import least_value
 from modelcheck.lazy_attrs import frozen
@@ -57,6 +59,7 @@ from modelcheck.native.lower.reporting import (
 )
 from modelcheck.native.lower.scope import Scope, Site, Value
 from modelcheck.native.lower.steps import result_type, step_function
+from modelcheck.native.lower.stored import StoredCode
 from modelcheck.native.lower.terms import branch_on, evaluate
 from modelcheck.native.lower.values import coerce
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
@@ -73,6 +76,8 @@ MOST_CODE = 1_000_000
 class Program:
     """A model lowered to LLVM IR, with the tables needed to decode what its code reports.
 
+    sites     returns the places of runtime errors, by number. For cached code, the first call
+              lowers the model, and may raise OutOfTime
     choices   the positions of the variables that have a choice of initial values
     may_meet  the kinds of runtime error that can occur while a state is checked or mapped
     """
@@ -81,7 +86,7 @@ class Program:
     module: Module
     layout: Layout
     events: Events
-    sites: tuple[Site, ...]
+    sites: Callable[[], Sequence[Site]]
     result_types: dict[int, Type]
     argument_words: int
     result_words: int
@@ -100,7 +105,48 @@ def lower(
     model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
 ) -> Program:
     """Lower a model to LLVM IR, to be compiled at optimisation `level`. Raises Unsupported."""
-    return write_program(context_of(model, level, symmetry, detailed=detailed))
+    return cached_program(
+        lambda: context_of(model, level, symmetry, detailed=detailed), write_program
+    )
+
+
+def cached_program(
+    start: Callable[[], Context],
+    write: Callable[[Context], Program],
+    inputs: object = (),
+    addresses: Mapping[str, int] | None = None,
+) -> Program:
+    """Return `write(start())`, from the disk cache if possible. Raises Unsupported.
+
+    start      creates the context, and generates no code
+    inputs     EVERYTHING that `write` reads besides the context, and a name for `write` itself.
+               If something is missing, a search may run the code of another model
+    addresses  the values of the address constants that `write` itself declares
+    """
+    c = start()
+    stored = StoredCode(c, inputs, addresses or {})
+    given: dict[str, Any] = {
+        "model": c.model,
+        "layout": c.layout,
+        "events": c.events,
+        "symmetry": c.symmetry,
+    }
+    if (found := stored.load()) is None:
+        program = write(c)
+        names = {each.name for each in fields(Program)} - {"module", "sites", *given}
+        stored.save(program.module, {name: getattr(program, name) for name in sorted(names)})
+        return program
+    module, tables = found
+
+    @cache
+    def sites() -> Sequence[Site]:
+        # Sites hold closures and source positions, so they are not stored. Few searches need them.
+        again = write(start())
+        assert again.module.text() == text, "a model has the same code in every process"
+        return again.sites()
+
+    text = module.text() if c.detailed else ""  # only detailed code reports sites
+    return Program(**(given | tables), module=module, sites=sites)
 
 
 def context_of(
@@ -148,7 +194,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
         c.module,
         c.layout,
         c.events,
-        tuple(c.sites),
+        partial(tuple, tuple(c.sites)),
         c.result_types,
         c.argument_words,
         c.result_words,

@@ -154,6 +154,18 @@ def damage(folder: Path, depth: int, extents: Iterable[Extent]) -> str | None:
     return None
 
 
+def discard(folder: Path) -> None:
+    """Delete the checkpoint of one search, unless a process is using it. Errors are ignored."""
+    with suppress(OSError), (folder / INDEX).open("r+b") as index:
+        if fcntl is not None:
+            fcntl.flock(index, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        index.truncate()  # first, so that an interruption leaves an empty checkpoint
+        for path in folder.glob("states-*"):
+            path.unlink()
+        (folder / INDEX).unlink()
+        folder.rmdir()
+
+
 def reason(error: OSError) -> str:
     """Return a short lower-case description of an operating system error."""
     return (error.strerror or type(error).__name__).lower()

@@ -16,8 +16,9 @@ from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq
 from modelcheck.native import record
-from modelcheck.native.background_compile import compile_ir
+from modelcheck.native.background_compile import compile_ir, optimise_ir
 from modelcheck.native.compression import add_compression, stored_state
+from modelcheck.native.handover import Handover
 from modelcheck.native.jit import Native, cache_key, linked_text
 from modelcheck.native.layout import WORD, unpack
 from modelcheck.native.link import text_for_kernel, with_kernel
@@ -50,10 +51,14 @@ class Prepared:
     @property
     def digest(self) -> str:
         """A machine-independent hash that is equal only for searches with bit-identical levels."""
-        model = Content(evolve(self.lowered.model, shown=()))
-        listed = self.program.shape.tuning.listed
-        inputs = code_digest(), model.text, self.lowered.module.text(), listed
-        return sha256(repr(inputs).encode()).hexdigest()[:32]
+        inputs = self.lowered.module.text(), self.program.shape.tuning.listed
+        return model_digest(self.lowered.model) + sha256(repr(inputs).encode()).hexdigest()[:16]
+
+
+def model_digest(model: Model) -> str:
+    """Return the start of `Prepared.digest` that all searches of a model have in common."""
+    inputs = code_digest(), Content(evolve(model, shown=())).text
+    return sha256(repr(inputs).encode()).hexdigest()[:24]
 
 
 def text_of(model: Model) -> str:
@@ -113,10 +118,10 @@ def prepare_code(
         text = text_for_kernel(module, _compressing(long, shape))
         return text, FOR_LONG_SEARCHES, ("search", *module.parts), module.addresses
 
-    def better(memory: int) -> Native:
-        native = compile_ir(*optimised(), memory)
-        cached(was_long, bytes)
-        return native
+    def better(memory: int, handover: Handover | None) -> Native:
+        code = optimised()
+        cached(was_long, bytes)  # before compiling, which may outlast this process
+        return optimise_ir(*code, memory, handover)
 
     if is_cached(was_long) and is_cached(cache_key(*(code := optimised())[:3])):
         program = SearchCode(compile_ir(*code), shape)

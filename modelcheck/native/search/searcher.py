@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import operator
+import sys
 import time
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import partial
@@ -10,7 +11,7 @@ from math import inf
 
 from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.limits import Stop, StopReason
+from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import Status
@@ -97,8 +98,9 @@ class Searcher:
         self.store = Store(self.program, self.pool.size, self.budget, pinned)
 
     def close(self) -> None:
-        """Stop the search threads and any background compilation. The stored states remain."""
-        self.tier_up.close()
+        """Stop the search threads, and the wait for the optimiser. The stored states remain."""
+        # After Ctrl-C or an error, the user expects that nothing keeps running.
+        self.tier_up.close(keep=INTERRUPTION not in self.cut and sys.exception() is None)
         self.pool.close()
 
     @property

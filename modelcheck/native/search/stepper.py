@@ -227,7 +227,7 @@ class Stepper:
 
     def _failure(self, words: Sequence[int]) -> Failure:
         program = self.program
-        site = program.sites[words[record.SITE]]
+        site = program.sites()[words[record.SITE]]
         at = record.ARGUMENTS + program.argument_words + program.result_words
         values = []
         for type_ in site.shown:

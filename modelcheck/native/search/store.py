@@ -22,6 +22,7 @@ from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import define
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.compression import GROUPS, NUMBER_BITS
+from modelcheck.native.handover import Handover
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.memory import Region, address_space_is_limited, allocate
@@ -60,7 +61,7 @@ class SearchCode:
 
     native: Native = field(repr=False)
     shape: Shape
-    better: Callable[[int], Native] | None = field(default=None, repr=False)
+    better: Callable[[int, Handover | None], Native] | None = field(default=None, repr=False)
 
 
 class Stopped(Exception):

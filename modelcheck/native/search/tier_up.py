@@ -3,6 +3,7 @@
 Unoptimised code is available at once, and most searches finish before optimised code would be
 ready. A longer search compiles the same module again in the background, and switches between two
 kernel calls. All search state is in memory that both versions share, so nothing else changes.
+If the search ends first, the compiler finishes for the next run: see `native/handover.py`.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 
 from modelcheck.native.budget import Budget
+from modelcheck.native.handover import Handover, new_handover
 from modelcheck.native.jit import Native
 from modelcheck.native.memory import available_memory
 from modelcheck.native.search.store import SearchCode
@@ -35,6 +37,7 @@ class TierUp:
         self._memory = memory
         self._budget = Budget()
         self._coming: Future[Native] | None = None
+        self._handover: Handover | None = None
 
     def is_ready(self, expected: float) -> bool:
         """Switch to the optimised code if it has been compiled; return true if this call switched.
@@ -55,16 +58,29 @@ class TierUp:
         program.native = self._coming.result()
         return True
 
-    def close(self) -> None:
-        """Cancel any background compilation, because the search has ended."""
-        self._budget.deadline.cancel()
+    def close(self, *, keep: bool) -> None:
+        """Stop waiting for any background compilation, because the search has ended.
 
-    def _order(self, better: Callable[[int], Native]) -> None:
+        keep  let the compiler finish for the next run; otherwise it is cancelled
+        """
+        handover, self._handover = self._handover, None
+        if handover is not None and keep:
+            handover.give()
+        self._budget.deadline.cancel()
+        if handover is not None:
+            if self._coming is None:
+                handover.close()
+            else:
+                self._coming.add_done_callback(lambda _: handover.close())
+
+    def _order(self, better: Callable[[int, Handover | None], Native]) -> None:
         if available_memory() < _LEAST_BYTES:
             self._program.better = None
             return
+        self._handover = new_handover()
+        work = self._budget.applied()(better)
         try:
-            self._coming = _in_background().submit(self._budget.applied()(better), self._memory)
+            self._coming = _in_background().submit(work, self._memory, self._handover)
         except (RuntimeError, MemoryError):  # cannot start a thread: keep the current code
             self._program.better = None
 

@@ -41,7 +41,9 @@ def main() -> None:
     measured = Coverage(data_file=None, branch=True, include=["*/native/lower/*"])
     for pattern in NOT_COUNTED:
         measured.exclude(pattern)
-    with measured.collect():
+    from tests.uncached import uncached
+
+    with measured.collect(), uncached():
         lower_all()
     measured.report(show_missing=True, skip_covered=True, precision=1)
 

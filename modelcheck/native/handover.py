@@ -1,0 +1,105 @@
+"""Lets the optimising compiler finish for the next run after its search has ended.
+
+The optimiser often takes longer than the search that started it. The search then hands the
+compiler's process over: it no longer waits for it, and the process writes its result to the cache.
+Such a process has none of its parent's streams, runs at the lowest priority, and is limited in
+time, in memory and in number.
+"""
+
+from __future__ import annotations
+
+import os
+import tempfile
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from modelcheck.cache import user_folder
+from modelcheck.native.budget import Budget, OutOfMemory
+
+try:
+    import fcntl
+except ImportError:  # not on Windows
+    fcntl = None  # type: ignore[assignment]
+
+MOST_PROCESSES = 2
+"""The number of compilers that may run unattended for one cache folder."""
+MOST_CPU_SECONDS, MOST_SECONDS, MOST_BYTES = 120, 600, 1 << 30
+"""The limits of each: its processor time, the time since the handover, and its growth in memory."""
+
+_LOWEST_PRIORITY = 19
+_BETWEEN_LOOKS_SECONDS = 0.1
+
+
+class Handover:
+    """The signal from a search to its compiler process that the process is to finish alone.
+
+    The signal is a byte in an anonymous file that both have open. Unlike a pipe or a Unix signal,
+    it can be given before the process has started. Raises OSError.
+    """
+
+    def __init__(self) -> None:
+        self.descriptor, path = tempfile.mkstemp()
+        os.unlink(path)
+
+    def give(self) -> None:
+        """Tell the compiler to finish alone. On a full disk it is not told, and is cancelled."""
+        with suppress(OSError):
+            os.write(self.descriptor, b"\n")
+
+    def close(self) -> None:
+        """Close this process's end. No other method may be called afterwards."""
+        os.close(self.descriptor)
+
+
+def new_handover() -> Handover | None:
+    """Return a handover for a compiler that is about to start; None if it must not run alone."""
+    is_wanted = os.environ.get("MODELCHECK_BACKGROUND_COMPILE") != "off"
+    if fcntl is not None and is_wanted and user_folder() is not None:
+        with suppress(OSError):
+            return Handover()
+    return None
+
+
+def is_given(descriptor: int) -> bool:
+    """Return true if the handover with this file descriptor has been given."""
+    return os.fstat(descriptor).st_size > 0
+
+
+def supervise(job: str, budget: Budget) -> None:
+    """Watch a compiler that was handed over, from a thread of its own; return when it must exit.
+
+    That is at once if enough compilers are running, or one for the same `job`; otherwise at a
+    limit, or when the cache folder is deleted.
+    """
+    folder = user_folder(create=False)
+    with suppress(OSError, OutOfMemory):
+        if folder is None or not _take_slot(folder, job):
+            return
+        os.chdir(os.sep)  # do not keep the user's directory busy
+        os.setpriority(os.PRIO_PROCESS, os.getpid(), _LOWEST_PRIORITY)
+        budget.memory = min(budget.memory, MOST_BYTES)
+        end = time.monotonic() + MOST_SECONDS
+        while time.process_time() < MOST_CPU_SECONDS and time.monotonic() < end and folder.exists():
+            budget.check()
+            time.sleep(_BETWEEN_LOOKS_SECONDS)
+
+
+def _take_slot(folder: Path, job: str) -> bool:
+    """Lock one of the slot files until this process exits; return false if it should not run."""
+    taken = None
+    for number in range(MOST_PROCESSES):
+        slot = os.open(folder / f"compiler-{number}", os.O_RDWR | os.O_CREAT, 0o600)
+        try:
+            fcntl.flock(slot, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            if os.read(slot, len(job)) == job.encode():
+                return False
+        else:
+            if taken is None:
+                taken = slot
+                continue
+        os.close(slot)
+    if taken is not None:
+        os.write(taken, job.encode())
+    return taken is not None

@@ -1,0 +1,36 @@
+"""Keeps tests that patch the engine away from the caches whose key is the source of modelcheck.
+
+A patch does not change that source. So a patched code generator would be given the code of the real
+one, and a mutant would go unnoticed; or it would leave its wrong code for others to find.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from unittest.mock import patch
+
+from modelcheck import cache
+
+
+@contextmanager
+def _with_answer(is_code_current: Callable[..., bool]) -> Iterator[None]:
+    with (
+        patch("modelcheck.native.lower.stored.is_code_current", is_code_current),
+        patch("modelcheck.driver.remembered_capacities.is_code_current", is_code_current),
+    ):
+        yield
+
+
+@contextmanager
+def uncached() -> Iterator[None]:
+    """Lower every model anew, and remember no capacities. All tests run in such a block."""
+    with _with_answer(lambda **_: False):
+        yield
+
+
+@contextmanager
+def cached() -> Iterator[None]:
+    """Use both caches again, for a test of the caches themselves."""
+    with _with_answer(lambda **_: cache.user_folder() is not None):
+        yield

@@ -1,0 +1,251 @@
+"""Lowered code comes from the cache exactly if lowering would give the same code."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+from attrs import evolve
+
+from modelcheck import api, cache
+from modelcheck.diagnostics import SpecError
+from modelcheck.model.model import Check, Invariant, Model, Refinement
+from modelcheck.model.terms import Compare, Name, Number
+from modelcheck.model.types import Range
+from modelcheck.native import background_compile, jit
+from modelcheck.native.histories import histories_of
+from modelcheck.native.lower import program, stored
+from modelcheck.native.lower.claims import Predicate, lower_claims
+from modelcheck.native.lower.mapping import lower_mapped
+from modelcheck.native.lower.pending import SearchAddresses, lower_pending
+from modelcheck.native.lower.program import Program, lower
+from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
+from tests.outcomes import differences
+from tests.uncached import cached, uncached
+
+pytestmark = pytest.mark.always_in("ci")
+
+TEXT = """\
+protocol P
+sort Node
+state
+  s
+    x: 0..3 = 0
+    seen: set of Node = {}
+  each Node
+    volatile up: bool = true
+fair action go(n in Node)
+  when n.up and s.x < 2
+  s.x += 1
+  s.seen += n
+fault crash(n in Node)
+  n.up := false
+stops when s.x >= 2
+constraint s.x <= 3
+invariant Low
+  s.x < 3
+check c
+  Node = 2
+  faults crash = 1
+  expect holds
+"""
+
+
+@pytest.fixture(autouse=True)
+def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Path]:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    # A slow machine must not make a search lower its model for the optimiser.
+    monkeypatch.setattr("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf"))
+    with cached():
+        yield tmp_path / "modelcheck"
+
+
+@pytest.fixture
+def lowerings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """The name of the model, each time that one is lowered."""
+    names, step_function = list[str](), program.step_function
+    monkeypatch.setattr(
+        program, "step_function", lambda c: (names.append(c.model.name), step_function(c))
+    )
+    return names
+
+
+def check_of(text: str = TEXT) -> Check:
+    return api.load_source(api.decode("p.model", text.encode()))["c"]
+
+
+def code(made: Program) -> tuple[object, ...]:
+    module = made.module
+    tables = made.record_words, made.choices, made.may_meet, made.result_types
+    return module.text(), module.addresses, module.parts, module.polls, tables
+
+
+def assert_fresh(make: Callable[[], Program]) -> None:
+    """Whether it is written to the cache or read from it, the code is what lowering gives."""
+    first, second = make(), make()
+    with uncached():
+        assert code(first) == code(second) == code(make())
+
+
+def test_comments_and_layout_are_not_part_of_the_key(lowerings: list[str]) -> None:
+    lower(check_of().model, 0)
+    lower(check_of("# new\n\n" + TEXT.replace("fault ", "## It crashes.\nfault  ")).model, 0)
+    assert lowerings == ["P"]
+
+
+def test_no_mutant_of_a_model_gets_the_code_of_another() -> None:
+    swaps = {"<": "<=", "<=": "<", ">=": "==", "and": "or", "+=": "-=", "true": "false"}
+    swaps |= {"false": "true", "fault": "action", "invariant": "reachable", "0": "1", "1": "2"}
+    swaps |= {"2": "3", "3": "2"}
+    codes = {code(lower(check_of().model, 0))[0]}
+    for word in re.finditer(r"[<>+]=?|\w+", TEXT):
+        if word[0] in swaps:
+            try:
+                model = check_of(TEXT[: word.start()] + swaps[word[0]] + TEXT[word.end() :]).model
+            except SpecError:
+                continue
+            ours = code(lower(model, 0))
+            with uncached():
+                assert ours == code(lower(model, 0)), word
+            codes.add(ours[0])
+    assert len(codes) > 15
+
+
+def _variants(model: Model) -> Iterator[Callable[[], Program]]:
+    """Ways to lower one model, each of which differs from an earlier one in a single input."""
+    symmetry, kind = symmetry_of(model), Range(0, 1)
+    one = (Number(1, type=kind),)
+    goal = Invariant("goal", (Compare("<", (Name("k", type=kind),), one),))
+    yield lambda: lower(model, 0)
+    yield lambda: lower(model, 2)
+    yield lambda: lower(model, 0, symmetry)
+    yield lambda: lower(model, 0, detailed=True)
+    for value, fair in ((0, False), (1, False), (1, True)):
+        claims = [Predicate(goal, {"k": (kind, value)})]
+        yield lambda claims=claims, fair=fair: lower_claims(model, claims, 0, fair=fair)
+    for known in ((8, 16, 24, 32, 40), (8, 16, 0, 32, 40), (48, 56, 64, 72, 80)):
+        yield lambda known=known: lower_pending(model, SearchAddresses(*known), 0, NO_SYMMETRY)
+    for line in (0, 1):
+        flag = next(each for each in model.variables if each.name == "up")
+        abstract = evolve(model, variables=(evolve(flag, position=0),), actions=())
+        mapping = (("n", Compare("<", (Number(line, type=kind),), one)),)
+        each = Refinement("r", abstract, mapping)
+        yield lambda each=each: lower_mapped(model, each, 0)[0]
+
+
+def test_every_option_is_part_of_the_key() -> None:
+    variants = list(_variants(check_of(TEXT.replace("Node = 2", "Node = 4")).model))
+    for make in variants:
+        assert_fresh(make)
+    assert len({str(code(make())) for make in variants}) == len(variants)
+
+
+@pytest.mark.parametrize("option", ["level", "detailed", "symmetry", "fair"])
+def test_a_key_without_an_option_is_noticed(option: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(stored, "_NOT_OPTIONS", stored._NOT_OPTIONS | {option})
+    with pytest.raises(AssertionError):
+        test_every_option_is_part_of_the_key()
+
+
+def test_other_source_code_has_other_entries(
+    lowerings: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    lower(model := check_of().model, 0)
+    monkeypatch.setattr(stored, "code_digest", lambda: "edited")
+    lower(model, 0)
+    assert len(lowerings) == 2
+
+
+def test_the_digest_covers_the_generator_and_the_kernel() -> None:
+    names = {each.name for each in cache._code()}
+    assert names >= {"steps.py", "layout.py", "antecedent.py", "search.c", "kernel.h", "search.bc"}
+
+
+def test_a_process_that_is_older_than_the_source_uses_no_entry(
+    lowerings: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    changed = max(each.stat().st_ctime_ns for each in cache._code())
+    monkeypatch.setattr(stored, "is_code_current", cache.is_code_current)
+    for started, expected in ((changed - 1, 1), (changed, 2), (changed, 2), (changed - 1, 3)):
+        monkeypatch.setattr(cache, "_STARTED_NS", started)
+        cache._is_code_unchanged.cache_clear()
+        lower(check_of().model, 0)
+        assert len(lowerings) == expected
+    monkeypatch.setattr(cache, "_STARTED_NS", changed)
+    assert cache.is_code_current(recheck=True)
+    monkeypatch.setattr(cache, "_STARTED_NS", changed - 1)  # as if a file had changed since
+    for _ in range(2):
+        lower(check_of().model, 2)
+    assert len(lowerings) == 5
+    cache._is_code_unchanged.cache_clear()
+
+
+def test_another_processor_compiles_the_cached_ir_again(
+    lowerings: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    compiled, object_code = list[str](), background_compile.object_code
+    monkeypatch.setattr(
+        background_compile,
+        "object_code",
+        lambda text, *how: (compiled.append(text), object_code(text, *how))[1],
+    )
+    name, features = jit._processor()
+    for processor, expected in ((name, 1), (name, 1), ("generic", 2)):
+        monkeypatch.setattr(jit, "_processor", lambda processor=processor: (processor, features))
+        background_compile.compile_ir.cache_clear()
+        assert api.check(check_of(TEXT.replace("s.x >= 2", "true"))).as_expected
+        assert (len(lowerings), sum("@step" in each for each in compiled)) == (1, expected)
+    background_compile.compile_ir.cache_clear()
+
+
+@pytest.mark.parametrize("harm", ["cut", "bit", "swap"])
+def test_a_harmed_entry_is_lowered_again(harm: str, folder: Path, lowerings: list[str]) -> None:
+    model, other = check_of().model, check_of(TEXT.replace("x < 3", "x < 1")).model
+    before = set(folder.iterdir())
+    right = code(lower(model, 0))
+    (entry,) = set(folder.iterdir()) - before
+    lower(other, 0)
+    (another,), data = set(folder.iterdir()) - before - {entry}, entry.read_bytes()
+    flipped = data[:-9] + bytes([data[-9] ^ 1]) + data[-8:]
+    entry.write_bytes({"cut": data[:-1], "bit": flipped, "swap": another.read_bytes()}[harm])
+    assert code(lower(model, 0)) == code(lower(model, 0)) == right
+    assert len(lowerings) == 3
+
+
+def test_a_runtime_error_in_cached_code_points_into_the_current_text() -> None:
+    text = TEXT.replace("s.x += 1", "s.x += 4")
+    for before in ("", "\n\n"):
+        failure = api.check(check_of(before + text))["range"].failure
+        assert failure is not None and failure.span is not None
+        assert failure.span.line == 11 + len(before) and "would become 4" in failure.reason
+
+
+@pytest.mark.slow
+def test_cached_code_has_the_markers_of_its_history(lowerings: list[str]) -> None:
+    def model() -> Model:
+        file = api.load("registers/quorum_register")
+        return file[next(iter(file))].model
+
+    first, second, other = model(), model(), model()
+    assert first.history and second.history and other.history
+    assert lower(first, 0).module.text() == lower(second, 0).module.text()
+    assert len(lowerings) == 1
+    assert histories_of(second.history).requests() == histories_of(first.history).requests() != ()
+    histories_of(other.history).abandon(Range(0, 5))  # all markers now get other numbers
+    assert lower(other, 0).module.text() != lower(first, 0).module.text()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "name", ["commit/two_phase", "registers/quorum_register", "fencing/fenced_leader"]
+)
+def test_a_second_search_lowers_nothing_and_finds_the_same(name: str, lowerings: list[str]) -> None:
+    """With histories, refinement and violated liveness, whose code has addresses."""
+    for check in (each for each in api.load(name) if each != "larger"):
+        first = api.check(api.load(name)[check], threads=1)
+        lowerings.clear()
+        second = api.check(api.load(name)[check], threads=1)
+        assert not lowerings and first.as_expected
+        assert not list(differences(second, first))

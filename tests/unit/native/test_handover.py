@@ -1,0 +1,163 @@
+"""A compiler that is handed over finishes for the next run, within limits and without streams."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from types import SimpleNamespace
+
+import psutil
+import pytest
+
+from modelcheck import api, cache
+from modelcheck.model.limits import Limits
+from modelcheck.native import budget, handover
+from modelcheck.native.budget import Budget
+from modelcheck.native.search import searcher
+from modelcheck.native.search.prepare import prepare
+
+pytestmark = pytest.mark.skipif(os.name == "nt", reason="there is no handover on Windows")
+
+TEXT = """\
+protocol P
+state
+  s
+    x: 0..9 = 0
+action a
+  s.x := (s.x + 1) mod 9
+check c
+  expect holds
+"""
+
+# The compiler is a script that waits at a gate, so it is certain to outlast its parent.
+COMPILER = """\
+#!/bin/sh
+echo $$ > {0}/started
+read line < {0}/gate
+exec {1} "$@"
+"""
+SEARCH = f"""
+import math, sys
+from modelcheck import api
+from modelcheck.native.search.prepare import prepare
+from modelcheck.native.search.tier_up import TierUp
+model = api.load_source(api.decode("p.model", {TEXT!r}.encode()))["c"].model
+sys.executable = sys.argv[1] + "/compiler"
+tier_up = TierUp(prepare(model).program, 1 << 30)
+tier_up.is_ready(math.inf)
+with open(sys.argv[1] + "/started") as started:
+    print(started.read())
+tier_up.close(keep=sys.argv[2] == "True")
+"""
+
+
+@pytest.fixture(autouse=True)
+def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    found = cache.user_folder()
+    assert found is not None
+    return found
+
+
+def _has_ended(pid: int) -> bool:
+    try:
+        return psutil.Process(pid).status() == psutil.STATUS_ZOMBIE
+    except psutil.NoSuchProcess:
+        return True
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("keep", "setting"), [(True, "on"), (False, "on"), (True, "off")])
+def test_the_next_search_starts_with_optimised_code(
+    keep: bool, setting: str, tmp_path: Path
+) -> None:
+    (tmp_path / "compiler").write_text(COMPILER.format(tmp_path, sys.executable), "utf-8")
+    (tmp_path / "compiler").chmod(0o755)
+    for name in ("started", "gate"):
+        os.mkfifo(tmp_path / name)
+    # This returns only when nobody has the pipes of the command open any more.
+    done = subprocess.run(
+        [sys.executable, "-c", SEARCH, str(tmp_path), str(keep)],
+        env=os.environ | {"MODELCHECK_BACKGROUND_COMPILE": setting, "PYTHONWARNINGS": "error"},
+        capture_output=True,
+        timeout=300,
+        check=True,
+    )
+    pid, is_kept = int(done.stdout), keep and setting == "on"
+    try:
+        assert _has_ended(pid) != is_kept and not done.stderr
+        if is_kept:
+            (tmp_path / "gate").write_text("go\n", "utf-8")
+            while not _has_ended(pid):
+                time.sleep(0.05)  # it is not our child, so there is nothing to block on
+    finally:
+        if not _has_ended(pid):
+            os.kill(pid, 9)
+    model = api.load_source(api.decode("p.model", TEXT.encode()))["c"].model
+    assert (prepare(model).program.better is None) == is_kept
+
+
+def test_only_an_interrupted_search_cancels_its_compiler(monkeypatch: pytest.MonkeyPatch) -> None:
+    kept = list[bool]()
+    monkeypatch.setattr(searcher.TierUp, "close", lambda _, keep: kept.append(keep))
+    check = api.load_source(api.decode("p.model", TEXT.encode()))["c"]
+    api.check(check)
+    api.check(check, Limits(depth=1))
+
+    def interrupt(*_: object) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr("modelcheck.native.search.breadth_first.Search._advance", interrupt)
+    with pytest.raises(KeyboardInterrupt):
+        api.check(check)
+    assert kept == [True, True, False]
+
+
+@pytest.fixture
+def clock(monkeypatch: pytest.MonkeyPatch) -> Iterator[SimpleNamespace]:
+    """Let `supervise` run in this process, with a clock that counts its pauses as seconds."""
+    fake = SimpleNamespace(now=0, priority=None, process_time=lambda: 0, each=lambda: None)
+    fake.monotonic = lambda: fake.now
+
+    def sleep(_: float) -> None:
+        fake.now += 1
+        assert fake.now <= handover.MOST_SECONDS
+        fake.each()
+
+    fake.sleep = sleep
+    opened, real_open = set[int](), os.open
+    system = SimpleNamespace(**vars(os))
+    system.chdir = lambda _: None
+    system.setpriority = lambda *arguments: setattr(fake, "priority", arguments[-1])
+    system.open = lambda *how: (opened.add(slot := real_open(*how)), slot)[1]
+    system.close = lambda slot: (opened.remove(slot), os.close(slot))
+    monkeypatch.setattr(handover, "time", fake)
+    monkeypatch.setattr(handover, "os", system)
+    yield fake
+    for slot in opened:
+        os.close(slot)
+
+
+@pytest.mark.parametrize("limit", ["seconds", "processor", "memory", "folder"])
+def test_an_unattended_compiler_ends_at_each_limit(
+    limit: str, clock: SimpleNamespace, folder: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    growth = handover.MOST_BYTES // 4 if limit == "memory" else 0
+    monkeypatch.setattr(budget, "_resident", lambda: clock.now * growth)
+    if limit == "processor":
+        clock.process_time = lambda: clock.now
+    elif limit == "folder":
+        clock.each = lambda: shutil.rmtree(folder)
+    handover.supervise("job", Budget(memory=1 << 40))
+    ends = {"seconds": handover.MOST_SECONDS, "processor": handover.MOST_CPU_SECONDS}
+    assert (clock.now, clock.priority) == ((ends | {"memory": 5, "folder": 1})[limit], 19)
+
+
+@pytest.mark.usefixtures("clock")
+def test_two_compilers_run_unattended_and_not_for_the_same_job(folder: Path) -> None:
+    assert [handover._take_slot(folder, job) for job in "aabc"] == [True, False, True, False]
