@@ -45,6 +45,7 @@ NAMES = [
     ("SSTable", "streams/flink_incremental", "variable sstables"),
     ("memtable", "streams/flink_incremental", "variable memtable"),
     ("compaction", "streams/flink_incremental", "action compaction"),
+    ("RDD", "streams/spark_microbatch", "variable state_rdd"),
     ("AppendEntries", "consensus/raft", "variant AppendEntries"),
     ("RequestVote", "consensus/raft", "variant RequestVote"),
     ("commit index", "consensus/raft", "variable commitIndex"),
