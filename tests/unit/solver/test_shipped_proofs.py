@@ -41,6 +41,7 @@ SETTINGS = Settings(seconds=20.0, suggest=False)
 LONG = (
     "flink_barrier",
     "kafka_streams",
+    "kafka_transactions",
     "kafka_truncation",
     "lock_lease",
     "log_recovery",
