@@ -30,7 +30,7 @@ invariant NoneMissing
   done implies forall e in Event: exists r in receiver.records: r.event == e
 
 proof WithoutWitness
-  for any EVENTS, WORKERS, IDS, LUCK
+  for any EVENTS, WORKERS, IDS, NOISE
   FactStable by induction using CachesFollowRow, AckedIsInJournal, AtMostOneProduction,
       NumbersAreBounded
   ExactlyOnce.OneEffect, AnIdIsLeft by induction

@@ -11,15 +11,15 @@ FILE = "protocols/detect/ct_consensus.model"
 CHECKS: dict[str, dict[str, Value]] = {
     "correct": {},
     "four": {"processes": 4, "detector": "Perfect"},
-    "never_calm": {"detector": "NeverCalm"},
+    "never_accurate": {"detector": "NeverAccurate"},
     "nobody_is_suspected": {"complete": False, "detector": "Perfect"},
     "half_down": {"processes": 2, "detector": "Perfect"},
     "two_of_four_down": {"processes": 4, "detector": "Perfect", "crashes": 2},
     "tells_once": {"relays": False, "detector": "Perfect"},
     "half_is_enough": {"processes": 2, "majorities": False},
-    "ignores_stamps": {"heeds_stamps": False, "detector": "NeverCalm"},
+    "ignores_stamps": {"heeds_stamps": False, "detector": "NeverAccurate"},
     "fair_weather": {
-        "detector": "NeverCalm",
+        "detector": "NeverAccurate",
         "complete": False,
         "majorities": False,
         "heeds_stamps": False,

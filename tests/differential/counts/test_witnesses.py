@@ -299,7 +299,7 @@ def test_the_alternating_bit_needs_both_bits_a_fair_link_and_queues(
     [
         pytest.param("correct", None, None, marks=pytest.mark.full),
         ("four", None, None),
-        ("never_calm", None, True),
+        ("never_accurate", None, True),
         ("nobody_is_suspected", None, 1),
         ("half_down", None, 1),
         ("two_of_four_down", None, 2),

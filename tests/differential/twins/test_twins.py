@@ -30,7 +30,7 @@ TWINS = [
 ]
 LARGE = {
     "ct_consensus-correct",
-    "ct_consensus-never_calm",
+    "ct_consensus-never_accurate",
     "ct_consensus-ignores_stamps",
     "ct_consensus-two_of_four_down",
     "quorum_register_by_hand-written_back",

@@ -142,7 +142,7 @@ def test_no_text_leaves_a_recorded_picture(tab):
 
 
 def test_after_the_last_step_of_a_loop_comes_its_first(tab, written):
-    tab.goto(written("trace", "detect/ct_consensus", "never_calm").as_uri())
+    tab.goto(written("trace", "detect/ct_consensus", "never_accurate").as_uri())
     assert "fair to " in tab.text_content(".finding")
     assert "trust (fair)" in tab.text_content("#others")
     tab.keyboard.press("ArrowRight")

@@ -39,7 +39,7 @@ LARGE = frozenset(
         "paxos-correct",
         "lazy_fencing-correct",
         "ct_consensus-correct",
-        "ct_consensus-never_calm",
+        "ct_consensus-never_accurate",
         "ct_consensus-two_of_four_down",
         "quorum_register-written_back",
         "quorum_register-one_replica",
