@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 
@@ -11,7 +12,7 @@ from modelcheck import api
 from modelcheck.auditing.bench import instance, is_budget
 from modelcheck.auditing.result import Audit, Fate, Finding, LargerInstance, MutantResult, Violation
 from modelcheck.auditing.words import sizes_text, trace_command, violation_text
-from modelcheck.diagnose.accepted import acceptance_of, acceptances
+from modelcheck.diagnose.accepted import Acceptance, acceptance_of, acceptances
 from modelcheck.diagnose.hollow import hollow_warnings, idle_rule
 from modelcheck.diagnose.vacuity import file_warnings
 from modelcheck.diagnostics import Diagnostic, Label, Severity
@@ -64,7 +65,7 @@ def with_findings(
             undecided.append(result.mutant)
     may_be_unused = is_whole and not audit.stopped
     unused = (
-        _unused(each.id, each.span, has_reason=bool(each.reason))
+        _unused(each)
         for each in acceptances(audit.file.resolved.source)
         if each not in used and (may_be_unused or not each.reason)
     )
@@ -78,10 +79,13 @@ def _of_mutants(audit: Audit, idle: Collection[object], is_whole: bool) -> Itera
         results = list(on_line)
         if larger := [each for each in results if each.larger]:
             yield _too_small(audit, larger)
-        if survivors := [each for each in results if each.is_survivor and not each.larger]:
-            # A stopped audit may not have reached the other mutants of the line.
-            is_alone = not audit.stopped and all(e.is_unnoticed and not e.larger for e in results)
-            yield _survivors(survivors, is_alone=is_alone)
+        # Comments that quote code may accept only some of the survivors of a line.
+        by_comment = defaultdict[Acceptance | None, list[MutantResult]](list)
+        for each in (each for each in results if each.is_survivor and not each.larger):
+            by_comment[acceptance_of("survivor", each.mutant.span)].append(each)
+        # A stopped audit may not have reached the other mutants of the line.
+        is_alone = not audit.stopped and all(e.is_unnoticed and not e.larger for e in results)
+        yield from (_survivors(each, is_alone=is_alone) for each in by_comment.values())
         for each in results:
             rule = each.mutant.rule
             is_idle = each.fate is Fate.EQUIVALENT and not each.larger
@@ -196,13 +200,15 @@ def _declaration(audit: Audit, name: str) -> Span:
     return next(each.span or file.span for each in properties if each.name == name)
 
 
-def _unused(id: str, comment: Span, *, has_reason: bool) -> Diagnostic:
+def _unused(comment: Acceptance) -> Diagnostic:
+    has_reason = bool(comment.reason)
+    where = "here" if comment.quoted is None else f"for `{comment.quoted}`"
     return Diagnostic(
         "unused-acceptance",
-        f"there is no finding `{id}` to accept here"
+        f"there is no finding `{comment.id}` to accept {where}"
         if has_reason
         else "this comment gives no reason, so it accepts nothing",
-        Label(comment),
+        Label(comment.span),
         help=(
             "remove the comment, or correct its id"
             if has_reason

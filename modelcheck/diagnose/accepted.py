@@ -2,36 +2,46 @@
 
 Such a comment applies to its own line. If it is alone on its line, it applies to the next line of
 code, and the reason continues on the comment lines directly below it.
+
+A comment that quotes code, as in ``# audit(survivor) `n.up`: the reason``, applies instead to the
+findings about exactly that code, wherever it is in the file.
 """
 
 from __future__ import annotations
 
 import re
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.source import Source, Span
+from attrs import evolve
 
-_COMMENT = re.compile(r"(?P<code>[^#]*)(?P<comment>#\s*audit\((?P<ids>[^)]*)\):?(?P<reason>.*))")
+from modelcheck.lazy_attrs import frozen
+from modelcheck.source import Source, Span, one_line
+
+_COMMENT = re.compile(
+    r"(?P<code>[^#]*)"
+    r"(?P<comment>#\s*audit\((?P<ids>[^)]*)\)(?:(?P<quoted>(?:,?\s*`[^`]+`)+):|:?)(?P<reason>.*))"
+)
 
 
 @frozen
 class Acceptance:
-    """A comment that accepts one kind of finding on one line.
+    """A comment that accepts one kind of finding on one line, or about one piece of code.
 
     id      the id of the diagnostic that it accepts
     line    the line of code that it applies to, from 1
     reason  empty if the comment gives none; it then accepts nothing
     span    the comment
+    quoted  if not None, it applies to this code anywhere in the file, and not to `line`
     """
 
     id: str
     line: int
     reason: str
     span: Span
+    quoted: str | None = None
 
 
 def acceptances(source: Source) -> list[Acceptance]:
-    """Return the acceptances of a file in source order; a comment has one for each id it lists."""
+    """Return the acceptances of a file in source order; one for each id and quotation."""
     found: list[Acceptance] = []
     if "audit(" not in source.text:
         return found
@@ -42,14 +52,20 @@ def acceptances(source: Source) -> list[Acceptance]:
         reason = " ".join(" ".join([match["reason"], *more]).split())
         start = source.line_start(number)
         span = Span(source, start + match.start("comment"), start + match.end("comment"))
-        found += (Acceptance(id.strip(), line, reason, span) for id in match["ids"].split(","))
+        quoted = [" ".join(each.split()) for each in (match["quoted"] or "").split("`")[1::2]]
+        for id in map(str.strip, match["ids"].split(",")):
+            whole_line = Acceptance(id, line, reason, span)
+            found += [evolve(whole_line, quoted=each) for each in quoted] or [whole_line]
     return found
 
 
 def acceptance_of(id: str, at: Span) -> Acceptance | None:
-    """Return the comment that accepts the finding `id` on the line where `at` begins, or None."""
-    matching = (e for e in acceptances(at.source) if (e.id, e.line) == (id, at.line) and e.reason)
-    return next(matching, None)
+    """Return the comment that accepts the finding `id` about the code `at`, or None."""
+    valid = [each for each in acceptances(at.source) if each.id == id and each.reason]
+    code = " ".join(one_line(at).text.split())
+    quoting = (each for each in valid if each.quoted == code)
+    on_line = (each for each in valid if each.quoted is None and each.line == at.line)
+    return next(quoting, None) or next(on_line, None)
 
 
 def _next_code(source: Source, comment: int) -> tuple[int, list[str]]:

@@ -136,6 +136,24 @@ def test_a_comment_accepts_a_finding_with_its_id_on_its_line(lines, reason, unus
     assert [each.id for each in audit.warnings] == ["unused-acceptance"] * unused
 
 
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize(
+    ("quoted", "left", "unused"),
+    [
+        ("`tank.level != 1`", ["tank.level != 2"], 0),
+        ("`tank.level != 1`, `tank.level  != 2`", [], 0),
+        ("`tank.level`", ["tank.level != 1"], 1),
+    ],
+    ids=["one", "both", "only a part"],
+)
+def test_a_comment_that_quotes_code_accepts_only_changes_to_that_code(quoted, left, unused):
+    drain = "action drain\n  when tank.level != 1 and tank.level != 2\n  tank.level := 0\n"
+    audit = audited(f"{TANK}\n{drain}\n# audit(survivor) {quoted}: harmless\n", lines=[23])
+    assert [each.diagnostic.primary.span.text for each in audit.open_findings] == left
+    whole = audited(f"{TANK}\n{drain}\n# audit(survivor) {quoted}: harmless\n")
+    assert len(whole.warnings) == unused
+
+
 def test_a_comment_accepts_a_tautology():
     text = with_property("tank.level <= 3")
     comment = "## The type.\n# audit(tautology): documents the type\ninvariant Extra"
