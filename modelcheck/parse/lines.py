@@ -277,10 +277,16 @@ def _doc_comments(physical: tuple[PhysicalLine, ...]) -> tuple[dict[int, str], s
     docs: dict[int, str] = {}
     head: str | None = None
     block: list[str] = []
-    seen_code = False
+    seen_code = in_acceptance = False
     for part in physical:
         if part.comment is not None and part.comment.doc:
             block.append(part.comment.doc_text)
+            in_acceptance = False
+            continue
+        # `# audit(...)` is written directly above its line, so it must not detach a doc comment.
+        comment = part.comment.text if part.comment is not None and not part.code else ""
+        in_acceptance = bool(comment) and (in_acceptance or comment.lstrip("# ")[:6] == "audit(")
+        if in_acceptance:
             continue
         if block and part.code:
             docs[part.code[0].start] = "\n".join(block)

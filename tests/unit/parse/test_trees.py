@@ -205,5 +205,11 @@ def test_an_empty_line_a_plain_comment_or_a_row_of_signs_is_no_doc_comment() -> 
         assert tree_of(f"sort A\n{above}sort B\n").declarations[1].doc is None
 
 
+def test_an_accepted_finding_may_stand_between_a_doc_comment_and_its_declaration() -> None:
+    accepted = "# audit(survivor): a reason\n# in two lines\n"
+    file = tree_of(f"sort A\n## Yes.\n{accepted}sort B\n## No.\n# plain\nsort C\n")
+    assert [each.doc for each in file.declarations] == [None, "Yes.", None]
+
+
 def test_two_signs_after_code_are_an_ordinary_comment() -> None:
     assert tree_of("sort A ## not a doc\nsort B\n").declarations[1].doc is None
