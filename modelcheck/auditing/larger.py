@@ -18,7 +18,6 @@ from modelcheck.auditing.bench import Bench, Effort, Target, instance
 from modelcheck.auditing.fates import Examined, group_of
 from modelcheck.auditing.result import (
     AuditSettings,
-    Fate,
     LargerInstance,
     LargerViolation,
     Sizes,
@@ -46,10 +45,13 @@ def try_larger(
     The smallest instances are searched first, so those that are skipped are the largest.
     """
     bench = workers.bench
+    # That an expected failure is lost does not show the bug itself, which may need a larger check.
     waiting = [
         index
         for index, each in found.items()
-        if each.fate in (Fate.SURVIVED, Fate.EQUIVALENT) and not bench.mutants[index].environment
+        if each.has_passed
+        and (settings.thorough or not each.lost)
+        and not bench.mutants[index].environment
     ]
     work = inf if settings.thorough else _WORK * settings.states
     states = settings.states if settings.thorough else max(1, settings.states // _SHARE)
