@@ -10,9 +10,13 @@ import pytest
 from attrs import evolve
 
 import modelcheck
-from modelcheck.auditing.tolerance import Lattice, budgets_text
-from modelcheck.model.model import ExpectHolds
-from modelcheck.results.outcome import VIOLATED, Verdict
+from modelcheck.auditing.bench import Bench
+from modelcheck.auditing.result import AuditSettings, Tolerance
+from modelcheck.auditing.rewriting import separated
+from modelcheck.auditing.tolerance import Lattice, budgets_text, tolerance_of
+from modelcheck.model.model import Check, ExpectHolds
+from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from tests import corpus
 
 from .models import loaded
 
@@ -49,25 +53,42 @@ def test_the_lattice_finds_the_frontier_of_random_monotone_properties(limited):
                 assert not decide(point), seed
 
 
-def tolerance_by_brute_force(file, check: str):
-    """Return the audit's fault tolerance, after comparing it with the reference engine."""
-    # The fault tolerance is complete when the first mutant is reached.
-    audit = modelcheck.audit(file, check, max_faults=2, progress=lambda at: "mutants" in at.stage)
-    (tolerance,) = audit.tolerances
+def first_stage(file, check: str, **settings) -> Tolerance:
+    """Run only the first stage of an audit."""
+    bench = Bench(file, separated(file.resolved.module.file), [], 0, lambda: False)
+    base = modelcheck.check(file[check], unexpected_only=True, threads=1)
+    return tolerance_of(bench, base, AuditSettings(**settings))
+
+
+def by_reference_engine(check: Check) -> Outcome:
+    check = evolve(check, expectations=(ExpectHolds(),))
+    return modelcheck.check(check, engine="reference", keep_going=True)
+
+
+def compare_with_brute_force(file, found: Tolerance, search=by_reference_engine) -> None:
+    """Search every combination of budgets, and compare the verdicts that both sides have."""
 
     def numbers(budgets):
         return [float("inf") if each is None else each for each in budgets]
 
-    for budgets in product(*tolerance.levels):
-        instance = file.instance(check, faults=budgets_text(tolerance.faults, budgets))
-        instance = evolve(instance, expectations=(ExpectHolds(),))
-        outcome = modelcheck.check(instance, engine="reference", keep_going=True)
-        for each in tolerance.frontiers:
+    for budgets in product(*found.levels):
+        outcome = search(file.instance(found.check, faults=budgets_text(found.faults, budgets)))
+        for each in found.frontiers if outcome else ():
             holds = any(is_below(numbers(budgets), numbers(e)) for e in each.holds)
             fails = any(is_below(numbers(e.budgets), numbers(budgets)) for e in each.breaches)
             verdict = outcome[each.name].verdict
-            assert (holds, fails) == (verdict is Verdict.HOLDS, verdict in VIOLATED), budgets
-    return tolerance
+            if not (holds or fails):
+                assert any(is_below(numbers(e), numbers(budgets)) for e in each.undecided)
+            elif verdict is not Verdict.UNDECIDED:
+                assert (holds, fails) == (verdict is Verdict.HOLDS, verdict in VIOLATED), budgets
+
+
+def tolerance_by_brute_force(file, check: str) -> Tolerance:
+    """Return the audit's fault tolerance, after comparing it with the reference engine."""
+    found = first_stage(file, check, max_faults=2)
+    assert not any(each.undecided for each in found.frontiers)
+    compare_with_brute_force(file, found)
+    return found
 
 
 REPLICAS = """\
@@ -159,3 +180,48 @@ check small
 @pytest.mark.parametrize("seed", range(6))
 def test_the_frontier_of_a_random_model_is_that_of_brute_force(seed):
     tolerance_by_brute_force(loaded(random_model(seed)), "small")
+
+
+@pytest.mark.full
+def test_the_frontiers_of_300_random_models_are_those_of_brute_force():
+    for seed in range(300):
+        tolerance_by_brute_force(loaded(random_model(seed)), "small")
+
+
+FEW_STATES = 5000
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
+def test_the_frontier_of_a_shipped_protocol_is_that_of_brute_force(path):
+    file = modelcheck.load(path)
+    bench = Bench(file, separated(file.resolved.module.file), [], 0, lambda: False)
+
+    def search(check: Check) -> Outcome | None:
+        try:
+            return bench.verdicts(check, FEW_STATES)
+        except modelcheck.SpecError:  # a number keeps growing with these budgets
+            return None
+
+    if not any(each.fault for each in file[next(iter(file))].model.actions):
+        pytest.skip("no faults")
+    small = (name for name in list(file)[:3] if (e := search(file[name])) and e.complete)
+    if (check := next(small, None)) is None:
+        pytest.skip("none of the first checks is small")
+    found = first_stage(file, check, max_faults=1, states=FEW_STATES)
+    compare_with_brute_force(file, found, search)
+
+
+@pytest.mark.slow
+def test_two_phase_commit_blocks_with_one_crash_of_the_coordinator():
+    found = first_stage(modelcheck.load("commit/two_phase"), "never_recovers", max_faults=1)
+    (breach,) = found["Decide"].breaches
+    assert dict(zip(found.faults, breach.budgets, strict=True)) == {"crash": 1, "reboot": 0}
+    assert breach.minimal and breach.outcome["Decide"].verdict is Verdict.BLOCKS
+    assert found["Atomicity"].holds == ((None, None),)
+
+
+@pytest.mark.slow
+def test_paxos_is_safe_with_every_budget():
+    found = first_stage(modelcheck.load("consensus/paxos"), "correct")
+    assert {each.holds for each in found.frontiers} == {((None,),)}
