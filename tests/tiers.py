@@ -32,6 +32,9 @@ CHANGED_BUDGET = 60.0
 LEAST_CHANGED_COST = 0.5
 """Tests of one protocol share searches, so they may have been measured as cheaper than they are."""
 
+ROTATION_SHARE = 480.0
+"""The measured CPU seconds of one test function in the rotation; its further cases come last."""
+
 FIRST_CASE_DISCOUNT = 4
 """The cheapest case of a test function is ranked as if it cost this many times less.
 
@@ -141,6 +144,12 @@ def full_run(tests: Sequence[Test], seed: int) -> FullRun:
     chance.shuffle(files)
     regular = [test for file in files for test in file]
     rotation = sorted(_in_turns(rotation, chance), key=lambda test: not test.changed)
+    within_share = {
+        test
+        for cases in _grouped(rotation, lambda test: test.function)
+        for test in _fill(cases, ROTATION_SHARE, lambda test: test.cost)
+    }
+    rotation.sort(key=lambda test: test not in within_share)
     return FullRun(in_ci + pinned, drawing + regular, rotation)
 
 

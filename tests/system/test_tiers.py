@@ -71,6 +71,12 @@ def test_the_full_tier_has_every_test_once_and_the_seed_decides_the_rotation() -
     assert tiers.full_run(tests, seed=1) == run != tiers.full_run(tests, seed=2)
 
 
+def test_one_function_does_not_take_more_than_its_share_of_the_rotation() -> None:
+    costly = [Test(f"a[{n}]", tiers.ROTATION_SHARE / 2, large=True, changed=True) for n in range(3)]
+    run = tiers.full_run([*costly, Test("b", large=True)], seed=1)
+    assert [test.function for test in run.rotation] == ["a", "a", "b", "a"]
+
+
 def test_durations_are_read_as_they_were_written(tmp_path: Path) -> None:
     costs = {"a.py::test_a": 12.0, 'a.py::test_b[x["]::y]': 0.25, "a.py::test_b[]": 1.0}
     durations.write(costs | {"a.py::test_cheap": 0.001}, tmp_path / "durations.json")
