@@ -1,4 +1,4 @@
-"""Conventions of the shipped protocols: descriptions, stated totals, claims."""
+"""Conventions of the shipped protocols: descriptions, proofs, claims."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ import pytest
 from tests.lint import lint
 
 from .mechanisms import PROTOCOLS, Claim, claims, expected, load
-from .mutants.test_mutants import LISTED, late, mutants, survivors
 from .test_protocols import FILES, failures
 
 pytestmark = [pytest.mark.slow, pytest.mark.always_in("ci")]
@@ -18,7 +17,6 @@ def test_the_shipped_protocols_follow_the_conventions() -> None:
     provable = [file for file in FILES if file.startswith(("fencing/", "commit/", "consensus/"))]
     lint(provable, has_a_proof_for_any_size_or_says_why_not)
     lint(claims(), names_a_check_that_expects_its_verdict)
-    lint(LISTED, lists_its_mutants_correctly)
 
 
 def describes_itself_and_its_failing_checks(file: str) -> None:
@@ -38,15 +36,3 @@ def names_a_check_that_expects_its_verdict(claim: Claim) -> None:
     assert claim.check in list(load(claim.file))
     for verdict in claim.verdict.split(", "):
         assert any(each.startswith(verdict) for each in expected(claim)), verdict
-
-
-def lists_its_mutants_correctly(name: str) -> None:
-    stated = LISTED[name]
-    assert stated.keys() <= {"mutants", "noticed", "late", "survivors"}
-    assert len(mutants(name)) == stated["mutants"]
-    assert len(survivors(name)) == stated["mutants"] - stated["noticed"]
-    assert 3 * len(survivors(name)) <= len(mutants(name)), "at most a third may survive"
-    listed = survivors(name) + late(name)
-    assert set(listed) <= {mutant.name for mutant in mutants(name)}
-    assert len(set(listed)) == len(listed)
-    assert all(group["why"].strip() for group in stated["survivors"])

@@ -16,19 +16,20 @@ from attrs import evolve, frozen
 
 from benchmarks.proofs import FILES, main, without_lemmas
 from modelcheck import api
+from modelcheck.auditing.mutants import Mutation, mutants_of
+from modelcheck.auditing.rewriting import separated
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant
 from modelcheck.model.proof import Proof
+from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
-from modelcheck.resolve.file import resolve
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.proof import ProofStatus
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Settings, ask
-from tests.protocols.mutants.mutate import mutants
 
 from .test_shipped_proofs import SAFE
 
@@ -77,7 +78,7 @@ def test_the_table_has_a_row_for_a_name(capsys: pytest.CaptureFixture[str]) -> N
 class Broken:
     """A variant, and the last step of the shortest run that breaks a goal or a lemma.
 
-    name   the file, the action, and what it lacks
+    name   the file, the line, and what it lacks
     claim  what the step breaks, in `line`; all claims hold before it
     """
 
@@ -98,9 +99,17 @@ def broken_variants(path: Path) -> Iterator[Broken]:
     source, original = api.read_source(path), api.load_file(path)
     proof = original.proofs[0]
     sizes = api._settings([s for s in original.checks[0].settings if s[0] in proof.general])
-    for mutant in mutants(parse(source)):
+    parsed = parse(source)
+    protocol = separated(parsed)
+    proofs = [each for each in parsed.declarations if isinstance(each, tree.Proof)]
+    for mutant in mutants_of(protocol, original[original.checks[0].name].model):
+        if mutant.kind not in (Mutation.CONDITION, Mutation.UPDATE):
+            continue
+        mutated = mutant.applied(protocol.file)
         try:
-            file = api.File(original.path, resolve(source, mutant.file, api._read_import))
+            file = api.load_parsed(
+                source, evolve(mutated, declarations=(*mutated.declarations, *proofs))
+            )
         except SpecError:  # the guard has bound a name
             continue
         instance = open_proof(file.resolved, proof.name, sizes)
@@ -113,7 +122,9 @@ def broken_variants(path: Path) -> Iterator[Broken]:
             assert first.trace is not None
             action, parts = first.trace.steps[-1].action.name, claims[first.name].parts
             line = 0 if first.part is None else [p is first.part for p in parts].index(True)
-            yield Broken(f"{path.stem}: {mutant.name}", file, action, first.name, line)
+            yield Broken(
+                f"{path.stem}:{mutant.line} {mutant.description}", file, action, first.name, line
+            )
 
 
 @pytest.mark.slow
