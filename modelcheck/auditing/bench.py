@@ -10,6 +10,7 @@ from typing import TypeAlias, TypeVar
 from attrs import evolve
 
 from modelcheck import api
+from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.auditing import equivalence
 from modelcheck.auditing.mutants import Mutant, Mutation
 from modelcheck.auditing.result import Sizes, Violation
@@ -72,6 +73,7 @@ class Target:
     actions    the names of the actions that are enabled in some state
     has_liveness  whether a claim can depend on fairness
     sizes      how it differs from the check
+    has_unread_ghosts  whether the counts leave out ghost variables that nothing reads
     """
 
     check: str
@@ -84,6 +86,7 @@ class Target:
     actions: frozenset[str] = frozenset()
     has_liveness: bool = True
     sizes: Sizes = ()
+    has_unread_ghosts: bool = False
 
     @classmethod
     def of(cls, outcome: Outcome) -> Target:
@@ -101,6 +104,7 @@ class Target:
             stats.generated,
             frozenset(name for name, count in stats.enabled if count),
             any(each.kind in ("liveness", "refines") for each in required),
+            has_unread_ghosts=bool(unread_ghosts(outcome.check.model).positions),
         )
 
 

@@ -180,7 +180,8 @@ def _is_equivalent(
         return False
     compared = []
     for target in (each for each in targets if each.claims):
-        counts = trials[target.check].counts
+        # Another mutant that shares the code may have forced the search to store an unread ghost.
+        counts = None if target.has_unread_ghosts else trials[target.check].counts
         if mutant.adds_steps and counts == (target.states, target.generated):
             continue  # it has all steps of the protocol, and no more
         # A fault that changes no variable still adds states, because it is counted.

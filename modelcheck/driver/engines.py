@@ -8,7 +8,9 @@ from contextlib import suppress
 
 from attrs import evolve
 
+from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.driver.capacities import with_enough_capacity
+from modelcheck.driver.ghosts import without_storing
 from modelcheck.driver.remembered_capacities import Raised, RememberedCapacities
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.model import Check, Model
@@ -67,9 +69,16 @@ def search(
 
         return native(sized, options, on_progress, engine_deadline())
 
-    def look_up(
+    def reduced(
         sized: Check, options: SearchOptions = options, on_progress: Progress | None = on_progress
     ) -> Outcome:
+        if options.shared is None:
+            ghosts = unread_ghosts(sized.model)
+        else:  # shared code is found by the identity of the actions
+            ghosts = options.shared.compiled(sized.model, "ghosts", unread_ghosts)
+        return without_storing(ghosts, sized, lambda each: look_up(each, options, on_progress))
+
+    def look_up(sized: Check, options: SearchOptions, on_progress: Progress | None) -> Outcome:
         searched.append(sized.model)
         if options.cache is None:
             return by_engine(sized, options, on_progress)
@@ -86,12 +95,12 @@ def search(
         counts = (
             None if on_progress is None else lambda so_far: on_progress(evolve(so_far, violated=()))
         )
-        return look_up(sized, evolve(options, limits=limits, keep_going=True, until=()), counts)
+        return reduced(sized, evolve(options, limits=limits, keep_going=True, until=()), counts)
 
     try:
         # The engines stop by themselves. This covers what is evaluated before and between them.
         with stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
-            outcome = with_enough_capacity(check, look_up, probe, capacities.recall, remember)
+            outcome = with_enough_capacity(check, reduced, probe, capacities.recall, remember)
     except OutOfTime:
         return broken_off(
             check, NOTHING if on_progress is None else on_progress.last, deadline.reason

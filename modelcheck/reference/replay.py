@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.model.model import Action, Model
 from modelcheck.model.values import State
 from modelcheck.reference.semantics import Instance, Semantics
@@ -30,7 +31,7 @@ def replay(model: Model, trace: Trace) -> str | None:
         complaint = _replay_step(semantics, trace.states[number], step, after)
         if complaint is not None:
             return f"step {number + 1}, `{step.action.name}`, {complaint}"
-    return _replay_loop(trace)
+    return _replay_loop(model, trace)
 
 
 def retraced(model: Model, trace: Trace) -> Trace:
@@ -87,11 +88,14 @@ def _is_same(action: Action, other: Action) -> bool:
     return action.name == other.name
 
 
-def _replay_loop(trace: Trace) -> str | None:
+def _replay_loop(model: Model, trace: Trace) -> str | None:
     if trace.loop is None:
         return None
     if not 0 <= trace.loop < len(trace.states):
         return "the loop returns to no state of the trace"
-    if trace.states[trace.loop] != trace.states[-1]:
+    pairs = enumerate(zip(trace.states[trace.loop], trace.states[-1], strict=True))
+    different = {position for position, (began, ended) in pairs if began != ended}
+    # The steps of the loop can be repeated whatever the unread ghosts hold.
+    if different and not different <= unread_ghosts(model).positions:
         return "the loop does not return to the state it began in"
     return None

@@ -40,7 +40,7 @@ class Trace:
 
     loop    index of the state to which the run returns after the last one (a lasso: the last
             state equals `states[loop]`, or only stutters if `loop` is the last index); None for
-            a finite trace
+            a finite trace. The two states may differ in ghosts that no property reads
     mapped  for a refinement, each state as the abstract protocol sees it, else ()
 
     A step that leaves a type or writes a place twice is not taken: the trace of such an error

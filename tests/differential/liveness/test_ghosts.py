@@ -38,7 +38,10 @@ GHOST_TYPE = Range(0, 2)
 
 
 def with_ghost(model: Model, chance: random.Random) -> Model:
-    """The model with one more ghost, which most actions and faults update without any error."""
+    """The model with one more ghost, which most actions and faults update without any error.
+
+    Mostly `init` reads the ghost, so that the search stores it.
+    """
     owner = Owner("added", "single")
     ghost = Variable("ghost", owner, GHOST_TYPE, len(model.variables), ghost=True)
     actions = []
@@ -52,6 +55,7 @@ def with_ghost(model: Model, chance: random.Random) -> Model:
         owners=(*model.owners, owner),
         variables=(*model.variables, ghost),
         initial=(*model.initial, Initial(lit(0))),
+        init=(*model.init, eq(read(ghost), 0)) if chance.random() < 0.75 else model.init,
         actions=tuple(actions),
     )
 
