@@ -45,7 +45,7 @@ def _millwheel() -> Row:
             "storage.saved.total": "backing_store.total",
             "storage.productions": rows("backing_store.productions"),
             SINK_ROWS: rows("receiver.records"),
-            "size(sink.rows)": "size(receiver.records)",
+            "size(sink.rows)": "size(receiver.records) + size(receiver.duplicates)",
         },
     )
 

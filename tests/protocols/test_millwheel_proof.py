@@ -32,7 +32,7 @@ invariant NoneMissing
 proof WithoutWitness
   for any EVENTS, WORKERS, IDS, NOISE
   FactStable by induction using CachesFollowRow, AckedIsInJournal, AtMostOneProduction,
-      NumbersAreBounded
+      NumbersAreBounded, CachedProductionsAreCheckpointed, IdsAreUnique
   ExactlyOnce.OneEffect, AnIdIsLeft by induction
   NothingIsDropped by induction
   NoneMissing by induction
