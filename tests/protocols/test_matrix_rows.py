@@ -48,7 +48,7 @@ BROKEN: list[tuple[Pair, str]] = [
     ((MILLWHEEL, "weak", "millwheel_random"), "deliver_weak"),
     ((MILLWHEEL, "state_late", "millwheel_random"), "commit"),
     ((MILLWHEEL, "unfenced", "millwheel_random"), "commit"),
-    ((KAFKA_STREAMS, "reads_uncommitted", "kafka_streams_transactional"), "process"),
+    ((KAFKA_STREAMS, "reads_uncommitted", "kafka_streams_transactional"), "produce"),
     ((KAFKA_STREAMS, "keeps_the_table", "kafka_streams_transactional"), "start"),
     ((KAFKA_STREAMS, "old_instance", "kafka_streams_random_transactional"), "commit_transaction"),
     ((SPARK, "commits_first", "spark"), "commit_batch"),
