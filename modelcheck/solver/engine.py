@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import closing
 from itertools import chain, islice
 
@@ -36,6 +36,7 @@ from modelcheck.solver.queries import (
     ask,
     ask_all,
     ask_briefly,
+    ask_cheaply,
     build_query,
 )
 
@@ -146,7 +147,7 @@ def prove_by_induction(
         return None
 
     try:
-        for query, answer in ask_all(induction.consequence_queries(), quick):
+        for query, answer in _consequences(induction, quick):
             if answer.status == "unsat":
                 keep(query, answer)
         done |= {(each.name, each.line) for each in results}
@@ -169,6 +170,20 @@ def prove_by_induction(
     return InductionResult(
         argument, tuple(results), None, unknown or next(reasons, None), None, suspects
     )
+
+
+def _consequences(induction: Induction, settings: Settings) -> Iterator[tuple[Query, Answer]]:
+    """Ask whether each line of the goals and lemmas follows from the invariants proved earlier.
+
+    A lemma after `using` seldom does, and the solver can seldom show that it does not. Trying every
+    strategy would cost seconds for each of its lines, so it gets only two short attempts.
+    Giving up early is sound: a line that is not derived here must be proved by the induction.
+    """
+    lemmas = [each for each in induction.invariants if each in induction.argument.lemmas]
+    goals = [each for each in induction.invariants if each not in lemmas]
+    yield from ask_all(induction.consequence_queries(goals), settings)
+    for query in induction.consequence_queries(lemmas):
+        yield query, ask_cheaply(query, settings)
 
 
 def prove_initial_values(

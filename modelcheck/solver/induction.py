@@ -149,15 +149,15 @@ class Induction:
             case _:
                 raise ValueError(f"an induction has no counterexample about {about}")
 
-    def consequence_queries(self) -> Iterator[Query]:
-        """Yield queries that try to derive each line directly from the proved invariants.
+    def consequence_queries(self, invariants: Sequence[Invariant]) -> Iterator[Query]:
+        """Yield queries that try to derive each line of `invariants` from the proved invariants.
 
         A line that follows from them needs no induction.
         """
-        if self.known and self.invariants:
+        if self.known and invariants:
             system, state, assertions = self.start()
             assertions += [system.holds(known.parts, state, assumed=True) for known in self.known]
-            yield from self._queries_of_state(Consequence(), system, state, assertions)
+            yield from self._queries_of_state(Consequence(), system, state, assertions, invariants)
 
     def derivation_queries(self, name: str, derived: Container[str]) -> Iterator[Query]:
         """Yield queries that derive the invariant `name` from the other goals and lemmas.

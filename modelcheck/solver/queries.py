@@ -23,7 +23,7 @@ from attrs import evolve, field
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import stopping_when
-from modelcheck.results.query_subject import Subject
+from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
 from modelcheck.solver.formulas.finite_sets import is_costly
@@ -136,6 +136,11 @@ class _Strategy(NamedTuple):
     bare     whether all background facts, such as those about sizes and sums, are left out. With
              them, Z3 finds no candidate model, and so misses a witness that no pattern matches
     at_most  an absolute time limit in seconds
+    simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
+             up the whole `rlimit` on the guard of a large action before the search begins. The
+             assertions are the same, so both "unsat" and "sat" mean what they do otherwise
+    long     whether the attempt takes about a second when it fails. It is not spent on a
+             `Consequence`, which is only a shortcut and often false
     """
 
     share: float
@@ -144,6 +149,8 @@ class _Strategy(NamedTuple):
     costly: bool = False
     bare: bool = False
     at_most: float | None = None
+    simple: bool = False
+    long: bool = False
 
 
 _MATCHING = {"auto_config": False, "mbqi": False}
@@ -167,12 +174,16 @@ _DEPTHS = (
 
 # Strategies that answer quickly or never are bounded by Z3's deterministic work limit, `rlimit`.
 _STRATEGIES = (
-    *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in ({}, *_DEPTHS)),
+    _Strategy(0.1, {"rlimit": 100_000}),
+    _Strategy(0.2, _shallow(5.0, 20.0, rlimit=200_000), simple=True),
+    *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in _DEPTHS),
     _Strategy(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
     _Strategy(0.1, {"rlimit": 300_000}, bare=True),
     _Strategy(0.2, {}, order=True, at_most=0.3),
     *(_Strategy(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
     _Strategy(0.2, {}, order=True),
+    _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
+    _Strategy(1.0, _shallow(3.0, 8.0, rlimit=2_500_000), long=True),
     _Strategy(0.05, _shallow(2.0, 2.0, mbqi=True)),
     _Strategy(0.15, {"random_seed": 17}, costly=True),
     _Strategy(0.15, {"random_seed": 17}, order=True, costly=True),
@@ -246,12 +257,19 @@ def ask(query: Query, settings: Settings, dropped: Event | None = None) -> Answe
 
     The answer is "unknown" when the time is up, or soon after `dropped` is set.
     """
-    return _ask(query, settings, _STRATEGIES, dropped)
+    is_shortcut = isinstance(query.about, Consequence)
+    strategies = [each for each in _STRATEGIES if not (each.long and is_shortcut)]
+    return _ask(query, settings, strategies, dropped)
 
 
 def ask_briefly(query: Query, settings: Settings) -> Answer:
     """Try to solve a query in one short attempt, bounded by Z3's resource limit."""
     return _ask(query, settings, _STRATEGIES[:1], None)
+
+
+def ask_cheaply(query: Query, settings: Settings) -> Answer:
+    """Try to solve a query in two short attempts, with and without Z3's preprocessing."""
+    return _ask(query, settings, _STRATEGIES[:2], None)
 
 
 def _ask(
@@ -278,7 +296,7 @@ def _ask(
             if len(kept) == len(copies):
                 continue
         rewritten = ordered(kept) if strategy.order else None
-        solver = z3.Solver(ctx=context)
+        solver = (z3.SimpleSolver if strategy.simple else z3.Solver)(ctx=context)
         share = None if settings.seconds is None else strategy.share * settings.seconds
         limit = min((each for each in (share, strategy.at_most) if each is not None), default=None)
         set_timeout(solver, settings.deadline.remaining(limit))

@@ -18,6 +18,7 @@ from .protocols import PROOF, Drawn
 _STRATEGIES = (
     queries._Strategy(1.0, {"rlimit": 20_000}, costly=True),
     queries._Strategy(1.0, {"rlimit": 20_000}, order=True),
+    queries._Strategy(1.0, queries._shallow(5.0, 20.0, rlimit=20_000), simple=True),
 )
 """Limited by the solver's count of its work, so that the load of the machine does not matter."""
 

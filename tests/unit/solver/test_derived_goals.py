@@ -68,3 +68,39 @@ def test_every_line_of_the_goal_must_follow(monkeypatch: pytest.MonkeyPatch) -> 
 def test_two_false_invariants_do_not_prove_each_other(monkeypatch: pytest.MonkeyPatch) -> None:
     text = FILE.format(goal="v.x <= 1000000", first="v.x < 1000001", using="First, Second")
     assert line(monkeypatch, text, "Goal", "First").status is ProofStatus.UNKNOWN
+
+
+def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    ask = queries._ask
+    limited: dict[str, bool] = {}
+
+    def recording(query: Query, settings: Settings, strategies: Any, dropped: Any) -> Answer:
+        if query.about == Consequence():
+            limited[query.name] = all("rlimit" in each.options for each in strategies)
+        return ask(query, settings, strategies, dropped)
+
+    monkeypatch.setattr(queries, "_ask", recording)
+    text = FILE.format(goal="v.x <= max(N, 0)", first="v.x > -2", using="First")
+    text = text.replace("  Goal by", "  Second by induction\n  Goal by")
+    (result,) = opened(text).prove(None, Settings(suggest=False, self_check=False))
+    assert result.status is ProofStatus.PROVED
+    assert limited == {"Goal": False, "First": True}
+    of_lemma = [each.about for each in result.goal_results[1].queries if each.name == "First"]
+    assert of_lemma == [Consequence()]
+
+
+@pytest.mark.parametrize("kind", ["simple", "long"])
+@pytest.mark.parametrize(("lemma", "is_true"), [("v.x >= 0", True), ("v.x <= 1000000", False)])
+def test_a_lemma_that_does_not_follow_must_be_inductive(
+    monkeypatch: pytest.MonkeyPatch, kind: str, lemma: str, is_true: bool
+) -> None:
+    """The goal follows from the earlier line. The false lemma holds in every small instance."""
+    strategies = [each for each in queries._STRATEGIES if getattr(each, kind)]
+    monkeypatch.setattr(queries, "_STRATEGIES", strategies)
+    text = FILE.format(goal="v.x > -1", first=lemma, using="First")
+    text = text.replace("  Goal by", "  Second by induction\n  Goal by")
+    (result,) = opened(text).prove(None, Settings(suggest=False, self_check=False))
+    assert result.goal_results[0].status is ProofStatus.PROVED
+    assert (result.status is ProofStatus.PROVED) == is_true

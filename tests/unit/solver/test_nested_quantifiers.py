@@ -37,7 +37,8 @@ def consequence(line: str, goal: str) -> Query:
     proof = open_proof(opened(text).resolved, "Any")
     first, second = proof.arguments
     known = Induction(proof, first).invariants
-    (query,) = Induction(proof, second, known).consequence_queries()
+    induction = Induction(proof, second, known)
+    (query,) = induction.consequence_queries(induction.invariants)
     return query
 
 
