@@ -18,11 +18,12 @@ PAGE = ROOT / "docs" / "generated" / "systems.md"
 INTRODUCTION = """\
 # What is checked and what is proved
 
-This page lists two guarantees of the systems that the shipped protocols model: one leader for each
-epoch, and exactly-once effects at a sink. *Checked* means that the search was exhaustive for these
-sizes, within the fault budgets and limits of the check. *Proved* means that the property holds for
-any value of the listed sizes. Both are statements about the model, whose header says what it leaves
-out. See [what a verdict means](../explanation/guarantees.md).
+This page lists three guarantees of the systems that the shipped protocols model: one leader for
+each epoch, the safety of a replicated log, and exactly-once effects at a sink. *Checked* means that
+the search was exhaustive for these sizes, within the fault budgets and limits of the check.
+*Proved* means that the property holds for any value of the listed sizes. Both are statements about
+the model, whose header says what it leaves out.
+See [what a verdict means](../explanation/guarantees.md).
 
 `python -m tests.protocols.systems` generates this page from the model files. The test suite runs
 their checks and proofs.
@@ -36,6 +37,10 @@ SECTIONS = {
         ("Raft", "consensus/raft", ("OnePerTerm",)),
         ("Zab", "consensus/zab", ("OnePerEpoch",)),
         ("Kafka's producer epochs", "streams/kafka_transactions", ("OneInstancePerEpoch",)),
+    ],
+    "Committed entries are never lost or changed": [
+        ("Raft", "consensus/raft", ("LogMatching", "LeaderComplete", "Applied.OnePrefix")),
+        ("Zab", "consensus/zab", ("NoCommittedLoss", "Same.OnePrefix")),
     ],
     "Exactly-once effects": [
         ("MillWheel", "streams/millwheel", EXACTLY_ONCE),

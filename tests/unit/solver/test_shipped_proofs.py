@@ -27,6 +27,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.proof import Counterexample, ProofResult, ProofStatus, Reach
+from modelcheck.solver import engine
 from modelcheck.solver.queries import Settings
 from tests import corpus, declared
 
@@ -51,12 +52,15 @@ LONG = (
     "raft_log",
     "sealed_ledgers",
     "spark_microbatch",
+    "zab",
 )
 """These proofs, or their failures, take many seconds: one broken variant of each will do."""
 SLOW = ("consumer_group", "paxos", "raft_election", "stored_results", "tas_epoch")
 """With a rule or a lemma less these take the solver long to be sure of anything."""
 MANY_VARIANTS = ("flink_2pc_db", "flink_2pc_kafka")
 """Trying all the broken variants of these takes minutes."""
+RAFT = ROOT / "protocols" / "consensus" / "raft.model"
+"""Only one line of its broken variant is tried: the later ones take minutes to give up."""
 
 
 def shown(path: Path) -> str:
@@ -157,7 +161,7 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "path",
-    [pytest.param(p, marks=marks(p, SLOW + LONG + MANY_VARIANTS)) for p in SAFE],
+    [pytest.param(p, marks=marks(p, SLOW + LONG + MANY_VARIANTS)) for p in SAFE if p != RAFT],
     ids=shown,
 )
 def test_broken_variants_are_not_proved(path: Path) -> None:
@@ -165,6 +169,18 @@ def test_broken_variants_are_not_proved(path: Path) -> None:
     broken = [each for info in file.checks for each in variants(file, info)]
     for each in broken[:1] if path.stem in LONG else broken:
         is_not_proved(file, each)
+
+
+@pytest.mark.full
+def test_raft_with_a_volatile_vote_is_not_proved() -> None:
+    resolved, without = loaded(RAFT).resolved, api._settings([("saves_vote", "without")])
+    proof = open_proof(resolved, "AnySize", without)
+    first, *_ = proof.arguments
+    assert "OnePerTerm" in first.names
+    sized = instances(resolved, "AnySize", without)
+    result = engine.prove_by_induction(proof, first, (), sized, SETTINGS)
+    assert not result.proved
+    assert result.example is not None
 
 
 def test_most_files_have_broken_variants() -> None:
