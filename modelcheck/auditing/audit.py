@@ -185,6 +185,9 @@ class _Stages:
             fates.try_to_break(self.workers, main, examined, names, work)
             unbroken = {} if self.monitor.stopped else _unbroken(names, list(examined.values()))
         larger, killed = try_larger(self.workers, targets, examined, settings)
+        killed = {
+            e: killed[e] for e in fates.confirm_too_small(self.workers, large, examined, killed)
+        }
         mutants = (
             evolve(each.result(self.bench, index), larger=killed.get(index))
             for index, each in examined.items()

@@ -119,19 +119,33 @@ def confirm_survivors(
     _search(workers, targets, found, reported)
 
 
+def confirm_too_small(
+    workers: Workers, targets: Sequence[Target], found: dict[int, Examined], killed: Collection[int]
+) -> list[int]:
+    """Search the mutants that a larger instance has killed in the targets that they have skipped.
+
+    Return those that these do not notice either. Only for them are the checks too small.
+    """
+    mutants = workers.bench.mutants
+    reported = [e for e in killed if acceptance_of("check-too-small", mutants[e].span) is None]
+    _search(workers, targets, found, reported)
+    return [e for e in killed if not any(trial.is_noticed for trial in found[e].trials.values())]
+
+
 def _search(
     workers: Workers, targets: Sequence[Target], found: dict[int, Examined], waiting: list[int]
 ) -> None:
     """Search these mutants in one target after the other, until they are noticed."""
     mutants = workers.bench.mutants
     for target in targets:
-        group = group_of(found, waiting)
+        new = [each for each in waiting if target.check not in found[each].trials]
+        group = group_of(found, new)
         tasks = [
             (each, target, group, Effort.FIRST if mutants[each].environment else Effort.PERSIST)
-            for each in waiting
+            for each in new
         ]
         trials = workers.map(f"mutants in {target.check}", Bench.trial, tasks)
-        for index, trial in zip(waiting, trials, strict=True):
+        for index, trial in zip(new, trials, strict=True):
             found[index].trials[target.check] = trial
         waiting = [each for each in waiting if not found[each].trials[target.check].is_noticed]
 

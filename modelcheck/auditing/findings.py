@@ -10,12 +10,14 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.auditing.bench import instance, is_budget
+from modelcheck.auditing.mutants import Mutant
 from modelcheck.auditing.result import Audit, Fate, Finding, LargerInstance, MutantResult, Violation
 from modelcheck.auditing.words import sizes_text, trace_command, violation_text
 from modelcheck.diagnose.accepted import Acceptance, acceptance_of, acceptances
 from modelcheck.diagnose.hollow import hollow_warnings, idle_rule
 from modelcheck.diagnose.vacuity import file_warnings
 from modelcheck.diagnostics import Diagnostic, Label, Severity
+from modelcheck.model.settings import left_out
 from modelcheck.parse import tree
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.source import Span, one_line
@@ -82,7 +84,10 @@ def _of_mutants(audit: Audit, idle: Collection[object], is_whole: bool) -> Itera
         # Comments that quote code may accept only some of the survivors of a line.
         by_comment = defaultdict[Acceptance | None, list[MutantResult]](list)
         for each in (each for each in results if each.is_survivor and not each.larger):
-            by_comment[acceptance_of("survivor", each.mutant.span)].append(each)
+            if shown := _needed_only_in_a_control(audit, each.mutant):
+                yield shown
+            else:
+                by_comment[acceptance_of("survivor", each.mutant.span)].append(each)
         # A stopped audit may not have reached the other mutants of the line.
         is_alone = not audit.stopped and all(e.is_unnoticed and not e.larger for e in results)
         yield from (_survivors(each, is_alone=is_alone) for each in by_comment.values())
@@ -97,6 +102,31 @@ def _of_mutants(audit: Audit, idle: Collection[object], is_whole: bool) -> Itera
 def _has_control(audit: Audit, rule: str) -> bool:
     """Return true if a check removes the rule; it may then matter together with other settings."""
     return any((rule, "without") in each.check.model.settings for each in audit.outcomes)
+
+
+def _needed_only_in_a_control(audit: Audit, mutant: Mutant) -> Diagnostic | None:
+    """For a named rule that has survived, the finding that it matters at the sizes of a control.
+
+    These sizes may be far beyond those of the larger instances, and cost no search.
+    """
+    rule = mutant.rule
+    if rule is None:
+        return None
+    removed = {e.check.name: set(left_out(e.check.model.settings)) for e in audit.outcomes}
+    # A control that also removes other rules than an audited check may fail because of those.
+    controls = [removed[each] | {rule} for each in audit.audited if rule not in removed[each]]
+    for outcome in (each for each in audit.outcomes if removed[each.check.name] in controls):
+        name = outcome.check.name
+        for each in outcome.results:
+            if each.verdict in VIOLATED and each.name in audit.properties:
+                return Diagnostic(
+                    "check-too-small",
+                    f"no check that must hold would notice the loss of the rule `{rule}`",
+                    Label(one_line(mutant.span)),
+                    notes=(f"without it, {violation_text(Violation.of(each, name))} in `{name}`",),
+                    help=(f"add a check like `{name}` that has `with {rule}` and `expect holds`",),
+                )
+    return None
 
 
 def _survivors(results: Sequence[MutantResult], *, is_alone: bool) -> Diagnostic:

@@ -41,6 +41,19 @@ def test_a_check_is_not_too_small_if_another_one_expects_the_failure():
     assert "check-too-small" not in dict(findings(audited(text)))
 
 
+@pytest.mark.slow
+def test_the_checks_are_too_small_if_only_a_control_needs_a_rule():
+    text = SEMAPHORE.replace("  when", "  spare: when true\n  capped: when")
+    text = text.replace("< 2", "< 1") + "\ncheck many\n  Node = 5\n  without capped\n"
+    text += "  expect AtMostTwo fails\n"
+
+    def ids(text: str) -> list[tuple[str, int]]:
+        return findings(audited(text, lines=[11], larger=0))
+
+    assert ("check-too-small", 11) in ids(text)
+    assert ids(text.replace("without capped", "without capped, spare")) == [("survivor", 11)]
+
+
 def test_a_property_that_no_mutant_violates():
     text = with_property("tank.sealed").replace("= 0\n\n", "= 0\n    sealed: bool = true\n", 1)
     assert findings(audited(text)) == [("never-broken", 19)]

@@ -130,6 +130,14 @@ def test_a_bug_that_needs_three_nodes_shows_that_two_are_too_few():
     assert (enough.verdict, fates(enough)) == ("clean", [(10, "killed")] * 2)
 
 
+@pytest.mark.slow
+def test_the_checks_are_not_too_small_if_a_large_one_notices_the_bug(monkeypatch):
+    monkeypatch.setattr(fates_module, "LARGE", 2)
+    audit = audited(f"{SEMAPHORE}\ncheck large\n  Node = 4\n  expect holds\n", lines=[10])
+    assert audit.large == ("large",)
+    assert (audit.verdict, fates(audit)) == ("clean", [(10, "killed")] * 2)
+
+
 @pytest.mark.always_in("ci")
 def test_a_mutant_whose_search_does_not_finish_is_undecided():
     text = UNCOVERED.replace("0..3", "0..1000000").replace("level <= 2", "level <= 900000")
