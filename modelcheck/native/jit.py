@@ -34,6 +34,7 @@ _INTERFACE = (
     "fair",
     "history",
     "own",
+    "own_of_main",
     "links",
     "rename_state",
     "rename_instance",

@@ -6,6 +6,9 @@
    renaming, which is a leaf of the search tree.  Otherwise each member of a cell is put first in
    turn.  The leaf that gives the least state determines the representative.
 
+   Many models with several sorts have a shortcut.  Once the other sorts have their new names, all
+   data about one sort, the main sort, belongs to single members, so sorting them is enough.
+
    No decision depends on a member's name, so renamed states have the same leaves.  A hash collision
    only leaves a cell larger: it costs time, and never changes which states are identified. */
 #include "kernel.h"
@@ -18,7 +21,16 @@ void own(const u64 *state, u64 *keys);
 void links(const u64 *state, const u8 *colours, u64 *keys);
 void rename_state(const u64 *state, u64 *out, const u8 *names);
 
-enum { KEPT_LEAVES = 128 };
+/* The members of the main sort are MAIN_FIRST .. MAIN_END - 1; there are none if the model has no
+   main sort.  `own_of_main` gives them exact keys that cover the whole state, and treats the
+   members of all other sorts as plain numbers. */
+extern const u64 MAIN_FIRST, MAIN_END;
+void own_of_main(const u64 *state, u64 *keys);
+
+enum {
+  KEPT_LEAVES = 128,
+  MOST_ORDERS = 4, /* trying more orders of the other sorts would be slower than refinement */
+};
 
 /* An ordered partition of the members.  The cell that begins at order[i] ends before
    order[ends[i]]. */
@@ -245,6 +257,87 @@ static u64 branch(struct labelling *l, struct cells *c, u64 depth) {
   return reach_leaf(l, c, depth);
 }
 
+/* --- Sorting the main sort, for each order of the other sorts --- */
+
+static INLINE bool is_main(u64 member) {
+  return member - MAIN_FIRST < MAIN_END - MAIN_FIRST;
+}
+
+/* Returns the number of ways to order the cells of the other sorts, or any number above
+   MOST_ORDERS if there are more. */
+static INLINE u64 count_orders(const struct cells *c) {
+  u64 orders = 1;
+  for (u64 first = 0; first < MEMBERS; first = c->ends[first]) {
+    if (is_main(c->order[first])) continue;
+    for (u64 factor = c->ends[first] - first; factor > 1 && orders <= MOST_ORDERS; factor--) {
+      orders *= factor;
+    }
+  }
+  return orders;
+}
+
+/* Puts each member of the other sorts into a cell of its own, in order number `choice`.  Each
+   digit of that number chooses the next member among those that are left in its cell. */
+static INLINE void choose_order(struct cells *c, u32 choice) {
+  u64 end;
+  for (u64 first = 0; first < MEMBERS; first = end) {
+    end = c->ends[first];
+    if (is_main(c->order[first])) continue;
+    for (u64 i = first; i + 1 < end; i++) {
+      u32 left = end - i;
+      u8 *chosen = c->order + i + choice % left;
+      u8 member = *chosen;
+      *chosen = c->order[i];
+      c->order[i] = member;
+      choice /= left;
+      c->ends[i] = i + 1;
+      c->ends[i + 1] = end;
+    }
+  }
+}
+
+/* Splits the cells of the main sort into classes of twins.  All other cells have one member. */
+static INLINE void sort_main(struct labelling *l, struct cells *c) {
+  u64 keys[MOST_MEMBERS];
+  u8 names[MOST_MEMBERS];
+  bool renames = false;
+  for (u64 i = 0; i < MEMBERS; i++) {
+    u8 member = c->order[i];
+    names[member] = is_main(member) ? member : l->group->order[i];
+    renames |= names[member] != member;
+  }
+  if (renames) rename_state(l->state, l->image, names);
+  own_of_main(renames ? l->image : l->state, keys);
+  split(c, keys);
+}
+
+/* Sets `l->cells` to the leaf with the least state.  Each order of the other sorts has one leaf. */
+static INLINE void try_orders(struct labelling *l, u64 orders) {
+  if (orders == 1) {
+    sort_main(l, &l->cells);
+    return;
+  }
+  const struct cells root = l->cells;
+  l->depth = 1;
+  for (u64 choice = 0; choice < orders; choice++) {
+    struct cells c = root;
+    u8 names[MOST_MEMBERS];
+    choose_order(&c, choice);
+    sort_main(l, &c);
+    name_in_order(l->group, &c, names);
+    rename_state(l->state, l->image, names);
+    if (choice == 0 || less(l->image, l->least)) {
+      copy(l->least, l->image, WORDS);
+      l->cells = c;
+      l->equal_branches[0] = 1;
+    } else {
+      l->equal_branches[0] += equal(l->image, l->least, WORDS);
+    }
+  }
+}
+
+/* --- Labelling --- */
+
 /* Sets `l->cells` to the cells of the least leaf.  Nearly every state has only one leaf, which the
    early returns find without a search. */
 static NOINLINE void label(struct labelling *l, const Group *group, const u64 *state) {
@@ -261,6 +354,13 @@ static NOINLINE void label(struct labelling *l, const Group *group, const u64 *s
   __builtin_memcpy(l->cells.ends, group->ends, MEMBERS);
   own(state, keys);
   if (split(&l->cells, keys) == MEMBERS || !LINKED) return;
+  if (MAIN_END) {
+    u64 orders = count_orders(&l->cells); /* the same for all states of an orbit */
+    if (orders <= MOST_ORDERS) {
+      try_orders(l, orders);
+      return;
+    }
+  }
   if (refine(state, &l->cells) == MEMBERS || are_all_twins(l, &l->cells)) return;
   struct cells root = l->cells;
   branch(l, &root, 0);

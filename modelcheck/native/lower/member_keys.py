@@ -2,6 +2,7 @@
 
 `own` is exact: if two members have equal keys, exchanging them changes none of the variables that
 it covers. `links` hashes all other variables. Neither may depend on the names of members.
+`own_of_main` is like `own`, for one sort that has no links once the other sorts have been renamed.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ from functools import partial
 from typing import NamedTuple
 
 from modelcheck.analysis.members import renamed
-from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
+from modelcheck.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.ir import Function, Operand, signed
 from modelcheck.native.layout import WORD, Entry, entry_offset, is_bit_set, is_small, rank, width
@@ -39,7 +40,7 @@ from modelcheck.native.lower.renaming import (
 from modelcheck.native.lower.scope import Value
 from modelcheck.native.lower.values import each_element
 from modelcheck.native.record import words_of
-from modelcheck.native.symmetry import Symmetry
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 _MULTIPLIER = signed(0x9E3779B97F4A7C15)
 _MOST_ELEMENTS = 1024
@@ -55,34 +56,109 @@ class _Column(NamedTuple):
     bits: int
 
 
+class _Single(NamedTuple):
+    """A value at a fixed place in the state that holds at most one member."""
+
+    offset: int
+    type: Type
+
+
+class _Coverage(NamedTuple):
+    """The data that renaming some sorts can change: what exact keys cover, and the rest.
+
+    linked  the other variables, each with the key type of its group
+    """
+
+    columns: list[_Column]
+    single: list[_Single]
+    linked: list[tuple[Entry, Type | None]]
+
+    @property
+    def free_bits(self) -> int:
+        """The number of bits that are still unused in a key."""
+        return WORD - len(self.single) - sum(each.bits for each in self.columns)
+
+
 def symmetry_functions(c: Context) -> None:
     """Generate all model-specific functions that `kernel/symmetry.c` calls."""
-    columns = list[_Column]()
-    single = list[Entry]()
-    linked = list[tuple[Entry, Type | None]]()
-    for entry, key in changed_entries(c):
-        if key is None:
-            own = _columns(c.symmetry, entry.type, entry.offset)
-        else:
-            own = _entry_columns(c.symmetry, Map(key, entry.type), entry.offset, entry.stride)
-        free_bits = WORD - len(single) - sum(each.bits for each in columns)
-        if own is not None and sum(each.bits for each in own) <= free_bits:
-            columns += own
-        elif free_bits and key is None and _names_at_most_one(c.symmetry, entry.type):
-            single.append(entry)
-        else:
-            linked.append((entry, key))
-    _own_function(c, columns, single)
-    _links_function(c, linked)
+    coverage = _coverage(c, c.symmetry)
+    _own_function(c, "own", c.symmetry, coverage)
+    _links_function(c, coverage.linked)
     rename_state_function(c)
     rename_process_function(c)
-    # A history counts as a link, but is not hashed: its number depends on the members' names.
-    count = len(linked) + len(c.symmetry.in_history)
-    c.module.declare("LINKED", f"@LINKED = constant i64 {count}")
+    main = _main_sort(c) if coverage.linked else NO_SYMMETRY
+    _own_function(c, "own_of_main", main, _coverage(c, main))
+    numbers = c.symmetry.numbers(main.sorts[0]) if main else range(0)
+    constants = {
+        # A history counts as a link, but is not hashed: its number depends on the members' names.
+        "LINKED": len(coverage.linked) + len(c.symmetry.in_history),
+        "MAIN_FIRST": numbers.start,
+        "MAIN_END": numbers.stop,
+    }
+    for name, value in constants.items():
+        c.module.declare(name, f"@{name} = constant i64 {value}")
     c.module.parts.append("symmetry")
 
 
+def _main_sort(c: Context) -> Symmetry:
+    """Return the largest sort that exact keys cover if it is renamed alone; none if there is none.
+
+    In Paxos, a promise links an acceptor to a value. If values keep their names, the promise is
+    just more data of that acceptor.
+    """
+    for sort in sorted(c.symmetry.sorts, key=cardinality, reverse=True):
+        alone = Symmetry((sort,))
+        if sort not in c.symmetry.in_history and not _coverage(c, alone).linked:
+            return alone
+    return NO_SYMMETRY
+
+
 # --- exact keys: bits that belong to one member ---
+
+
+def _coverage(c: Context, symmetry: Symmetry) -> _Coverage:
+    """Find the exact keys for the sorts of `symmetry`, given that no other sort is renamed."""
+    found = _Coverage([], [], [])
+    others = list[tuple[Entry, Type | None]]()
+    for entry, key in changed_entries(c):
+        if not symmetry.changes(Map(key or BOOL, entry.type)):
+            continue
+        if key is None:
+            own = _columns(symmetry, entry.type, entry.offset)
+        else:
+            own = _entry_columns(symmetry, Map(key, entry.type), entry.offset, entry.stride)
+        if own is not None and sum(each.bits for each in own) <= found.free_bits:
+            found.columns.extend(own)
+        else:
+            others.append((entry, key))
+    for entry, key in others:
+        if key is None:
+            single = _singles(symmetry, entry.type, entry.offset)
+        else:
+            single = _entry_singles(symmetry, Map(key, entry.type), entry.offset, entry.stride)
+        if single is not None and len(single) <= found.free_bits:
+            found.single.extend(single)
+        else:
+            found.linked.append((entry, key))
+    return found
+
+
+def _singles(symmetry: Symmetry, type_: Type, offset: int) -> list[_Single] | None:
+    """Split a value into parts that hold at most one member and never move; None if impossible."""
+    if isinstance(type_, Map):
+        first, second = entry_offset(type_, 0), entry_offset(type_, 1)
+        return _entry_singles(symmetry, type_, offset + first, second - first)
+    return [_Single(offset, type_)] if _names_at_most_one(symmetry, type_) else None
+
+
+def _entry_singles(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> list[_Single] | None:
+    keys = cardinality(map_.key)
+    if keys > WORD or symmetry.changes(map_.key):
+        return None
+    inner = _singles(symmetry, map_.value, offset)
+    if inner is None or keys * len(inner) > WORD:
+        return None
+    return [x._replace(offset=x.offset + i * stride) for i in range(keys) for x in inner]
 
 
 def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | None:
@@ -126,26 +202,27 @@ def _names_at_most_one(symmetry: Symmetry, type_: Type) -> bool:
     return isinstance(type_, Sort)
 
 
-def _own_function(c: Context, columns: list[_Column], single: list[Entry]) -> None:
-    f = c.f = Function(c.module, "void @own(ptr noalias readonly %s, ptr noalias %keys)")
+def _own_function(c: Context, name: str, symmetry: Symmetry, coverage: _Coverage) -> None:
+    """Generate a function that writes the exact keys of the members of `symmetry`'s sorts."""
+    f = c.f = Function(c.module, f"void @{name}(ptr noalias readonly %s, ptr noalias %keys)")
 
     def gather(sort: Sort, member: Operand) -> None:
         key: Operand = 0
-        for _, offset, stride, bits in (each for each in columns if each.sort == sort):
+        for _, offset, stride, bits in (each for each in coverage.columns if each.sort == sort):
             code = read_bits(c, "%s", offset_of(c, offset, stride, member), bits)
             key = f.or_(f.shl(key, bits), code)
         f.store(key, _key_of(c, sort, member))
 
     def mark(bit: int, role: Operand, value: Value) -> None:
-        if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
+        if isinstance(value.type, Sort) and symmetry.changes(value.type):
             _add_to(c, _key_of(c, value.type, code_of(c, value)), signed(1 << bit))
-        elif c.symmetry.changes(value.type):
+        elif symmetry.changes(value.type):
             _each_part(c, value, partial(mark, bit))
 
-    for sort in c.symmetry.sorts:
+    for sort in symmetry.sorts:
         f.loop(0, cardinality(sort), partial(gather, sort))
-    for number, entry in enumerate(single):
-        mark(WORD - 1 - number, 0, read_value(c, "%s", entry.offset, entry.type))
+    for number, (offset, type_) in enumerate(coverage.single):
+        mark(WORD - 1 - number, 0, read_value(c, "%s", offset, type_))
     f.ret()
     c.module.add(f)
 

@@ -108,6 +108,9 @@ type Nodes = set of Node
 type Team = Team(head: Node, others: Nodes)
 type Flags = map Node to bool
 type Line = seq of Node up to 2
+type Vals = set of Val
+type Votes = map Node to Val?
+type Owners = map bool to Node?
 """
 
 
@@ -127,8 +130,13 @@ type Line = seq of Node up to 2
     ],
 )
 def test_all_values_of_a_type(type_: str) -> None:
+    compare_all_values(type_, 3, 2)
+
+
+def compare_all_values(type_: str, nodes: int, values: int) -> Check:
+    """Fail unless a variable that takes every value of the type has the orbits of brute force."""
     body = f"{TYPES}type T = {type_}\nstate\n  s\n    x: T in T\naction a\n  s.x := s.x"
-    check = check_of(body, 3)
+    check = check_of(body, nodes, values)
     kind = check.model.variables[0].type
     sorts, left, orbits = sorts_in(kind), set(values_of(kind)), 0
     while left:
@@ -138,6 +146,7 @@ def test_all_values_of_a_type(type_: str) -> None:
             names = {(sort, old): new for sort, order in pairs for old, new in enumerate(order)}
             left.discard(renamed(kind, value, names.__getitem__))
     assert counts(check, Tuning(listed=0)) == (cardinality(kind), orbits)
+    return check
 
 
 def test_a_check_may_expect_more_states_than_64_bits_count() -> None:
