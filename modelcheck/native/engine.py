@@ -234,7 +234,7 @@ class Run:
             self._decided,
             options.threads,
             self.watch.progress,
-            self._beside,
+            self.history_bytes,
             self.deadline,
             checkpoint,
         )
@@ -260,7 +260,7 @@ class Run:
         other.explored = explore(
             program,
             self._combinations(),
-            Limits(seconds=seconds, memory=max(1, self.store.budget - self.store.bytes)),
+            Limits(seconds=seconds, memory=self.store.lend()),
             decided=lambda _: False,
             threads=self.options.threads,
             progress=progress,
@@ -310,7 +310,7 @@ class Run:
 
     # --- while it runs ---
 
-    def _beside(self) -> int:
+    def history_bytes(self) -> int:
         """Return the bytes used outside the state store, which is by the history tracker."""
         history = self.model.history
         return 0 if history is None else histories_of(history).tracker.bytes

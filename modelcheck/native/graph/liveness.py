@@ -5,7 +5,8 @@ obligation is violated if the states in which it is pending contain a fair compo
 contain none, it cannot block either, because some fair run continues from every state.
 
 One sweep finds where each obligation is pending, and one walk finds the fair components among all
-those states. Only an obligation that is pending in such a component needs its own walk.
+those states. Only an obligation that is pending in such a component needs its own walk. The
+sweep keeps the edges for the walks, as far as memory allows.
 
 With symmetry reduction, claims that differ only by a renaming hold or fail together, and form a
 family. A fair component may have some claim of a family pending in every state without any single
@@ -37,6 +38,7 @@ from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.claims import (
     Predicate,
+    field_bytes,
     key_words,
     lower_claims,
 )
@@ -118,7 +120,11 @@ class FairRuns:
             model = evolve(whole, properties=(), stops=None)
             program = lower_claims(model, predicates, level, shape.symmetry, fair=True)
             strong = any(each.fairness and each.fairness.strong for each in model.actions)
-            constants = {"KEY_WORDS": key_words(model), "HAS_STRONG": strong}
+            constants = {
+                "KEY_WORDS": key_words(model),
+                "FIELD_BYTES": field_bytes(model),
+                "HAS_STRONG": strong,
+            }
             native = with_kernel("components", program.module, shape, level, **constants)
             return Predicates(native, program, places_of(program, threads))
 
@@ -229,13 +235,16 @@ class Obligations:
         nowhere = self._bitmap(0)
         obligations = [self._obligation(claim, nowhere) for claim in self.claims]
         dirty = self._bitmap(self._pending_any(self.claims))
-        places = [stepping_place(self._finder.program) for _ in runs.code.places]
+        edges = self._finder.edges
+        places = [stepping_place(runs.code.program, edges) for _ in runs.code.places]
         for c in (place.c for place in places):
             c.allocate("obligations", len(obligations))[:] = [each.address for each in obligations]
             c.allocate("pending", len(obligations))
             c.obligation_count = len(obligations)
             c.dirty = dirty.address
             c.roots = roots.address
+        counts = self.run.explored.counts
+        edges.open(-(-counts.generated // max(1, counts.distinct)), self.run.history_bytes())
         with closing(Passes(self.run.store, places, runs.monitor)) as passes:
             while dirty:
                 passes.go(runs.code.native, "sweep", self.run.store.used())
@@ -243,6 +252,7 @@ class Obligations:
                 for place in places:
                     stack = place.c.allocate("unvisited", _STACK_WORDS)
                     place.c.unvisited_capacity = 2 * len(stack)
+        edges.trim()
         return roots
 
     def _obligation(self, claim: BoundObligation, nowhere: Bitmap) -> Struct:

@@ -65,7 +65,7 @@ def shortest_pending(
     if premise is None:
         pending_bit = 1 << lowered.layout.entries[-1].offset
         initial = evolve(initial, base=initial.base | pending_bit)
-    limits = Limits(seconds=monitor.deadline.remaining(), memory=max(1, store.budget - store.bytes))
+    limits = Limits(seconds=monitor.deadline.remaining(), memory=store.lend())
     explored = explore(
         program,
         initial,

@@ -1,7 +1,9 @@
 /* Fair strongly connected components: the sets of states in which a fair run can stay for ever.
 
-   A depth-first search finds the components, with one number per state (Pearce 2016).  Edges are
-   not stored: a state is expanded when it is visited, and again if its component has other states.
+   A depth-first search finds the components, with one number per state (Pearce 2016).  A state is
+   expanded when it is visited, and again if its component has other states.  The sweep before has
+   already computed the same edges, and keeps them as far as memory allows.  Expanding a state whose
+   edges are kept only reads them; for any other state, the model's code runs again.
 
    An instance is a fair action together with the arguments for which fairness is required.
    Following Emerson and Lei 1987, a component is unfair if a weakly fair instance is always enabled
@@ -19,6 +21,15 @@
 extern const u64 KEY_WORDS;  /* the size of the longest key: the arguments of an instance */
 extern const u64 HAS_STRONG; /* true if any action is strongly fair */
 
+/* A label names the instance that takes a step.  Its first word is 2 * (action + 1), plus 1 for
+   strong fairness, or 0 if the step has no instance.  The key follows, padded with zeros. */
+#define LABEL_WORDS (1 + KEY_WORDS)
+
+/* A kept edge has the successor's index, the renaming to its representative, and the lowest
+   FIELD_BYTES bytes of each word of its label. */
+extern const u64 FIELD_BYTES;
+#define EDGE_BYTES (sizeof(u32) + MEMBERS + LABEL_WORDS * FIELD_BYTES)
+
 /* Defined by the model: renames the key of an instance in place, and returns its size in words. */
 u64 rename_instance(u64 action, u64 *key, const u8 *names);
 
@@ -27,6 +38,7 @@ enum {
   SWEEP, /* to propagate its pending obligations */
   VISIT, /* to push its successors onto the stack `unvisited` */
   SEEK,  /* to find one unvisited successor, because that stack was full */
+  KEEP,  /* to keep its edges */
   CHECK, /* to find the instances that its component enables and takes */
   SIFT,  /* to see whether it enables a starved strongly fair instance */
 };
@@ -41,6 +53,22 @@ struct frame {
   u32 loops : 1;      /* a step leads to another state with the same representative */
 };
 
+/* An entry of the cache of recent successors has the state's index plus 1, or 0 if that is not
+   known.  The state follows as the model produced it, then the renaming to its stored form. */
+#define RECENT_WORDS (1 + WORDS + (MEMBERS + 7) / 8)
+
+/* A successor that must be looked up in the store. */
+struct miss {
+  void *index; /* the u32 that receives its index */
+  u64 hash;    /* of its stored form */
+  u64 *entry;  /* its entry in the cache */
+};
+
+enum {
+  MISS_WORDS = 3,     /* the size of a `struct miss` */
+  KEPT_TOGETHER = 32, /* the number of consecutive states whose edges are kept in one go */
+};
+
 /* One line of a temporal property, for one choice of values for its quantified names. */
 typedef struct {
   u64 *pending; /* the states in which the goal is still to be reached */
@@ -49,6 +77,16 @@ typedef struct {
   u64 *members;
   u64 *renamed; /* the number of the renamed obligation, indexed by the new names as digits */
 } Obligation;
+
+/* The edges that `sweep` keeps, shared by all threads.  A state's list is a u32 with the number of
+   its edges, followed by the edges.  Between two calls, Python may discard all lists. */
+typedef struct {
+  u32 *lists; /* for each state, 1 plus the position of its list in `pool`, or 0; may be null */
+  u32 *pool;
+  u64 size;  /* of the pool, in u32 */
+  u64 chunk; /* how much of the pool a thread reserves at once */
+  u64 used;  /* how much the threads have asked for, which may exceed `size` */
+} Edges;
 
 /* The state of the search for fair components, or of one thread of `sweep`. */
 typedef struct {
@@ -82,12 +120,25 @@ typedef struct {
   u64 *buffer, *out, *counts;
   u8 *hits;
   u64 index;
-  u64 waiting;   /* the number of successors in `out` that wait to be looked up */
-  u64 sees_fair; /* true if the state enables some instance */
-  u8 *names;     /* for each waiting successor, the renaming to its representative */
-  i64 instance;  /* the instance that produces the next successor, or -1 */
-  i64 *takers;   /* the instance that produced each waiting successor, or -1 */
-  i64 child;     /* an unvisited successor that is not on the stack `unvisited`, or -1 */
+  u64 waiting;     /* the number of successors that wait to be followed */
+  u64 sees_fair;   /* true if the state enables some instance */
+  u8 *names;       /* for each waiting successor, the renaming to its representative */
+  i64 instance;    /* the instance that produces the next successor, or -1 */
+  i64 *takers;     /* the instance that produced each waiting successor, or -1 */
+  i64 child;       /* an unvisited successor that is not on the stack `unvisited`, or -1 */
+  u32 *found;      /* the index of each waiting successor, once it is known */
+  u64 *step_label; /* the label of the next step */
+
+  /* A cache of recent successors, and those in `out`, which were not in it. */
+  u64 *recent;
+  u64 recent_count;
+  struct miss *misses;
+  u64 miss_count;
+
+  /* The kept edges.  The thread's chunk of the pool is free from `free` to `chunk_end`. */
+  Edges *edges;
+  u64 free, chunk_end;
+  u8 *next_edge; /* where the current state's list continues, or null if it was given up */
 
   /* The component on top of `stack`. */
   u64 size;
@@ -184,15 +235,29 @@ static NOINLINE i64 renamed_number(Components *c, u64 action, u64 strong, const 
   return number_of(c, action, strong, renamed, renamed_words);
 }
 
+/* Records that the current state enables the instance with this label.  Returns its number, as
+   `number_of` does. */
+static NOINLINE i64 enable(Components *c, const u64 *label) {
+  u64 action = label[0] / 2 - 1;
+  u64 strong = label[0] % 2;
+  i64 instance = MEMBERS ? renamed_number(c, action, strong, label + 1, KEY_WORDS,
+                                          c->to_root + c->index * MEMBERS)
+                         : number_of(c, action, strong, label + 1, KEY_WORDS);
+  if (instance >= 0) add(c->enabled, instance);
+  return instance;
+}
+
 /* Records that an instance is enabled and produces the next successor.  The model calls this before
    `emit` if a fair action changes more than ghost variables. */
 extern INLINE void fair(Components *c, u64 action, u64 strong, const u64 *key, u64 words) {
   c->sees_fair = true;
-  if (c->phase < CHECK) return;
-  c->instance = MEMBERS
-                    ? renamed_number(c, action, strong, key, words, c->to_root + c->index * MEMBERS)
-                    : number_of(c, action, strong, key, words);
-  if (c->instance >= 0) add(c->enabled, c->instance);
+  if (c->phase < KEEP) return;
+  u64 *label = c->step_label;
+  label[0] = 2 * (action + 1) + strong;
+  for (u64 i = 0; i < KEY_WORDS; i++) {
+    label[1 + i] = i < words ? key[i] : 0;
+  }
+  if (c->phase >= CHECK) c->instance = enable(c, label);
 }
 
 /* Returns whether the set has an instance that is never taken in the component.  Only strongly fair
@@ -295,6 +360,68 @@ static void close_under_loops(Components *c) {
   }
 }
 
+/* --- Keeping edges --- */
+
+/* Returns the list of a state's edges, or null if they are not kept.  The acquire pairs with the
+   release in `keep_edges`. */
+static INLINE const u32 *list_of(const Edges *edges, u64 index) {
+  u32 position = edges->lists ? LOAD(edges->lists + index, ACQUIRE) : 0;
+  return position ? edges->pool + position - 1 : 0;
+}
+
+/* Begins a list of edges, and returns false if the pool is full.  A list must fit into one chunk,
+   so a thread leaves its chunk when that is nearly full. */
+static INLINE bool begin_list(Components *c) {
+  Edges *edges = c->edges;
+  if (c->chunk_end - c->free <= edges->chunk / 16 && LOAD(&edges->used, RELAXED) < edges->size) {
+    c->free = min(__atomic_fetch_add(&edges->used, edges->chunk, __ATOMIC_RELAXED), edges->size);
+    c->chunk_end = min(c->free + edges->chunk, edges->size);
+  }
+  if (c->free == c->chunk_end) return false;
+  c->next_edge = (u8 *)(edges->pool + c->free + 1);
+  return true;
+}
+
+/* Appends an edge with the current label to the list, and returns it.  If the edge does not fit,
+   gives up the list and returns null. */
+static INLINE u8 *append_edge(Components *c) {
+  u8 *edge = c->next_edge;
+  c->next_edge = 0;
+  if (!edge || (u64)((u8 *)(c->edges->pool + c->chunk_end) - edge) < EDGE_BYTES) return 0;
+  u8 *fields = edge + sizeof(u32) + MEMBERS;
+  for (u64 i = 0; i < LABEL_WORDS; i++) {
+    if (FIELD_BYTES < 8 && c->step_label[i] >> 8 * FIELD_BYTES) return 0;
+    __builtin_memcpy(fields + i * FIELD_BYTES, c->step_label + i, FIELD_BYTES);
+  }
+  c->step_label[0] = 0;
+  c->next_edge = edge + EDGE_BYTES;
+  return edge;
+}
+
+/* Ends the list, and returns the value for `lists` that refers to it. */
+static INLINE u32 end_list(Components *c) {
+  u64 position = c->free;
+  u32 *list = c->edges->pool + position;
+  u64 bytes = c->next_edge - (u8 *)(list + 1);
+  *list = bytes / EDGE_BYTES;
+  c->free += 1 + (bytes + sizeof(u32) - 1) / sizeof(u32);
+  ASSERT(c->free <= c->chunk_end);
+  return position + 1;
+}
+
+static INLINE u32 successor_of(const u8 *edge) {
+  u32 successor;
+  __builtin_memcpy(&successor, edge, sizeof(u32));
+  return successor;
+}
+
+/* Returns word `i` of a kept edge's label. */
+static INLINE u64 label_word(const u8 *edge, u64 i) {
+  u64 word = 0;
+  __builtin_memcpy(&word, edge + sizeof(u32) + MEMBERS + i * FIELD_BYTES, FIELD_BYTES);
+  return word;
+}
+
 /* --- Successors --- */
 
 /* Makes the pending obligations of the current state pending in a successor, unless the successor
@@ -331,6 +458,7 @@ static void lower_to(Components *c, u32 mark) {
 /* Keeps an unvisited successor for a later visit.  If the stack is full, only one such successor is
    kept, and the others are found by expanding the state again (SEEK). */
 static void remember(Components *c, u32 successor) {
+  __builtin_prefetch(list_of(c->edges, successor));
   if (c->phase == VISIT && c->unvisited_count < c->unvisited_capacity) {
     push_unvisited(c, successor);
     top(c)->unvisited++;
@@ -339,48 +467,122 @@ static void remember(Components *c, u32 successor) {
   }
 }
 
-/* Looks up the waiting successors, and handles each as the phase requires.  Returns the start of
-   the emptied buffer. */
-static NOINLINE u64 *look_up_successors(Components *c) {
-  ASSERT(c->waiting <= TOGETHER);
-  u32 found[TOGETHER];
-  for (u64 i = 0; i < c->waiting; i++) {
-    found[i] = lookup(c->store, c->out + i * WORDS);
-    ASSERT(found[i] != (u32)-1); /* the finished search has stored every successor */
-    if (c->phase == SWEEP) {
-      propagate_obligations(c, found[i], c->names + i * MEMBERS);
-    } else {
-      __builtin_prefetch(c->marks + found[i]);
-    }
+/* Handles a step of the current state as the phase requires.  It renames members by `names`, and
+   `taker` is the number of its instance, or -1. */
+static INLINE void follow(Components *c, u32 successor, const u8 *names, i64 taker) {
+  if (c->phase == SWEEP) {
+    propagate_obligations(c, successor, names);
+    return;
   }
+  u32 mark = c->marks[successor];
+  if (c->phase == CHECK) {
+    if (mark != c->label) return; /* the step leaves the component */
+    if (taker >= 0) add(c->taken, taker);
+    if (MEMBERS) follow_renaming(c, successor, names);
+  } else if (mark) {
+    if (MEMBERS && successor == c->index) top(c)->loops = true;
+    lower_to(c, mark);
+  } else if (has(c->allowed, successor)) {
+    remember(c, successor);
+  }
+}
+
+/* Looks up the successors in `out`, and writes their indices.  Returns the start of that buffer. */
+static NOINLINE u64 *look_up_misses(Components *c) {
+  ASSERT(c->miss_count <= TOGETHER);
+  for (u64 i = 0; i < c->miss_count; i++) {
+    prefetch_candidate(c->store, c->misses[i].hash);
+  }
+  /* If several misses share an entry of the cache, it has the state of the last one. */
+  for (u64 i = 0; i < c->miss_count; i++) {
+    const struct miss *miss = c->misses + i;
+    u64 *free;
+    u32 index = probe(c->store, c->out + i * WORDS, miss->hash, &free);
+    ASSERT(index != (u32)-1); /* the finished search has stored every successor */
+    __builtin_memcpy(miss->index, &index, sizeof(u32));
+    miss->entry[0] = index + 1;
+  }
+  c->miss_count = 0;
+  return c->out;
+}
+
+/* Writes the renaming of the successor at `out` to `names`, and its index to the u32 at `index`,
+   now or in `look_up_misses`.  Returns where the model builds the next successor.  Neighbouring
+   states share many successors, so the cache often saves both the renaming and the lookup. */
+static INLINE u64 *identify(Components *c, u64 *out, void *index, u8 *names) {
+  u64 *entry = c->recent + scale(hash(out, WORDS), c->recent_count) * RECENT_WORDS;
+  if (entry[0] && equal(entry + 1, out, WORDS)) {
+    __builtin_memcpy(index, &(u32){entry[0] - 1}, sizeof(u32));
+    __builtin_memcpy(names, entry + 1 + WORDS, MEMBERS);
+    return out;
+  }
+  entry[0] = 0;
+  copy(entry + 1, out, WORDS);
+  to_stored(c->store, out, c->source, c->stored, names);
+  __builtin_memcpy(entry + 1 + WORDS, names, MEMBERS);
+  u64 h = hash(out, STORED_WORDS);
+  __builtin_prefetch(home_line(c->store, h));
+  c->misses[c->miss_count] = (struct miss){index, h, entry};
+  c->miss_count++;
+  return c->miss_count < TOGETHER ? out + WORDS : look_up_misses(c);
+}
+
+/* Follows the waiting successors.  Returns the start of the emptied buffer `out`. */
+static NOINLINE u64 *follow_waiting(Components *c) {
+  ASSERT(c->waiting <= TOGETHER);
+  look_up_misses(c);
   for (u64 i = 0; i < c->waiting && c->phase != SWEEP; i++) {
-    u32 mark = c->marks[found[i]];
-    if (c->phase == CHECK) {
-      if (mark != c->label) continue; /* the step leaves the component */
-      if (c->takers[i] >= 0) add(c->taken, c->takers[i]);
-      if (MEMBERS) follow_renaming(c, found[i], c->names + i * MEMBERS);
-    } else if (mark) {
-      if (MEMBERS && found[i] == c->index) top(c)->loops = true;
-      lower_to(c, mark);
-    } else if (has(c->allowed, found[i])) {
-      remember(c, found[i]);
-    }
+    __builtin_prefetch(c->marks + c->found[i]);
+  }
+  for (u64 i = 0; i < c->waiting; i++) {
+    follow(c, c->found[i], c->names + i * MEMBERS, c->takers[i]);
   }
   c->waiting = 0;
   return c->out;
 }
 
-/* Queues the successor at `out` for lookup, and returns where the model builds the next one. */
+/* Keeps or queues the step to the successor at `out`.  Returns where the model builds the next. */
 u64 *emit(Components *c, u64 *out) {
   if (c->phase == SIFT || equal(out, c->source, WORDS)) return out;
-  to_stored(c->store, out, c->source, c->stored, c->names + c->waiting * MEMBERS);
-  __builtin_prefetch(home_line(c->store, hash(out, STORED_WORDS)));
-  i64 instance = c->instance;
-  i64 *taker = c->takers + c->waiting;
-  c->waiting++;
-  *taker = instance;
+  if (c->phase == KEEP) {
+    u8 *edge = append_edge(c);
+    return edge ? identify(c, out, edge, edge + sizeof(u32)) : out;
+  }
+  u64 position = c->waiting;
+  c->waiting = position + 1;
+  c->takers[position] = c->instance;
   c->instance = -1;
-  return c->waiting < TOGETHER ? out + WORDS : look_up_successors(c);
+  out = identify(c, out, c->found + position, c->names + position * MEMBERS);
+  return c->waiting < TOGETHER ? out : follow_waiting(c);
+}
+
+/* Runs the model's steps from the state with this index. */
+static NOINLINE void compute_steps(Components *c, u64 index) {
+  c->stored = stored_at(c->store, index);
+  c->source = from_stored(c->store, c->stored, c->buffer);
+  step(c->source, c, c->out + c->miss_count * WORDS, c->hits, c->counts);
+}
+
+/* Does for the kept edges of the current state what `fair` and `emit` do for computed ones. */
+static INLINE void follow_list(Components *c, const u32 *list) {
+  const u8 *first = (const u8 *)(list + 1);
+  const u8 *end = first + *list * EDGE_BYTES;
+  for (const u8 *edge = first; edge < end && c->phase != SWEEP; edge += EDGE_BYTES) {
+    __builtin_prefetch(c->marks + successor_of(edge));
+    __builtin_prefetch(c->edges->lists + successor_of(edge));
+  }
+  for (const u8 *edge = first; edge < end; edge += EDGE_BYTES) {
+    bool is_fair = label_word(edge, 0);
+    i64 taker = -1;
+    c->sees_fair |= is_fair;
+    if (c->phase >= CHECK && is_fair) {
+      for (u64 i = 0; i < LABEL_WORDS; i++) {
+        c->step_label[i] = label_word(edge, i);
+      }
+      taker = enable(c, c->step_label);
+    }
+    if (c->phase != SIFT) follow(c, successor_of(edge), edge + sizeof(u32), taker);
+  }
 }
 
 /* Expands the state with this index, for the purpose that `phase` gives. */
@@ -391,10 +593,39 @@ static NOINLINE void step_state(Components *c, u64 index) {
   c->instance = -1;
   if (c->phase >= CHECK) zero(c->enabled, c->instance_capacity / 64);
   c->index = index;
-  c->stored = stored_at(c->store, index);
-  c->source = from_stored(c->store, c->stored, c->buffer);
-  step(c->source, c, c->out, c->hits, c->counts);
-  look_up_successors(c);
+  const u32 *list = list_of(c->edges, index);
+  if (list) {
+    follow_list(c, list);
+  } else {
+    compute_steps(c, index);
+    follow_waiting(c);
+  }
+}
+
+/* Keeps the edges of the dirty states among first .. end - 1, as far as they fit.  The successors
+   of several states are looked up together, so that their cache misses overlap. */
+static NOINLINE void keep_edges(Components *c, u64 first, u64 end) {
+  ASSERT(end - first <= KEPT_TOGETHER);
+  u32 lists[KEPT_TOGETHER] = {0};
+  c->phase = KEEP;
+  for (u64 index = first; index < end; index++) {
+    if (!has(c->dirty, index) || list_of(c->edges, index)) continue;
+    if (!begin_list(c)) break;
+    c->step_label[0] = 0;
+    compute_steps(c, index);
+    if (c->next_edge) {
+      lists[index - first] = end_list(c);
+    } else {
+      look_up_misses(c); /* they write to the memory that the next list will use */
+      if (c->chunk_end - c->free < c->edges->chunk) c->free = c->chunk_end; /* try a new chunk */
+    }
+  }
+  look_up_misses(c);
+  /* If two threads expand the same state, either list will do. */
+  for (u64 index = first; index < end; index++) {
+    if (lists[index - first]) STORE(c->edges->lists + index, lists[index - first], RELEASE);
+  }
+  c->phase = SWEEP;
 }
 
 /* --- Pending obligations --- */
@@ -404,6 +635,7 @@ static NOINLINE void step_state(Components *c, u64 index) {
    It also finds the roots for the depth-first search.  A run can stay for ever only in a state that
    enables no instance, or in a cycle, and every cycle has a step to a lower or equal index. */
 u64 sweep(Components *c, u64 first, u64 end) {
+  u64 ahead = first; /* where the last group of consecutive states in `keep_edges` ended */
   while (c->unvisited_count || first < end) {
     u64 index;
     if (c->unvisited_count) {
@@ -417,6 +649,11 @@ u64 sweep(Components *c, u64 first, u64 end) {
     }
     if (!has(c->dirty, index)) continue;
     if (LOAD(&c->store->stop, RELAXED)) return STOPPED;
+    if (c->edges->lists && !list_of(c->edges, index)) {
+      bool begins_group = index + 1 == first && index >= ahead;
+      if (begins_group) ahead = min(index + KEPT_TOGETHER, end);
+      keep_edges(c, index, begins_group ? ahead : index + 1);
+    }
     __atomic_fetch_and(c->dirty + index / 64, ~(1ull << index % 64), __ATOMIC_ACQUIRE);
     c->pending_count = 0;
     for (u64 i = 0; i < c->obligation_count; i++) { /* filters without a branch */

@@ -318,6 +318,22 @@ static INLINE struct scan scan_tags(const Store *store, const u64 *line, u64 has
   return found;
 }
 
+/* Prefetches and returns the first stored state in the home line that has the tag of this hash.  If
+   there is none, returns null, and prefetches the next line if the home line is full. */
+static INLINE u64 *prefetch_candidate(const Store *store, u64 hash) {
+  u64 *line = home_line(store, hash);
+  struct scan found = scan_tags(store, line, hash);
+  u64 *candidate = 0;
+  if (found.matching) {
+    candidate = stored_at(store, index_in(store, line + lowest_bit(found.matching)));
+  }
+  __builtin_prefetch(candidate ? candidate : line + LINE_SLOTS * !found.empty);
+  if (candidate && STORED_WORDS > 2) { /* the state may end in another cache line */
+    __builtin_prefetch(candidate + STORED_WORDS - 1);
+  }
+  return candidate;
+}
+
 /* Returns the index of a state given in stored form.  If the state is not in the table, returns -1
    and sets `*free` to the slot where it belongs. */
 static INLINE i64 probe(const Store *store, const u64 *state, u64 hash, u64 **free) {

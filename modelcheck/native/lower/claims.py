@@ -18,7 +18,7 @@ from modelcheck.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Truth
 from modelcheck.model.types import Bag, Int, Map, Option, Range, Seq, Set, Type
-from modelcheck.native.layout import Layout, layout_of
+from modelcheck.native.layout import WORD, Layout, layout_of, width
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.mapping import abstract_of, map_function
@@ -56,6 +56,21 @@ class Predicate:
 def key_words(model: Model) -> int:
     """Return the largest number of words in the arguments of any fairness instance."""
     return max((instance_words(action) for action in model.actions), default=0)
+
+
+def field_bytes(model: Model) -> int:
+    """Return the bytes that suffice for any word of a step's label: see `kernel/components.c`."""
+    bits = (2 * len(model.actions) + 1).bit_length()
+    for action in model.actions:
+        for position in action.fairness.per if action.fairness else ():
+            match action.binders[position].type:
+                case Range(low, high) if low >= 0:  # a key holds the number, not its offset
+                    bits = max(bits, high.bit_length())
+                case Int() | Range():
+                    bits = WORD
+                case type_:
+                    bits = max(bits, width(type_))
+    return -(-min(bits, WORD) // 8)
 
 
 def without_faults(model: Model) -> Model:

@@ -14,6 +14,7 @@ from modelcheck.native.kernel.abi import C, Status
 from modelcheck.native.lower.claims import key_words
 from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import Region
+from modelcheck.native.passes.edges import KeptEdges
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap, Pass
 from modelcheck.native.search.prepare import shape_of
@@ -21,6 +22,7 @@ from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool, stoppable
 
 _FIRST_INSTANCES = 64
+_RECENT_WORDS = 1 << 12
 _MOST_UNVISITED = 1 << 27
 MOST_STATES = 1 << 30
 
@@ -54,11 +56,18 @@ class Components:
         self.fair.close()
 
 
-def stepping_place(program: Program) -> Pass:
+def stepping_place(program: Program, edges: KeptEdges) -> Pass:
     """Allocate the kernel's `Components` struct, with the buffers for expanding a state."""
     place = Pass(shape_of(program), "Components")
     place.c.allocate("takers", C.TOGETHER)
+    place.c.allocate("found", C.TOGETHER // 2)
+    place.c.allocate("misses", C.TOGETHER * C.MISS_WORDS)
+    entry_words = 1 + program.layout.words + -(-program.symmetry.members // 8)
+    place.c.recent_count = max(1, _RECENT_WORDS // entry_words)
+    place.c.allocate("recent", place.c.recent_count * entry_words)
     place.c.allocate("names", C.TOGETHER * program.symmetry.members // 8 + 1)
+    place.c.allocate("step_label", 1 + key_words(program.model))
+    place.c.edges = edges.c.address
     return place
 
 
@@ -68,10 +77,11 @@ class ComponentFinder:
     Raises OutOfMemory.
 
     native, program  machine code that includes the kernel's `components`, and its lowered model
+    edges            the edges that a sweep may keep for the walks
 
     Memory: 4 bytes per state, and up to 12 more during a walk, depending on the length of its path.
     Symmetry adds 4 bytes per state, and one per state and sort member. Time: each state is expanded
-    once, and once more if its component has other states.
+    once, and once more if its component has other states. That is cheap if its edges are kept.
     """
 
     def __init__(self, native: Native, program: Program, store: Store) -> None:
@@ -82,12 +92,13 @@ class ComponentFinder:
         if self.size > MOST_STATES:
             raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
         self._key_words = key_words(program.model)
+        self.edges = KeptEdges(store, program)
         self._taken = 0
         self._regions = list[Region]()
         self._marks = self._region(4 * self.size)
         self._path = self._region(8 * self.size)
         self._unvisited = self._region(4 * self.size)
-        self.c = c = stepping_place(program).c
+        self.c = c = stepping_place(program, self.edges).c
         c.store = store.c.address
         c.marks = self._marks.address
         c.frames = self._path.address
@@ -110,6 +121,7 @@ class ComponentFinder:
 
     def close(self) -> None:
         """Free the component search's arrays, and return their bytes to the store's budget."""
+        self.edges.close()
         for region in self._regions:
             region.close()
         self.store.reserve(-self._taken)

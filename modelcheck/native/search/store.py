@@ -120,6 +120,8 @@ class Store:
         """True if the table maps states to their arena indices."""
         self.sound = True
         """True if the table holds every state, that is, no rebuild of it was interrupted."""
+        self.evict: Callable[[], object] = int
+        """Frees reserved memory that only saves time. It is called while no thread runs."""
         segments = min(budget, 1 << 47) // self.shape.segment_bytes + 2
         self.group = Group(self.shape.symmetry, pinned, self.shape.tuning.listed)
         self.c = struct("Store", group=self.group.c.address)
@@ -270,10 +272,18 @@ class Store:
 
         A negative size releases them. Raises OutOfMemory.
         """
-        self._check(size)
+        if size > 0:
+            self._check(size)
         self._elsewhere += size
 
+    def lend(self) -> int:
+        """Return the memory limit for a second search, after freeing what only saves time."""
+        self.evict()
+        return max(1, self.budget - self.bytes)
+
     def _check(self, more: int) -> None:
+        if self.bytes + more > self.budget:
+            self.evict()
         if self.bytes + more > self.budget:
             raise OutOfMemory("the memory limit was reached")
 
