@@ -24,7 +24,7 @@ import click
 
 from modelcheck.commands.help import HELP_WIDTH
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.options import Output, Seconds, reports, selection, shared
+from modelcheck.commands.options import Output, Seconds, reports, selection, shared, weights
 from modelcheck.commands.program import Program
 from modelcheck.commands.terminal import (
     CLOSED,
@@ -417,7 +417,7 @@ def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **
     "--runs",
     type=click.IntRange(min=1, max=1 << 48),
     metavar="N",
-    help="Number of runs.  [default: 1000, or with --seconds as many as time allows]",
+    help="Number of runs.  [default: 10000, or with --seconds as many as time allows]",
 )
 @click.option(
     "--seed",
@@ -433,7 +433,16 @@ def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **
     metavar="K",
     default=1000,
     show_default=True,
-    help="End a run after K steps.",
+    help="End a run K steps away from its initial state.",
+)
+@click.option(
+    "--weight",
+    "weights",
+    multiple=True,
+    metavar="ACTION=W",
+    callback=weights,
+    help="Make an action or fault W times as likely, from 0.01 to 100, or never take it with 0. "
+    "May be repeated.",
 )
 @click.option(
     "--keep-going",

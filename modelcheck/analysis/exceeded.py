@@ -22,7 +22,7 @@ def too_small(exceeded: Type, sizes: Mapping[Inferred, int]) -> list[Inferred]:
 
     sizes  the current size of each inferred bound
     """
-    equal = [each for each, size in sizes.items() if _has_bound(exceeded, each.kind, size)]
+    equal = [each for each, size in sizes.items() if has_bound(exceeded, each.kind, size)]
     if isinstance(exceeded, Range | Set | Bag | Seq) and exceeded.inferred in equal:
         return [exceeded.inferred]
     return [each for each in equal if each.after(sizes[each])]
@@ -38,12 +38,13 @@ def reported_kind(kind: ErrorKind, place_type: Type, probed: Probed) -> ErrorKin
     if not probed:
         return kind
     sizes = [size for each, size in probed if each.kind == kind]
-    if any(_has_bound(part, kind, size) for part in types_in(place_type) for size in sizes):
+    if any(has_bound(part, kind, size) for part in types_in(place_type) for size in sizes):
         return kind
     return "undefined"
 
 
-def _has_bound(type_: Type, kind: str, size: int) -> bool:
+def has_bound(type_: Type, kind: str, size: int) -> bool:
+    """Return true if a type is what an inferred bound of this kind and size would make."""
     if kind == "range":
         return type_ == Range(-size, size - 1)
     return isinstance(type_, Set | Bag | Seq) and type_.bound == size

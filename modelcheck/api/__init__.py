@@ -16,7 +16,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from math import prod
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -30,6 +30,7 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty, has_only_scenarios
 from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
+from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.native.options import HAND_OVER, SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source, Span
@@ -560,25 +561,28 @@ def simulate(
     progress  called now and then with the runs and steps so far
 
     >>> sampled = simulate(load("fencing/fenced_leader")["read_before_fence"])
-    >>> sampled.outcome["NoLostUpdate"].verdict.value, sampled.runs
-    ('fails', 50)
+    >>> sampled.outcome["NoLostUpdate"].verdict.value
+    'fails'
     """
+    from modelcheck.diagnose.limit_notes import with_edge
     from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
-    from modelcheck.driver.capacities import with_enough_capacity
+    from modelcheck.diagnose.why_not import unknown_action
     from modelcheck.driver.search import rejecting_uncompiled
-    from modelcheck.native.simulation import simulate as engine
+    from modelcheck.driver.simulate import simulate
+    from modelcheck.native.simulation.simulate import Settings
 
-    tries = []
-    deadline = Deadline(None if settings is None else settings.seconds)
-
-    def walk(sized: Check) -> Outcome:
-        tries.append(engine.simulate(sized, settings, progress, deadline))
-        return tries[-1].outcome
-
+    settings = settings or Settings()
+    actions = check.model.actions
+    if unknown := dict(settings.weights).keys() - {each.name for each in actions}:
+        raise SpecError(unknown_action(name, actions) for name in sorted(unknown))
+    deadline = Deadline(settings.seconds)
     scenarios = run_scenarios(check, deadline.remaining())
     with rejecting_uncompiled():
-        outcome = with_enough_capacity(check, walk)
-    return evolve(tries[-1], outcome=with_scenarios(outcome, scenarios))
+        sampled = simulate(check, settings, deadline, progress)
+    outcome = sampled.outcome
+    with suppress(OutOfTime), stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
+        outcome = with_edge(outcome)
+    return evolve(sampled, outcome=with_scenarios(outcome, scenarios))
 
 
 @_rejecting_long_chains()

@@ -34,6 +34,25 @@ def _settings(
     return tuple(pairs)
 
 
+def weights(
+    _: click.Context, __: click.Parameter, values: tuple[str, ...]
+) -> tuple[tuple[str, float], ...]:
+    """Parse the values of `--weight` into pairs of an action's name and its weight."""
+    if not values:
+        return ()
+    from modelcheck.native.simulation.walker import HEAVIEST, LIGHTEST
+
+    parsed = {}
+    for value in values:
+        match = re.fullmatch(r"\s*([^=\s]+)\s*=\s*(\d+(?:\.\d+)?)\s*", value, re.ASCII)
+        if match is None:
+            raise click.BadParameter(f"{value!r} is not of the form ACTION=number")
+        weight = parsed[match[1]] = float(match[2])
+        if weight and not LIGHTEST <= weight <= HEAVIEST:
+            raise click.BadParameter(f"{match[2]} is neither 0 nor from {LIGHTEST} to {HEAVIEST}")
+    return tuple(parsed.items())
+
+
 class Seconds(click.FloatRange):
     """A click parameter type for a duration in seconds, such as `30` or `30s`."""
 

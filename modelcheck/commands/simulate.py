@@ -29,14 +29,14 @@ from modelcheck.text import command_line
 def simulate(options: Options, out: Console, file: api.File, name: str, **given: Any) -> None:
     """Simulate a check and print the result. Raises KeyboardInterrupt after an interruption.
 
-    given  runs, seed and steps
+    given  runs, seed, steps and weights
     """
     given |= {"seconds": options.limits.seconds, "keep_going": options.search.keep_going}
     how = Settings(threads=options.search.threads, **given)
     if (check := instance(options, out, file, name)) is None:
         return
     with out.guarded(f"simulation of {name} of {file.path}"):
-        with walking(name, how.runs or RUNS) as advance:
+        with walking(name, how.wanted) as advance:
             result = api.simulate(check, how, advance)
         outcome, path = result.outcome, shipped.called(file.path)
         if result.empty and (nothing := no_initial_state(evolve(outcome, complete=True))):
@@ -47,14 +47,14 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
             out.say(simulation.line(result, line_width()))
             violated = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
             command = partial(_command, options, path, result)
-            out.show_findings(outcome, violated, command, partial(simulation.origin, result))
+            out.show_findings(outcome, violated, command, simulation.origin)
         if result.interrupted:
             raise KeyboardInterrupt
 
 
 def _command(options: Options, path: str, result: SimulationResult, name: str) -> str:
     """Return the shell command that reproduces a violation found by simulation."""
-    met = result.origin(name)
+    met = result.outcome[name].origin
     if met is None:
         return ""
     words = ["modelcheck", "simulate", path, result.outcome.check.name]
@@ -64,6 +64,8 @@ def _command(options: Options, path: str, result: SimulationResult, name: str) -
         words += ["--seed", str(result.seed)]
     if result.most_steps != STEPS:
         words += ["--steps", str(result.most_steps)]
+    for action, weight in result.weights:
+        words += ["--weight", f"{action}={weight:g}"]
     words += options.words
     if options.search.keep_going:
         words.append("--keep-going")

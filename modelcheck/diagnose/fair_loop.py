@@ -1,29 +1,15 @@
-"""Verifies and explains the fairness of a livelock's loop, using only its trace.
-
-The enabled instances of fair actions are recomputed in each state of the loop, so that nothing
-depends on the engine that found it. A loop that starves an instance is not a counterexample: it
-reveals a bug in that engine, and raises UnfairLoop.
-"""
+"""Explains why a livelock's loop is fair, and which actions it leaves out."""
 
 from __future__ import annotations
 
-from typing import TypeAlias
-
 from attrs import evolve
 
-from modelcheck.model.model import Action, Model
+from modelcheck.model.model import Action
 from modelcheck.model.stuttering import is_stuttering
-from modelcheck.model.values import State, Value
+from modelcheck.reference.fair_loop import loop_fairness
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.results.trace import Disabled, How, LoopFairness, Taken, Trace
-
-_Key: TypeAlias = tuple[int, tuple[Value, ...]]
-"""A fairness instance: the action's index, and values for the parameters it is fair for."""
-
-
-class UnfairLoop(AssertionError):
-    """Raised when a livelock's loop starves a fair action, which is a bug in the engine."""
+from modelcheck.results.trace import Trace
 
 
 def with_loop_fairness(outcome: Outcome) -> Outcome:
@@ -39,28 +25,6 @@ def _with_evidence(semantics: Semantics, result: PropertyResult) -> PropertyResu
     if result.verdict is not Verdict.LIVELOCKS or result.trace is None:
         return result
     return evolve(result, loop_fairness=loop_fairness(semantics, result.trace))
-
-
-def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...]:
-    """Return the evidence that a trace's loop is fair to each action instance enabled on it.
-
-    Cost: all steps from every state of the loop, in the reference engine. Raises UnfairLoop.
-    """
-    assert trace.loop is not None, "the trace of a livelock has a loop"
-    actions = semantics.model.actions
-    loop = range(trace.loop, max(trace.loop + 1, len(trace.states) - 1))
-    enabled = [_enabled(semantics, trace.states[number]) for number in loop]
-    taken = _taken(semantics.model, trace)
-    evidence = []
-    for key in sorted(frozenset[_Key]().union(*enabled)):
-        number, arguments = key
-        action = actions[number]
-        idle = [state for state, there in zip(loop, enabled, strict=True) if key not in there]
-        how = _how(action, taken.get(key), idle)
-        if how is None:
-            raise UnfairLoop(f"the loop is unfair to `{action.name}` with {arguments}")
-        evidence.append(LoopFairness(action, arguments, how))
-    return tuple(evidence)
 
 
 def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
@@ -100,41 +64,3 @@ def changing_only_ghosts(semantics: Semantics, trace: Trace) -> tuple[Action, ..
                 progressing.add(each.action.name)
     names = changing - progressing - taken
     return tuple(action for action in semantics.model.actions if action.name in names)
-
-
-def _how(action: Action, taken: int | None, idle: list[int]) -> How | None:
-    assert action.fairness is not None
-    if taken is not None:
-        return Taken(taken)
-    if action.fairness.strong or not idle:
-        return None
-    return Disabled(idle[0])
-
-
-def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
-    """Return the fairness instances that can take a non-stuttering step in the state."""
-    numbers = {action.name: number for number, action in enumerate(semantics.model.actions)}
-    return frozenset(
-        (numbers[each.action.fair_with[0]], _fair_arguments(each.action, each.arguments))
-        for each in semantics.progress_steps(state)
-        if each.action.fairness is not None
-    )
-
-
-def _taken(model: Model, trace: Trace) -> dict[_Key, int]:
-    """Map each fairness instance that the loop takes to the first step that takes it."""
-    numbers = {action.name: number for number, action in enumerate(model.actions)}
-    taken: dict[_Key, int] = {}
-    assert trace.loop is not None
-    for number in range(trace.loop, len(trace.steps)):
-        step = trace.steps[number]
-        stutters = is_stuttering(model, trace.states[number], trace.states[number + 1])
-        if step.action.fairness is not None and not stutters:
-            key = (numbers[step.action.fair_with[0]], _fair_arguments(step.action, step.arguments))
-            taken.setdefault(key, number + 1)
-    return taken
-
-
-def _fair_arguments(action: Action, arguments: tuple[Value, ...]) -> tuple[Value, ...]:
-    assert action.fairness is not None
-    return tuple(arguments[position] for position in action.fairness.per)

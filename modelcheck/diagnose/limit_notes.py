@@ -22,9 +22,10 @@ def with_edge(outcome: Outcome) -> Outcome:
     """Add notes to an outcome on the states that reached a `limit`, and on affected verdicts."""
     model = outcome.check.model
     counts = outcome.stats.at_limits
-    if not any(counts):
+    # A random run may reach a limit that no counted state has reached.
+    if not any(counts) and not any(each.origin for each in outcome.results):
         return outcome
-    reached = {text: count for text, count in zip(model.limits, counts[1:], strict=True) if count}
+    reached = {text: count for text, count in zip(model.limits, counts[1:], strict=False) if count}
     notes = []
     if outcome.complete:
         if len(reached) > 1:
@@ -53,9 +54,10 @@ def _behind(result: PropertyResult, model: Model, reached: Collection[str]) -> l
         return []
     if result.trace is None:
         return list(reached)
+    model = result.model_of_trace(model)
     actions = tuple(each for each in model.actions if not each.fault)
     semantics = Semantics(evolve(model, actions=actions))
-    loops = result.verdict is Verdict.LIVELOCKS
+    loops = result.has_fair_loop
     states = list(result.trace.states[result.trace.loop if loops else -1 :])
     seen = set(states)
     for state in states:  # breadth-first search: the list grows during the loop

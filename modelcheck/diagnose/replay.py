@@ -11,10 +11,10 @@ from itertools import islice
 from typing import Any
 
 from modelcheck.diagnose.disabled import Attempt, attempts
-from modelcheck.diagnose.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action, Check, Liveness, Model
 from modelcheck.model.values import State
+from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.lasso import lasso_violates
 from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Instance, Semantics

@@ -120,7 +120,7 @@ def _run(
 
 def _outcome(run: Run) -> Outcome:
     answers = run.property_results()
-    checker = GraphChecker(run, _choices) if None in answers else None
+    checker = GraphChecker(run, liveness_choices) if None in answers else None
     results = tuple(_all_results(run, answers, checker))
     explored = run.explored
     return conclude(
@@ -157,7 +157,7 @@ def _all_results(
         yield run.error(kind) if checker is None else checker.error(kind)
 
 
-def _choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
+def liveness_choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
     """Yield each combination of values for the `forall` variables of a liveness obligation."""
     nowhere = Frame((), {})
     types = {b.name: b.type for b in each.binders}

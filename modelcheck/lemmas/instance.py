@@ -24,7 +24,8 @@ from modelcheck.model.visit import rebuilt
 from modelcheck.native.engine import NotCompiled, OrderMatters, Run
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.options import SearchOptions
-from modelcheck.native.simulation.walker import Walker, compile_walks
+from modelcheck.native.simulation.walker import Walker
+from modelcheck.native.simulation.walks import compile_walks
 from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import Settings
 
@@ -134,7 +135,7 @@ def _searched(
 
 def _walked(model: Model, sizes: Mapping[str, int], settings: Settings) -> list[State]:
     """Return a sample of the states that random runs visit."""
-    walks = compile_walks(model, 0)
+    walks = compile_walks(model)
     if walks.tables is None:
         return []
     walker = Walker(walks, 0, _RUN_STEPS)

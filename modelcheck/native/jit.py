@@ -32,6 +32,7 @@ _INTERFACE = (
     "arrive",
     "emit",
     "fair",
+    "acting",
     "history",
     "own",
     "own_of_main",

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from itertools import islice
+
 from attrs import evolve
 
 from modelcheck.analysis.unread_ghosts import unread_ghosts
-from modelcheck.model.model import Action, Model
-from modelcheck.model.values import State
+from modelcheck.model.model import Model
+from modelcheck.model.stopping import polling
+from modelcheck.model.terms import Binder
+from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.trace import Step, Trace
@@ -22,7 +27,7 @@ def replay(model: Model, trace: Trace) -> str | None:
     if not trace.states:
         return "the trace has no state"
     first = trace.states[0]
-    if not any(s == first and failure is None for s, failure in semantics.initial_states()):
+    if semantics.initial_state(semantics.choices_in(first)) != first:
         return "it does not start in an initial state"
     if len(trace.steps) not in (len(trace.states) - 1, len(trace.states)):
         return f"{len(trace.steps)} steps do not match {len(trace.states)} states"
@@ -42,7 +47,7 @@ def retraced(model: Model, trace: Trace) -> Trace:
     """
     semantics, states = Semantics(model), [trace.states[0]]
     for step in trace.steps[: len(trace.states) - 1]:
-        instance = _instance(semantics, states[-1], step)
+        instance = instance_of(semantics, states[-1], step)
         assert instance is not None and instance.after is not None
         states.append(instance.after)
     return evolve(trace, states=tuple(states))
@@ -65,7 +70,7 @@ def _replay_step(
 ) -> str | None:
     if not semantics.is_within_constraint(before):
         return "leaves a state that violates the constraint"
-    instance = _instance(semantics, before, step)
+    instance = instance_of(semantics, before, step)
     if instance is None:
         return "is not enabled"
     if (instance.process, instance.result) != (step.process, step.result) and after is not None:
@@ -75,17 +80,18 @@ def _replay_step(
     return None
 
 
-def _instance(semantics: Semantics, state: State, step: Step) -> Instance | None:
-    """The enabled instance with the step's action and arguments."""
-    for each in semantics.successors(state):
-        same = _is_same(each.action, step.action) and each.arguments == step.arguments
-        if same and each.enabled:
-            return each
-    return None
+def instance_of(semantics: Semantics, state: State, step: Step) -> Instance | None:
+    """Return the instance with the step's action and arguments, if it is enabled in the state."""
+    wanted = dict(zip((each.name for each in step.action.binders), step.arguments, strict=False))
 
+    def select(binder: Binder, values: Iterable[Value]) -> tuple[Value, ...]:
+        value = wanted.get(binder.name)
+        if isinstance(values, range):  # it may be far too long to go through
+            return (value,) if isinstance(value, int) and value in values else ()
+        return tuple(islice((each for each in polling(values) if each == value), 1))
 
-def _is_same(action: Action, other: Action) -> bool:
-    return action.name == other.name
+    instances = semantics.steps_of(step.action.name, state, select)
+    return next((e for e in instances if e.enabled and e.arguments == step.arguments), None)
 
 
 def _replay_loop(model: Model, trace: Trace) -> str | None:

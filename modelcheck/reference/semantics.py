@@ -138,6 +138,13 @@ class Semantics:
 
     def initial_state(self, chosen: Sequence[int]) -> State | None:
         """Return the initial state given by a value index per entry of `choices`, or None."""
+        state = self.candidate(chosen)
+        with contextlib.suppress(Failed):
+            return state if state is not None and self.is_initial(state) else None
+        return None
+
+    def candidate(self, chosen: Sequence[int]) -> State | None:
+        """Return the state that `initial_state` would, but without asking `init`."""
         state = next(self.combinations(), None)
         choices = self.choices()
         if state is None or len(chosen) != len(choices):
@@ -148,10 +155,7 @@ class Semantics:
             state = reset(
                 state, variable.position, None if member is None else [member], values[at]
             )
-        state = self.solved(state)
-        with contextlib.suppress(Failed):
-            return state if self.is_initial(state) else None
-        return None
+        return self.solved(state)
 
     def is_initial(self, state: State) -> bool:
         """Return true if a candidate initial state satisfies `init`. Raises Failed."""

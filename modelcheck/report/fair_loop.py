@@ -13,7 +13,7 @@ from typing import assert_never
 
 from modelcheck.model.values import show
 from modelcheck.report.trace.cells import call
-from modelcheck.results.outcome import PropertyResult, Verdict
+from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.trace import Disabled, How, LoopFairness, Taken
 from modelcheck.text import visible
 
@@ -26,7 +26,7 @@ def fair_loop(result: PropertyResult, most: int = _MOST_LINES) -> list[str]:
 
     Returns [] if the result is not a livelock, or if no fair action is enabled on its loop.
     """
-    if result.verdict is not Verdict.LIVELOCKS:
+    if not result.has_fair_loop:
         return []
     groups: dict[tuple[str, How], list[LoopFairness]] = {}
     for each in result.loop_fairness:

@@ -34,6 +34,7 @@ from modelcheck.results.itf import encode, encode_state
 from modelcheck.results.outcome import (
     FairnessNeeded,
     LargerInstances,
+    Origin,
     Outcome,
     PropertyResult,
     Proposal,
@@ -135,7 +136,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
 
 def _unexpected(model: Model, result: PropertyResult) -> dict[str, Any]:
     """Convert an unexpected violation to JSON data: its headline, location and notes."""
-    explanation = explained(model, result)
+    explanation = explained(result.model_of_trace(model), result)
     at = explanation.at or next((each.span for each in explanation.marks if each.primary), None)
     return {
         "headline": explanation.headline,
@@ -239,6 +240,17 @@ def _property_result(model: Model, result: PropertyResult) -> dict[str, Any]:
         else if_time_allows(
             lambda: asdict(picture_of_finding(model, result), value_serializer=_listed)
         ),
+        **({} if result.origin is None else {"found_in": _origin(result.origin)}),
+    }
+
+
+def _origin(origin: Origin) -> dict[str, int]:
+    """Convert the random run that found a trace to JSON data. Runs count from 1."""
+    return {
+        "run": origin.run + 1,
+        "steps": origin.steps,
+        "seed": origin.seed,
+        "most_steps": origin.most_steps,
     }
 
 

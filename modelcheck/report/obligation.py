@@ -52,7 +52,12 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
     if result.verdict is Verdict.BLOCKS:
         blocks = "it blocks: the goal can no longer be reached by any of the actions"
         return (blocks, *only_faults(model, trace))
-    avoids = "it livelocks: the goal stays reachable, but this fair run avoids it forever"
+    # A random run does not show whether the goal stays reachable.
+    livelocks = result.verdict is Verdict.LIVELOCKS
+    it = "it livelocks: " if livelocks else ""
+    avoids = "this fair run avoids the goal forever"
+    if livelocks:
+        avoids = f"{it}the goal stays reachable, but this fair run avoids it forever"
     if trace is None or trace.loop is None:
         return (avoids,)
     semantics = Semantics(model)
@@ -61,14 +66,14 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
     ghosts = _ghost_notes(semantics, trace)
     if trace.loop == len(trace.states) - 1:
         since = f", since {listing(idle)} {are}" if idle else ""
-        return (f"it livelocks: the run may stay in the last state forever{since}", *ghosts)
+        return (f"{it}the run may stay in the last state forever{since}", *ghosts)
     undone = (
         None
         if obligation is None
         else _undone(obligation, trace, trace.loop, _names(obligation, result))
     )
     if undone is not None:
-        return (f"it livelocks: the goal is reached again and again, and step {undone} undoes it",)
+        return (f"{it}the goal is reached again and again, and step {undone} undoes it",)
     unfair = (f"{listing(idle)} could be taken on the loop, but {are}",) if idle else ()
     return (avoids, *unfair, *ghosts)
 

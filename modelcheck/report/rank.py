@@ -14,9 +14,9 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.diagnose.fair_loop import loop_fairness
 from modelcheck.model.rank import Ranking
 from modelcheck.model.values import Value, show
+from modelcheck.reference.fair_loop import loop_fairness
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.disabled import why_disabled
 from modelcheck.report.fair_loop import fair_loop

@@ -23,6 +23,7 @@ _UNDECIDED = {
     ),
     Undecided.BEYOND_BOUNDED: "a bounded search cannot check it",
     Undecided.BEYOND_SIMULATION: "simulation cannot check it",
+    Undecided.NOT_SIMULATED: "the check does not depend on it, so the simulation skipped it",
     Undecided.NO_TIME: "the time limit was reached",
     Undecided.ONLY_SOME_RUNS: "only some runs were explored",
 }

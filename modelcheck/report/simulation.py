@@ -6,6 +6,7 @@ PASS  read_before_fence  NoLostUpdate fails after 9 steps, as expected; ...
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from modelcheck.model.model import (
@@ -18,7 +19,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.report import json_output
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.status import Status, result_line
+from modelcheck.report.status import INDENT, Status, result_line
 from modelcheck.report.summary import also, remarks
 from modelcheck.report.words import (
     beside,
@@ -31,10 +32,12 @@ from modelcheck.report.words import (
 )
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.results.reasons import Undecided
 from modelcheck.results.sample import SimulationResult
-from modelcheck.text import plural
+from modelcheck.text import plural, visible
 
-_NOT_CHECKED = ("liveness", "always possible", "refines")
+_NOT_CHECKED = ("always possible", "refines")
+_COLUMNS = 80
 
 
 def line(sampled: SimulationResult, width: int | None = None) -> str:
@@ -45,7 +48,28 @@ def line(sampled: SimulationResult, width: int | None = None) -> str:
     outcome = sampled.outcome
     status, instance = Status.of(outcome.as_expected), settings(outcome.check.model.settings)
     text = result_line(status, outcome.check.name, result_text(sampled), instance, width=width)
-    return "\n".join([text, *remarks(outcome)])
+    return "\n".join([text, *action_lines(sampled), *remarks(outcome)])
+
+
+def action_lines(sampled: SimulationResult) -> list[str]:
+    """Format how often each action was taken, the most frequent first, within 80 columns."""
+    if not sampled.steps:
+        return []
+    counts = sorted(sampled.taken, key=lambda each: -each[1])
+    taken = [f"{visible(name)} {count:,}" for name, count in counts if count]
+    never = [visible(name) for name, count in counts if not count]
+    return [*_filled("taken:", taken), *_filled("never taken:", never)]
+
+
+def _filled(heading: str, items: Sequence[str]) -> list[str]:
+    """Format a list after a heading, and break lines only between its items."""
+    lines = [INDENT + heading] if items else []
+    for number, item in enumerate(items, 1):
+        text = item if number == len(items) else f"{item},"
+        if number > 1 and len(lines[-1]) + 1 + len(text) > _COLUMNS:
+            lines.append(f"{INDENT} ")
+        lines[-1] += f" {text}"
+    return lines
 
 
 def result_text(sampled: SimulationResult) -> str:
@@ -88,15 +112,17 @@ def left_open(outcome: Outcome) -> list[str]:
                 phrases += [
                     _undecided(each)
                     for each in outcome.results
-                    if each.kind in (*_NOT_CHECKED, "reachable")
+                    if each.kind in (*_NOT_CHECKED, "liveness", "reachable")
                     and each.verdict is Verdict.UNDECIDED
                     and not is_listed(outcome.check, each.name)
                 ]
             case ExpectCount():
                 phrases.append(f"{expectation(expected)} is not decided")
-            case ExpectProperty(name, _, steps):
+            case ExpectProperty(name, verdict, steps):
                 if named[name].verdict is Verdict.UNDECIDED:
                     phrases.append(_undecided(named[name]))
+                elif verdict in ("blocks", "livelocks") and named[name].verdict is Verdict.FAILS:
+                    phrases.append(f"whether {name} {verdict} is not decided")
                 elif steps is not None and (named[name].steps or 0) >= steps:
                     phrases.append(f"{expectation(expected)}: the number of steps is not decided")
             case ExpectScenario(name) if named[name].verdict is Verdict.UNDECIDED:
@@ -108,7 +134,7 @@ def left_open(outcome: Outcome) -> list[str]:
 
 
 def _undecided(result: PropertyResult) -> str:
-    if result.kind in _NOT_CHECKED:
+    if result.kind in _NOT_CHECKED or result.reason is Undecided.BEYOND_BOUNDED:
         return f"{result.name} is not checked"
     if result.kind == "reachable":
         return f"{result.name} was not reached"
@@ -117,9 +143,9 @@ def _undecided(result: PropertyResult) -> str:
     return f"{result.name} held so far"
 
 
-def origin(sampled: SimulationResult, result: PropertyResult) -> list[str]:
+def origin(result: PropertyResult) -> list[str]:
     """Return a note on which random run found a violation, and if its trace was shortened."""
-    came = sampled.origin(result.name)
+    came = result.origin
     if came is None or result.steps is None:
         return []
     where = f"found in run {came.run + 1}, after {plural(came.steps, 'step')}"
@@ -144,8 +170,13 @@ def record(sampled: SimulationResult) -> dict[str, Any]:
         "steps": sampled.steps,
         "longest": sampled.longest,
         "lost": sampled.lost,
+        "restarts": sampled.restarts,
+        "outgrown": sampled.outgrown,
+        "weights": dict(sampled.weights),
     }
     for each in entry["properties"]:
-        came = sampled.origin(each["name"])
-        each["found_in"] = None if came is None else {"run": came.run + 1, "steps": came.steps}
+        each.setdefault("found_in", None)
+    taken = dict(sampled.taken)
+    for each in entry["actions"]:
+        each["taken"] = taken[each["name"]]
     return entry

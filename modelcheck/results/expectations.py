@@ -174,9 +174,12 @@ def _all_hold(results: Sequence[PropertyResult]) -> tuple[bool | None, str]:
 def _property(expected: ExpectProperty, result: PropertyResult) -> tuple[bool | None, str]:
     """Compare a property's result with its expectation, with the return value of `_meets`.
 
-    An expected `fails` also matches `blocks` and `livelocks`.
+    An expected `fails` also matches `blocks` and `livelocks`. The reverse is undecided.
     """
     if result.verdict is Verdict.UNDECIDED:
+        return None, result_message(result)
+    is_unspecific = result.has_fair_loop and result.verdict is Verdict.FAILS
+    if is_unspecific and expected.verdict in ("blocks", "livelocks"):
         return None, result_message(result)
     same = result.verdict.value == expected.verdict
     if expected.verdict == "fails":

@@ -126,6 +126,23 @@ class Coverage:
 
 
 @frozen
+class Origin:
+    """The random run that found a trace, and the settings of the simulation that made it.
+
+    run         the number of the run, from 0
+    steps       the length of the trace before it was shortened
+    most_steps  the maximum length of a run
+    model       the model that was simulated, whose inferred bounds may differ from a search's
+    """
+
+    run: int
+    steps: int
+    seed: int
+    most_steps: int
+    model: Model = field(eq=False, repr=False)
+
+
+@frozen
 class PropertyResult:
     """The verdict for one property, with its counterexample or witness.
 
@@ -154,17 +171,30 @@ class PropertyResult:
     """False if a trace with fewer than `steps` steps may exist, as after random runs."""
     scenario: ScenarioEnd | None = field(default=None, repr=False)
     """For a scenario that is decided, where and why it ends."""
+    origin: Origin | None = None
+    """For a trace that a random run found, which run that was."""
 
     def model_of_trace(self, searched: Model) -> Model:
         """Return the model in which the trace is a run, given the model that was searched."""
-        return searched if self.scenario is None else self.scenario.model
+        source = self.scenario or self.origin
+        return searched if source is None else source.model
+
+    @property
+    def has_fair_loop(self) -> bool:
+        """True if the violation is a fair run that misses a goal for ever.
+
+        That is a livelock, or a liveness property that `fails`: random runs report this, because
+        they cannot tell whether the property blocks or livelocks.
+        """
+        is_unspecific = self.kind == "liveness" and self.verdict is Verdict.FAILS
+        return is_unspecific or self.verdict is Verdict.LIVELOCKS
 
     @property
     def misses_a_goal(self) -> bool:
         """True if the property is violated by not reaching a goal, which more steps could fix."""
         if self.kind in ("reachable", "always possible"):
             return self.verdict in VIOLATED
-        return self.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS)
+        return self.verdict is Verdict.BLOCKS or self.has_fair_loop
 
     @property
     def triggered(self) -> bool:

@@ -31,6 +31,8 @@ class Undecided(Enum):
     """Bounded search does not check this kind of property."""
     BEYOND_SIMULATION = auto()
     """Random runs do not check this kind of property."""
+    NOT_SIMULATED = auto()
+    """Random runs skip a liveness property on which the result of the check does not depend."""
     NO_TIME = auto()
     """The time was up before a bounded search had looked at the initial states."""
     ONLY_SOME_RUNS = auto()

@@ -7,18 +7,6 @@ from modelcheck.results.outcome import Outcome
 
 
 @frozen
-class Origin:
-    """The random run, and the step in it, at which a simulation found a violation.
-
-    run    the number of the run, from 0
-    steps  how many steps of it led there, before the trace was shortened
-    """
-
-    run: int
-    steps: int
-
-
-@frozen
 class SimulationResult:
     """The result of a simulation: the violations found by random runs, and their statistics.
 
@@ -30,10 +18,13 @@ class SimulationResult:
     runs         the number of runs that reached their end, or the violation that ended the
                  simulation
     steps        the total number of steps of all runs
-    longest      the number of steps of the longest run
-    lost         the number of runs that found no initial state
+    longest      the largest number of steps from an initial state to the end of a run
+    lost         the number of runs that found no initial state, which `runs` does not count
+    restarts     the number of runs that began in a rare state of an earlier run
+    outgrown     the number of runs that ended because a value exceeded the largest inferred bound
+    taken        for each action in the order of the file, the number of its steps
+    weights      the weights that were given to actions
     empty        true if the model has no initial state
-    origins      for each violation that has a trace: its name, and where it was found
     interrupted  true if the simulation was interrupted
     """
 
@@ -41,14 +32,13 @@ class SimulationResult:
     seed: int
     wanted: int | None
     most_steps: int
-    runs: int
-    steps: int
-    longest: int
+    runs: int = 0
+    steps: int = 0
+    longest: int = 0
     lost: int = 0
+    restarts: int = 0
+    outgrown: int = 0
+    taken: tuple[tuple[str, int], ...] = ()
+    weights: tuple[tuple[str, float], ...] = ()
     empty: bool = False
-    origins: tuple[tuple[str, Origin], ...] = ()
     interrupted: bool = False
-
-    def origin(self, name: str) -> Origin | None:
-        """Return the run and step at which `name` was violated; None if there is no trace."""
-        return dict(self.origins).get(name)

@@ -9,6 +9,7 @@
    stop, returns a status, and resumes where it was when it is called again.  Python reads the
    enums and the `typedef struct`s from these files (abi.py), so every field of such a struct must
    be 8 bytes wide or an array of 8-byte elements. */
+#pragma once
 #include <stdbool.h>
 #include <stdint.h>
 

@@ -16,8 +16,10 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model import values as core
 from modelcheck.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.model.statements import Guard
-from modelcheck.model.terms import Truth
+from modelcheck.model.terms import And, Truth
 from modelcheck.model.types import Bag, Int, Map, Option, Range, Seq, Set, Type
+from modelcheck.native.ir import Function
+from modelcheck.native.kernel.abi import C
 from modelcheck.native.layout import WORD, Layout, layout_of, width
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.context import Context
@@ -30,7 +32,7 @@ from modelcheck.native.lower.program import (
     write_program,
 )
 from modelcheck.native.lower.renaming import rename_instance_function
-from modelcheck.native.lower.scope import Value, Word
+from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.steps import instance_words
 from modelcheck.native.lower.stored import digest_of
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
@@ -132,6 +134,48 @@ def _write_claims(c: Context, predicates: Sequence[Predicate]) -> Program:
             check_property(c, number, each, "%s", names)
 
     return write_program(c, write_check)
+
+
+def lower_walks(model: Model, predicates: Sequence[Predicate], level: int) -> Program:
+    """Lower a model to LLVM IR for random runs: see `kernel/walk.c`. Raises Unsupported.
+
+    The predicates are not properties, and report no event. They get a function of their own,
+    `@evaluate_predicates(ptr s, ptr truths)`, which writes one byte for each.
+    """
+
+    def start() -> Context:
+        c = context_of(model, level)
+        c.walks = True
+        c.fair = bool(predicates)
+        return c
+
+    inputs = tuple((digest_of(each.invariant), tuple(each.names.items())) for each in predicates)
+    return cached_program(start, lambda c: _write_walks(c, predicates), ("walks", inputs))
+
+
+def _write_walks(c: Context, predicates: Sequence[Predicate]) -> Program:
+    program = write_program(c)
+    f = c.f = Function(c.module, "void @evaluate_predicates(ptr noalias readonly %s, ptr %truths)")
+    for number, predicate in enumerate(predicates):
+        _write_truth(c, predicate, f.byte("%truths", number))
+    f.ret()
+    c.module.add(f)
+    return program
+
+
+def _write_truth(c: Context, predicate: Predicate, place: str) -> None:
+    """Emit code that stores at `place` whether a predicate is true, false or undefined."""
+    f = c.f
+    labels = {truth: f.label("truth") for truth in (C.IS_TRUE, C.IS_FALSE, C.IS_UNDEFINED)}
+    end = f.label("evaluated")
+    names = {name: _constant(c, *typed) for name, typed in predicate.names.items()}
+    scope = Scope("%s", names, lambda site, shown: c.f.jump(labels[C.IS_UNDEFINED]))
+    c.branch_on(c, And(predicate.invariant.parts), scope, labels[C.IS_TRUE], labels[C.IS_FALSE])
+    for truth, label in labels.items():
+        f.begin(label)
+        f.line(f"store i8 {truth}, ptr {place}, align 1")
+        f.jump(end)
+    f.begin(end)
 
 
 @contextmanager

@@ -62,6 +62,7 @@ class Context:
     branch_on       `terms.branch_on`, likewise
     f               the function that is being generated
     fair            steps report their fairness instances
+    walks           steps report their actions, for random runs
     symmetry        the sorts whose members are permuted
     histories       None if the model has no consistency claim about its calls
     depth           the nesting depth of the `let`s that are being inlined
@@ -82,6 +83,7 @@ class Context:
     f: Function = Factory(lambda self: Function(self.module, ""), takes_self=True)
     weights: Weights = Factory(Weights)
     fair: bool = False
+    walks: bool = False
     symmetry: Symmetry = NO_SYMMETRY
     histories: Histories | None = None
     depth: int = 0

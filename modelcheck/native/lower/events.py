@@ -39,6 +39,12 @@ class Events:
         self.initial = self.unclear + count
         self.count = self.initial + 4
 
+    def is_of_step(self, event: int) -> bool:
+        """Return true if the event occurs in a step, which then ends the event's trace."""
+        if event < self.checking:
+            return self._by_step[event]
+        return self.stepping <= event < self.deadlock
+
     def of_line(self, number: int, index: int) -> int:
         """Return the first of the three coverage events of line `index` of property `number`."""
         return self.coverage + 3 * (self._before[number] + index)

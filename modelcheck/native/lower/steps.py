@@ -187,6 +187,27 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
     f.when(f.icmp("eq", same, 0), call)
 
 
+def _report_action(c: Context, number: int, arguments: Sequence[Value]) -> None:
+    """Emit a call that tells a random run the action of a step, and a digest of its main argument.
+
+    The main argument is the acting process, or else the first.
+    """
+    if not c.walks:
+        return
+    f = c.f
+    action = c.model.actions[number]
+    digest: Operand = 0
+    if arguments:
+        position = action.process or 0
+        type_ = action.binders[position].type
+        cells = f.alloca(record.words_of(type_) + 1, "argument")
+        words = put_words(c, cells, 0, retype(c, arguments[position], type_), type_)
+        for i in range(min(words, _COPIED_ONE_BY_ONE)):
+            digest = f.xor(digest, f.fetch(cells, i))
+    name = c.module.declare("acting", "declare void @acting(ptr, i64, i64)")
+    f.line(f"call void {name}(ptr %ctx, i64 {number}, i64 {digest})")
+
+
 class _Writer:
     """Emits the code of one action into `@step`."""
 
@@ -424,6 +445,7 @@ class _Writer:
         if c.detailed:
             emit_record(c, record.TAKEN, self.number, -1)
         else:
+            _report_action(c, self.number, arguments)
             _report_fairness(c, self.action, arguments, same)
             f.store_pointer(f.value(f"call ptr @emit(ptr %ctx, ptr {out})", "cur"), "%at")
 

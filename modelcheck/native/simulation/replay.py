@@ -11,7 +11,8 @@ from array import array
 from collections.abc import Sequence
 from typing import TypeAlias
 
-from modelcheck.model.model import Model
+from modelcheck.model.failure import Failure
+from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.kernel.abi import struct
@@ -31,9 +32,11 @@ _MOST_SUCCESSORS = 1 << 12
 
 _NO_ACTION = -1
 
+_LISTS = {record.STATE_PROPERTY: "list_checked", record.INIT: "list_init"}
+"""The kernel's functions that list these kinds of record. `list_steps` lists the others."""
 
-_LEVEL = 1
-"""The LLVM optimisation level of the replay code."""
+NO_EVENT = -1
+"""A goal for `Replayer.expand` that never occurs."""
 
 
 class Replayer:
@@ -46,7 +49,7 @@ class Replayer:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self._stepper = Stepper(model, _LEVEL)
+        self._stepper = Stepper(model)
         self.program = self._stepper.program
         self._filter = struct("Filter")
         self._label = self._filter.allocate("label", self.program.argument_words + 2)
@@ -57,6 +60,14 @@ class Replayer:
     def work(self) -> int:
         """A machine-independent count of the work done so far, used to budget trace shortening."""
         return int(self._filter.work)
+
+    def charge(self, work: int) -> None:
+        """Add work that was done elsewhere to `work`."""
+        self._filter.work += work
+
+    def is_inside(self, state: bytes) -> bool:
+        """Return true if a packed state satisfies the model's constraint."""
+        return self.model.constraint is None or bool(self._stepper.call("is_inside", state))
 
     def unpack(self, state: bytes) -> State:
         """Convert a packed state to its tuple of values."""
@@ -79,10 +90,40 @@ class Replayer:
     def label(self, state: bytes, position: int) -> Label:
         """Return the action and arguments of a state's step number `position`."""
         self._select(position=position)
-        words = self._first("list_steps", state)
+        return self._label_of(self._first("list_steps", state))
+
+    def _label_of(self, words: Sequence[int]) -> Label:
         number = words[record.INDEX]
         count = sum(record.words_of(b.type) for b in self.model.actions[number].binders)
         return (number, *words[record.ARGUMENTS : record.ARGUMENTS + count])
+
+    def steps(self, state: bytes) -> list[tuple[Label, bytes]]:
+        """Return the label and the packed successor of every step from a state."""
+        after = slice(self.program.record_words, self.program.record_words + len(state) // 8)
+        return [
+            (self._label_of(words), array("q", words[after]).tobytes())
+            for words in self._all("list_steps", state, (record.TAKEN,))
+        ]
+
+    def failures(self, event: int, state: bytes) -> list[Failure]:
+        """Return all the runtime errors that make a state report an event."""
+        whats, kind = self.records_of(event)
+        entries = self._all(_LISTS.get(whats[0], "list_steps"), state, whats, kind)
+        failures = (self._stepper.decode(words).failure for words in entries)
+        return [each for each in failures if each is not None]
+
+    def records_of(self, event: int) -> tuple[tuple[int, ...], int]:
+        """Return the kinds of record that explain a runtime error's event, and the error's kind."""
+        events = self.program.events
+        groups = {
+            events.checking: (record.STATE_PROPERTY, record.CONSTRAINT),
+            events.expanding: (record.GUARD, record.STOPS),
+            events.stepping: (record.NOT_TAKEN, record.STEP_PROPERTY),
+            events.initial: (record.INIT,),
+        }
+        first = max(each for each in groups if each <= event)
+        assert event - first < len(ERROR_KINDS)
+        return groups[first], event - first
 
     def taken(self, state: bytes, label: Label) -> Record:
         """Return the record of the step with the given label from a state."""
@@ -101,8 +142,7 @@ class Replayer:
         hit    if not -1, the event that the record must report
         """
         self._select(whats, kind=kind, hit=hit)
-        function = {record.STATE_PROPERTY: "list_checked", record.INIT: "list_init"}.get(whats[0])
-        return self._stepper.decode(self._first(function or "list_steps", state))
+        return self._stepper.decode(self._first(_LISTS.get(whats[0], "list_steps"), state))
 
     def replay(
         self, state: bytes, labels: Sequence[Label], goal: int
@@ -112,6 +152,15 @@ class Replayer:
         Stops when the event `goal` occurs. Returns true if it did, and for each step taken its
         position in `labels` and the state after it. The starting state is not checked.
         """
+        taken = self._replay(state, labels, goal)
+        return self._stepper.hits[goal] != 0, taken
+
+    def follow(self, state: bytes, labels: Sequence[Label]) -> list[tuple[int, bytes]]:
+        """Take the labelled steps as `replay` does, but do not stop at any event."""
+        # The array of hits has a spare byte after the last event, which nothing sets.
+        return self._replay(state, labels, self.program.events.count)
+
+    def _replay(self, state: bytes, labels: Sequence[Label], goal: int) -> list[tuple[int, bytes]]:
         labels = [*labels, (_NO_ACTION,)]  # so that the last state is stepped too
         coded = array("q", [word for label in labels for word in (len(label), *label)])
         words = self.program.layout.words + 1
@@ -119,7 +168,7 @@ class Replayer:
         self._select()
         arguments = goal, coded.buffer_info()[0], len(labels), ctypes.addressof(log)
         count = self._stepper.call("replay", state, *arguments)
-        return self._stepper.hits[goal] != 0, read_log(log, words, count)
+        return read_log(log, words, count)
 
     def _select(
         self,
@@ -135,6 +184,23 @@ class Replayer:
         c.hit = hit
         c.label = 0
         c.taken = 0
+
+    def _all(
+        self, function: str, state: bytes, whats: Sequence[int], kind: int = -1
+    ) -> list[list[int]]:
+        """Return the words of all selected records of a state, however many there are."""
+        stepper = self._stepper
+        while True:
+            self._select(whats, kind=kind)
+            stepper.call(function, state)
+            if stepper.c.count <= stepper.c.capacity:
+                break
+            stepper.ensure_capacity(stepper.c.count)
+        width, entries = stepper.entry_words, stepper.entries
+        listed = [entries[at : at + width] for at in range(0, stepper.c.count * width, width)]
+        if stepper.c.capacity > _MOST_SUCCESSORS:  # the work of `expand` depends on the capacity
+            stepper.ensure_capacity(_MOST_SUCCESSORS)
+        return listed
 
     def _first(self, function: str, state: bytes) -> list[int]:
         self._filter.work += 1

@@ -32,6 +32,36 @@ class Path:
     def __len__(self) -> int:
         return len(self.labels)
 
+    def __add__(self, other: Path) -> Path:
+        assert self.states[-1] == other.states[0]
+        return Path(self.states + other.states[1:], self.labels + other.labels)
+
+    def up_to(self, position: int) -> Path:
+        """Return the prefix of the path that ends in the state at `position`."""
+        return Path(self.states[: position + 1], self.labels[:position])
+
+    def starting_at(self, position: int) -> Path:
+        """Return the suffix of the path that begins in the state at `position`."""
+        return Path(self.states[position:], self.labels[position:])
+
+    def followed_by(self, labels: Sequence[Label], taken: Sequence[tuple[int, bytes]]) -> Path:
+        """Append the steps that `Replayer.replay` has taken of the given labels."""
+        return Path(
+            (*self.states, *(state for _, state in taken)),
+            (*self.labels, *(labels[position] for position, _ in taken)),
+        )
+
+    def without_loops(self) -> Path:
+        """Remove the path's loops, by continuing from the last occurrence of each state."""
+        last = {state: index for index, state in enumerate(self.states)}
+        at = last[self.states[0]]
+        states, labels = [self.states[at]], list[Label]()
+        while at < len(self):
+            labels.append(self.labels[at])
+            at = last[self.states[at + 1]]
+            states.append(self.states[at])
+        return Path(tuple(states), tuple(labels))
+
 
 @define(eq=False)
 class Shortener:
@@ -49,28 +79,16 @@ class Shortener:
 
     def shorten(self) -> Path:
         """Apply all shortening heuristics within their budgets, and return the resulting path."""
-        self.cut_loops()
-        self._leave_out()
-        self.cut_loops()
-        if self._look_around() | self._look(0, _FROM_FIRST, self.starts):
-            self._leave_out()
-            self.cut_loops()
+        self.leave_out()
+        self.path = self.path.without_loops()
+        if self.take_shortcuts():
+            self.leave_out()
+            self.path = self.path.without_loops()
         return self.path
-
-    def cut_loops(self) -> None:
-        """Remove the path's loops, by continuing from the last occurrence of each state."""
-        last = {state: index for index, state in enumerate(self.path.states)}
-        at = last[self.path.states[0]]
-        states, labels = [self.path.states[at]], list[Label]()
-        while at < len(self.path):
-            labels.append(self.path.labels[at])
-            at = last[self.path.states[at + 1]]
-            states.append(self.path.states[at])
-        self.path = Path(tuple(states), tuple(labels))
 
     # --- leaving out ---
 
-    def _leave_out(self) -> None:
+    def leave_out(self) -> None:
         """Delete runs of steps, halving their length until no single step can be deleted."""
         limit = self.replayer.work + _LEAVING_OUT
         size = max(1, len(self.path) // 2)
@@ -98,13 +116,14 @@ class Shortener:
         found, taken = self.replayer.replay(path.states[first], rest, self.goal)
         if not found:
             return False
-        self.path = Path(
-            (*path.states[: first + 1], *(state for _, state in taken)),
-            (*path.labels[:first], *(rest[position] for position, _ in taken)),
-        )
+        self.path = path.up_to(first).followed_by(rest, taken)
         return True
 
     # --- searching for shortcuts ---
+
+    def take_shortcuts(self) -> bool:
+        """Search for shortcuts along the path and from initial states; return true if any helps."""
+        return self._look_around() | self._look(0, _FROM_FIRST, self.starts)
 
     def _look_around(self) -> bool:
         limit = self.replayer.work + _ALL_ROUND
@@ -159,8 +178,7 @@ class Shortener:
         if not best:
             return False
         later = self.path.states.index(through)
-        rest = Path(self.path.states[later:], self.path.labels[later:])
-        return self._go(first, came, through, rest)
+        return self._go(first, came, through, self.path.starting_at(later))
 
     def _go(
         self,

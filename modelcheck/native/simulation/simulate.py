@@ -1,77 +1,67 @@
-"""Simulation: checks random runs of instances that are too large to search exhaustively.
+"""Simulation: hands out random runs to threads, and collects the events that they meet.
 
-Runs are numbered. Each is a function of the seed and its number, so threads may execute them in any
-order. The simulation ends at the earliest event, by run and step, that decides everything; work
-that threads did beyond that point is not counted. The result therefore does not depend on the
-number of threads.
+Runs are numbered, and each series of runs is a function of the seed and its first number. So
+threads may execute the series in any order. The simulation ends at the earliest event, by run and
+step, that decides everything; work that threads did beyond that point is not counted. The result
+therefore does not depend on the number of threads, or on where the simulation was paused.
 """
 
 from __future__ import annotations
 
 import time
 from array import array
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from contextlib import suppress
+from functools import cache
+from math import inf
 from typing import TypeAlias
 
-from attrs import Factory, evolve
+from attrs import Factory
 
-from modelcheck.diagnostics import Diagnostic
-from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.capacities import Inferred
 from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import INTERRUPTION, Stop
-from modelcheck.model.model import (
-    ERROR_KINDS,
-    AlwaysPossible,
-    Check,
-    ExpectError,
-    ExpectProperty,
-    Liveness,
-    Model,
-    Property,
-    Reachable,
-    Refinement,
-)
-from modelcheck.model.stopping import (
-    NOTE_GRACE_SECONDS,
-    TRACE_GRACE_SECONDS,
-    OutOfTime,
-    StopCondition,
-    stopping_when,
-)
+from modelcheck.model.model import ERROR_KINDS, Check, ExpectError, ExpectProperty, Reachable
+from modelcheck.model.stopping import OutOfTime, stopping_when
+from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.cancellation import Cancellation
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import C, Status
-from modelcheck.native.lower.events import Events
-from modelcheck.native.simulation.run_trace import Occurrence, RunTrace, TraceBuilder
+from modelcheck.native.layout import Unsupported
+from modelcheck.native.simulation.bounds import Bounds
+from modelcheck.native.simulation.replay import Replayer
 from modelcheck.native.simulation.walker import (
+    HEAVIEST,
+    LIGHTEST,
     MOST_LISTED,
+    SERIES,
+    Leg,
     Tally,
     Walker,
-    Walks,
-    compile_walks,
     nothing,
 )
+from modelcheck.native.simulation.walks import Walks
 from modelcheck.native.threads import start_threads
-from modelcheck.results.conclude import broken_off
-from modelcheck.results.expectations import all_decided, check_expectations, matters
-from modelcheck.results.notes import note
-from modelcheck.results.outcome import KINDS, Outcome, PropertyKind, PropertyResult, Stats, Verdict
-from modelcheck.results.progress import NOTHING
-from modelcheck.results.reasons import NoTimeForTrace, NotInRuns, Undecided
-from modelcheck.results.sample import Origin, SimulationResult
+from modelcheck.results.expectations import all_decided, matters
 
-RUNS, SEED, STEPS = 1000, 0, 1000
+RUNS, SEED, STEPS = 10_000, 0, 1000
+
+ENDLESS = 1 << 48
+"""A number of runs that no simulation reaches."""
+
+LEAST_SECONDS = 0.5
+"""The time that runs still get if compiling used up the limit; at most the limit itself."""
 
 Progress: TypeAlias = Callable[[int, int], None]
 """A progress callback, which receives the numbers of runs and steps so far."""
 
 _TICK_SECONDS = 0.05
-_SHORT_SECONDS = 0.05
-_LONG_SECONDS = 0.2
-_LEAST_SECONDS = 0.5
-"""The time that runs still get if compiling used up the limit; at most the limit itself."""
-_NO_END = 1 << 62
+_PAUSE_PATIENCE_SECONDS = 10.0
+_OPTIMISER_PAYS_OFF = 2.5
+"""The expected time for runs, in units of the optimiser's time, that justifies optimised code."""
+_SECONDS_TO_MEASURE = 0.25
+"""The time for runs after which their speed is known well enough."""
 _MOST_STARTS = 64
 
 
@@ -80,8 +70,9 @@ class Settings:
     """The options of a random simulation.
 
     runs     the number of runs; None for as many as `seconds` allows, or RUNS without a time limit
-    steps    the maximum length of a run
+    steps    the maximum length of a run, counted from an initial state
     seconds  the time limit, which includes compilation
+    weights  pairs of an action's name and its weight: 0, or from 0.01 to 100. The default is 1
     """
 
     runs: int | None = None
@@ -90,217 +81,300 @@ class Settings:
     seconds: float | None = None
     threads: int = 1
     keep_going: bool = False
+    weights: tuple[tuple[str, float], ...] = ()
+
+    def __attrs_post_init__(self) -> None:
+        for name, weight in self.weights:
+            if weight and not LIGHTEST <= weight <= HEAVIEST:
+                raise ValueError(f"the weight of {name} must be 0 or from {LIGHTEST} to {HEAVIEST}")
+
+    @property
+    def wanted(self) -> int | None:
+        """The number of runs to make; None for as many as the time allows."""
+        return RUNS if self.runs is None and self.seconds is None else self.runs
 
 
-def simulate(
-    check: Check,
-    settings: Settings | None = None,
-    progress: Progress | None = None,
-    deadline: Deadline | None = None,
-) -> SimulationResult:
-    """Check the model on random runs, and return the result. Raises Unsupported, OutOfMemory.
+@frozen
+class Occurrence:
+    """The point in a simulation at which an event occurred.
 
-    An interruption ends the simulation, and the result then covers the runs made so far.
-
-    deadline  replaces `settings.seconds`, if the time began to run before this simulation
+    place    the run, the step and the stage (see `kernel/walk.c`), which sort in simulation order
+    legs     the runs that lead there; () for a runtime error in `init`
+    state    the packed state in which the event occurred, or from which its step leads
+    outside  if that state violates the constraint: its position among the successors of the state
+             to which the legs lead
+    tally    the counts of the series up to here
     """
-    settings = settings or Settings()
-    deadline = deadline or Deadline(settings.seconds)
-    try:
-        with stopping_when(deadline.is_over, _LEAST_SECONDS):
-            walks = compile_walks(check.model)
-    except OutOfTime:
-        outcome = broken_off(check, NOTHING, deadline.reason)
-        return SimulationResult(outcome, settings.seed, settings.runs, settings.steps, 0, 0, 0)
-    simulation = _Simulation(check, settings, progress, walks, deadline)
-    if simulation.walks.tables is None:
-        simulation.empty = True
-    else:
-        simulation.run()
-    return _Verdicts(simulation).result()
 
-
-@define(eq=False)
-class _Block:
-    """The finished runs in `range(first, last)`, with their counts."""
-
-    first: int
-    last: int
+    place: tuple[int, int, int]
+    legs: tuple[Leg, ...]
+    state: bytes
+    outside: int | None
     tally: Tally
 
+    @property
+    def run(self) -> int:
+        """The number of the run, from 0."""
+        return self.place[0]
 
-@define(eq=False)
-class _Simulation:
-    """A simulation in progress, which hands out blocks of runs to threads and collects events.
+    @property
+    def steps(self) -> int:
+        """The number of steps from an initial state to `state`."""
+        return self.place[1] + (self.outside is not None)
 
-    met     the first occurrence of each event
-    end     the occurrence that decides everything; None until there is one
-    limits  the limits that stopped the simulation
-    empty   true if there is no initial state
-    tally   the counts of all runs up to the end
+
+@frozen
+class Sizes:
+    """The sizes of a model's inferred bounds, and the bounds that cannot be raised any further."""
+
+    of: Mapping[Inferred, int] = Factory(dict)
+    largest: Collection[Inferred] = frozenset()
+
+
+class Simulation:
+    """A simulation of one compiled model, which can be paused and resumed.
+
+    met          the first occurrence of each event
+    end          the occurrence that ends the simulation; None until there is one
+    out_of_time  true if the deadline has ended it
+    empty        true if there is no initial state
     """
 
-    check: Check
-    settings: Settings
-    progress: Progress | None
-    walks: Walks
-    deadline: Deadline
-    met: dict[int, Occurrence] = Factory(dict)
-    end: Occurrence | None = None
-    limits: tuple[Stop, ...] = ()
-    interrupted: bool = False
-    empty: bool = False
-    started: float = Factory(time.monotonic)
-    tally: Tally = Factory(lambda self: nothing(self.walks.shape), takes_self=True)
-    _blocks: list[_Block] = Factory(list)
-    _starts: array[int] | None = None
-    _next: int = 0
-    _size: int = 1
-    _stopping: bool = False
-    _cancellation: Cancellation = Factory(Cancellation)
-    _reported: float = 0.0
+    def __init__(
+        self,
+        check: Check,
+        walks: Walks,
+        sizes: Sizes,
+        settings: Settings,
+        deadline: Deadline,
+        progress: Progress | None = None,
+    ) -> None:
+        self.check = check
+        self.walks = walks
+        self.settings = settings
+        self.deadline = deadline
+        self.events = walks.program.events
+        self.replayer = cache(lambda: Replayer(check.model))
+        self.bounds = Bounds(sizes.of, self.events, self.replayer)
+        self.met: dict[int, Occurrence] = {}
+        self.end: Occurrence | None = None
+        self.out_of_time = False
+        self.interrupted = False
+        self.empty = walks.tables is None
+        self.seconds = 0.0
+        self._largest = frozenset(sizes.largest)
+        self._progress = progress
+        self._overflow: tuple[Occurrence, frozenset[Inferred]] | None = None
+        self._last = ENDLESS if settings.wanted is None else settings.wanted
+        self._next = 0
+        self._busy: list[Walker] = []
+        self._finished: dict[int, Tally] = {}
+        """The counts of finished series, by their first run, until they are added to `_counted`."""
+        self._counted = nothing(walks)
+        self._counted_runs = 0
+        self._starts: array[int] | None = None
+        self.may_optimise = True
+        self._cancellation = Cancellation()
+        self._time = deadline.at_least(min(LEAST_SECONDS, settings.seconds or 0.0))
 
     @property
-    def events(self) -> Events:
-        """The numbering of the events that the compiled model reports."""
-        return self.walks.program.events
+    def is_finished(self) -> bool:
+        """True if `run` has nothing left to do."""
+        if self.empty or self.interrupted or self._cancellation.is_cancelled() or self.out_of_time:
+            return True
+        return not any(map(self._is_needed, self._busy)) and not self._has_series()
 
     @property
-    def _last(self) -> int:
-        """The exclusive upper bound on run numbers."""
-        if self.settings.runs is not None:
-            return self.settings.runs
-        return RUNS if self.settings.seconds is None else _NO_END
-
-    def walker(self) -> Walker:
-        """Create a walker with this simulation's seed and maximum run length."""
-        return Walker(self.walks, self.settings.seed, self.settings.steps)
-
-    # --- runs, in threads ---
-
-    def run(self) -> None:
-        """Execute random runs in threads until everything is decided or a limit is reached."""
-        pool, threads = start_threads(self.settings.threads, "walk")
-        with pool:
-            walkers = [self.walker() for _ in range(threads)]
-            for each in walkers:
-                each.ignore(range(self.events.coverage, self.events.initial))
-            try:
-                self._run(walkers, pool)
-            except KeyboardInterrupt:
-                self.interrupted = True
-            finally:
-                self._cancellation.cancel()
-                for each in walkers:
-                    each.stop()
-        if self.check.model.history is not None:
-            histories_of(self.check.model.history).raise_if_broken()
-        try:
-            with stopping_when(self.is_over, TRACE_GRACE_SECONDS):
-                self._count(walkers)
-        except OutOfTime:
-            self._stopping = True
-            self.limits = (self.deadline.reason,)
-            self._count(walkers)
+    def too_small(self) -> frozenset[Inferred]:
+        """The inferred bounds that must be raised, if their overflow ended the simulation."""
+        if self._overflow is None or self._overflow[0] is not self.end:
+            return frozenset()
+        return self._overflow[1]
 
     def is_over(self) -> bool:
         """Return true if the simulation was interrupted or its time limit has expired."""
-        return self.interrupted or self.deadline.has_expired
+        return self.interrupted or self.deadline.is_over()
 
-    def _run(self, walkers: Sequence[Walker], pool: ThreadPoolExecutor) -> None:
-        working: dict[Future[Status], tuple[Walker, float]] = {}
+    # --- runs, in threads ---
 
-        def go_on(walker: Walker) -> None:
-            walker.stop(False)
-            working[pool.submit(self._cancellation.run, walker.walk)] = walker, time.monotonic()
+    def run(self, seconds: float = inf) -> None:
+        """Execute random runs in threads until the simulation is finished, or for `seconds`.
 
-        for walker in walkers:
-            if self._assign(walker):
-                go_on(walker)
+        A KeyboardInterrupt finishes the simulation, and sets `interrupted`. So that a pause is not
+        put off for ever, a state that takes seconds longer to expand finishes it too. A simulation
+        that is paused does not switch to optimised code by itself.
+        """
+        if self.is_finished:
+            return
+        pool, threads = start_threads(self.settings.threads, "walk")
+        with pool:
+            try:
+                while len(self._busy) < threads and self._has_series():
+                    walker = self._walker()
+                    walker.ignore(range(self.events.coverage, self.events.initial))
+                    self._assign(walker)
+                    self._busy.append(walker)
+                self._run(pool, seconds)
+            except BaseException as error:
+                self._cancellation.cancel()
+                for each in self._busy:
+                    each.stop()
+                if not isinstance(error, KeyboardInterrupt):
+                    raise
+                self.interrupted = True
+        if self.check.model.history is not None:
+            histories_of(self.check.model.history).raise_if_broken()
+
+    def _run(self, pool: ThreadPoolExecutor, seconds: float) -> None:
+        working: dict[Future[Status], Walker] = {}
+        began, before = time.monotonic(), self.seconds
+        reported = -inf
+        cancel_at = inf
+
+        def resume(walker: Walker) -> None:
+            if self._is_needed(walker):
+                walker.stop(False)
+                working[pool.submit(self._cancellation.run, walker.walk)] = walker
+
+        for walker in self._busy:
+            resume(walker)
         while working:
             done, _ = wait(working, _TICK_SECONDS, FIRST_COMPLETED)
-            self._tick(walkers)
+            now = time.monotonic()
+            self.seconds = before + now - began
+            if now > cancel_at and not done:
+                self._cancellation.cancel()
+            if not self.out_of_time and self._time.is_over():
+                self.out_of_time = True
+                cancel_at = now + _TICK_SECONDS  # the threads have one tick to finish their states
+            is_stopping = self.out_of_time or now - began >= seconds
             for future in done:
-                walker, since = working.pop(future)
+                walker = working.pop(future)
                 try:
-                    answer = future.result()
-                except OutOfTime:  # cancelled in the middle of a state, which does not count
-                    continue
-                if answer is Status.DONE:
-                    self._adapt(time.monotonic() - since)
-                    self._blocks.append(_Block(walker.first, walker.last, walker.tally()))
-                    more = self._assign(walker)
-                else:
-                    more = self._answer(walker, answer)
-                if more and not self._stopping:
-                    go_on(walker)
-            if self.end is not None:
-                for walker, _ in working.values():
-                    if walker.run >= self.end.run:
-                        walker.stop()
+                    self._answer(walker, future.result())
+                except OutOfTime:  # cancelled in the middle of a state
+                    self.out_of_time = self.out_of_time or self.deadline.is_over()
+                    self._cancellation.cancel()
+                if not (is_stopping or self._cancellation.is_cancelled()):
+                    resume(walker)
+            for walker in working.values():
+                if is_stopping or not self._is_needed(walker):
+                    walker.stop()
+            if is_stopping:
+                cancel_at = min(cancel_at, time.monotonic() + _PAUSE_PATIENCE_SECONDS)
+            if now - reported > 2 * _TICK_SECONDS:
+                reported = now
+                self._report()
+                if working and not is_stopping and seconds == inf:
+                    self._optimise_if_long()
 
-    def _assign(self, walker: Walker) -> bool:
-        """Give the walker its next block of runs; return false if none are left."""
-        first = self._next
-        if first >= self._last or (self.end is not None and first > self.end.run):
-            walker.begin(first, first)
-            return False
-        self._next = min(first + self._size, self._last)
+    def _report(self) -> None:
+        if self._progress is not None:
+            tallies = [self._counted, *self._finished.values()]
+            runs = sum(e.runs for e in tallies) + sum(e.run - e.first for e in self._busy)
+            self._progress(runs, sum(e.steps for e in tallies) + sum(e.steps for e in self._busy))
+
+    def _optimise_if_long(self) -> None:
+        """Switch to optimised code, once, if the remaining runs are expected to repay its cost."""
+        if not self.may_optimise or self.seconds < _SECONDS_TO_MEASURE:
+            return
+        begun = self._next - sum(each.c.last - each.run for each in self._busy)
+        expected = self.deadline.remaining(self.seconds * self._last / (begun + 1)) or 0.0
+        if expected > _OPTIMISER_PAYS_OFF * self.walks.optimiser_seconds:
+            self.optimise()
+
+    def optimise(self) -> None:
+        """Switch to optimised code, if time and memory suffice to compile it."""
+        self.may_optimise = False
+        with suppress(OutOfTime, OutOfMemory, Unsupported), stopping_when(self.is_over):
+            self.walks.optimise()
+
+    def _walker(self) -> Walker:
+        settings = self.settings
+        return Walker(self.walks, settings.seed, settings.steps, dict(settings.weights))
+
+    def _has_series(self) -> bool:
+        """Return true if a series is left that no walker has begun, and that may still count."""
+        return self._next < self._last and (self.end is None or self._next < self.end.run)
+
+    def _assign(self, walker: Walker) -> None:
+        first, self._next = self._next, min(self._next + SERIES, self._last)
         walker.begin(first, self._next)
-        return True
 
-    def _adapt(self, seconds: float) -> None:
-        """Adjust the block size so that a block takes about a tenth of a second."""
-        if seconds < _SHORT_SECONDS:
-            self._size = min(2 * self._size, 1 << 20)
-        elif seconds > _LONG_SECONDS:
-            self._size = max(self._size // 2, 1)
+    def _is_needed(self, walker: Walker) -> bool:
+        """Return true if the walker has runs left that come before the end of the simulation."""
+        if self.empty or walker not in self._busy:
+            return False
+        return self.end is None or walker.run < self.end.run
 
-    def _answer(self, walker: Walker, answer: Status) -> bool:
-        """Handle the status that a walker returned; return true if it should continue its block."""
-        if answer is Status.EVENT:
-            run, step, stage = walker.place
-            for event in walker.news():
-                met = Occurrence(run, step, stage, walker.state if stage == C.BEFORE else None)
-                if event not in self.met or met.place < self.met[event].place:
-                    self.met[event] = met
-            self.end = self._decided()
-        elif answer is Status.NEED_STARTS:
-            self._list_starts(walker)
-        return not self.empty and (self.end is None or walker.run < self.end.run)
+    # --- what a walker returns ---
 
-    def _tick(self, walkers: Sequence[Walker]) -> None:
-        now = time.monotonic()
-        if self._stopping:  # they have had one tick to finish their states
-            self._cancellation.cancel()
-        elif self._out_of_time():
-            self._stopping = True
-            self.limits = (self.deadline.reason,)
-            for each in walkers:
-                each.stop()
-        if self.progress is not None and now - self._reported > 2 * _TICK_SECONDS:
-            self._reported = now
-            done = [block.tally for block in self._blocks]
-            steps = sum(tally.steps for tally in done) + sum(each.steps for each in walkers)
-            self.progress(sum(tally.runs for tally in done), steps)
+    def _answer(self, walker: Walker, answer: Status) -> None:
+        """Handle the status that a walker has returned. Raises OutOfTime."""
+        with stopping_when(self._time.is_over):
+            if answer is Status.EVENT:
+                self._note_events(walker)
+            elif answer is Status.NEED_STARTS:
+                self._list_starts(walker)
+            elif answer is Status.DONE:
+                self._finish_series(walker)
+
+    def _finish_series(self, walker: Walker) -> None:
+        self._finished[walker.first] = walker.tally()
+        # Once all earlier series are finished, no later event can move the end into this one.
+        while (first := self._counted_runs) in self._finished and not self._ends_before(
+            first + SERIES
+        ):
+            self._counted += self._finished.pop(first)
+            self._counted_runs += SERIES
+        if self._has_series():
+            self._assign(walker)
+        else:
+            self._busy.remove(walker)
+
+    def _ends_before(self, run: int) -> bool:
+        return self.end is not None and self.end.run < run
+
+    def _note_events(self, walker: Walker) -> None:
+        exceeded = set[Inferred]()
+        for event in walker.news():
+            met = self._occurrence(walker, event)
+            bounds = self.bounds.exceeded(event, met.state)
+            exceeded |= bounds
+            # A suspect event may have another cause the next time, so it is reported again.
+            # An error in `init` is not: the run would draw the same candidate for ever.
+            if bounds or (event in self.bounds.suspect and met.legs):
+                walker.hits[event] = 0
+            else:
+                walker.ignore([event])
+            if not bounds and (event not in self.met or met.place < self.met[event].place):
+                self.met[event] = met
+        raisable = frozenset(exceeded - self._largest)
+        if raisable and (self._overflow is None or walker.place < self._overflow[0].place):
+            self._overflow = self._occurrence(walker, self.events.checking), raisable
+        if exceeded:
+            walker.abandon(exceeded)
+        ends = [self._decided(), self._overflow and self._overflow[0]]
+        self.end = min(filter(None, ends), key=lambda each: each.place, default=None)
+
+    def _occurrence(self, walker: Walker, event: int) -> Occurrence:
+        stage = walker.place[-1]
+        legs = () if stage == C.BEFORE else walker.legs
+        tally = walker.tally(with_current=True)
+        if stage == C.LOOPED and event not in self.walks.claims.of_property:
+            position, state = walker.outside
+            return Occurrence(walker.place, legs, state, position, tally)
+        return Occurrence(walker.place, legs, walker.state, None, tally)
 
     def _list_starts(self, asking: Walker) -> None:
         """Give a walker whose random draws all failed the list of initial states, if feasible."""
         if self._starts is None:
             starts = array("q")
             if self.walks.total <= MOST_LISTED:
-                try:
-                    with stopping_when(self._out_of_time):
-                        *_, starts = self.walker().list_starts()
-                except OutOfTime:
-                    return
+                *_, starts = self._walker().list_starts()
                 self.empty = not starts
             self._starts = starts
         asking.use_starts(self._starts)
-
-    def _out_of_time(self) -> bool:
-        least = min(_LEAST_SECONDS, self.settings.seconds or 0.0)
-        return self.deadline.has_expired and time.monotonic() - self.started > least
 
     # --- what is decided ---
 
@@ -312,12 +386,7 @@ class _Simulation:
         for event, met in sorted(self.met.items(), key=lambda item: item[1].place):
             name = self.name_of(event)
             known.add(name)
-            expected = self._is_expected_to_be_met(name)
-            if (
-                not expected
-                or _may_need_capacity(self.check, name)
-                or all_decided(self.check, known.__contains__)
-            ):
+            if not self._is_expected(name) or all_decided(self.check, known.__contains__):
                 return met
         return None
 
@@ -331,7 +400,7 @@ class _Simulation:
         first = events.initial if event >= events.initial else events.checking
         return ERROR_KINDS[(event - first) % len(ERROR_KINDS)]
 
-    def _is_expected_to_be_met(self, name: str) -> bool:
+    def _is_expected(self, name: str) -> bool:
         """Return true if an event for `name` is compatible with the check's expectations."""
         reachable = any(
             each.name == name and isinstance(each, Reachable)
@@ -347,201 +416,25 @@ class _Simulation:
                     pass
         return reachable or not matters(self.check, name)
 
-    # --- counting ---
+    # --- afterwards ---
 
-    def _count(self, walkers: Sequence[Walker]) -> None:
-        end = self.end
-        if end is None or self._stopping or self.interrupted:
-            tallies = [block.tally for block in self._blocks]
-            done = {block.first for block in self._blocks}
-            tallies += [
-                each.tally()
-                for each in walkers
-                if each.first < each.last and each.first not in done
-            ]
-        else:
-            tallies = [block.tally for block in self._blocks if block.last <= end.run]
-            reached = [block.first for block in self._blocks if block.first <= end.run]
-            reached += [each.first for each in walkers if each.first <= end.run]
-            tallies.append(self._walk_again(max(reached), end))
-        for tally in tallies:
-            self.tally += tally
-
-    def _walk_again(self, first: int, end: Occurrence) -> Tally:
-        """Repeat the runs from `first` up to the occurrence `end`, and return their counts."""
-        walker = self._watcher()
-        if end.stage == C.BEFORE:
-            walker.begin(first, end.run)
-        else:
-            walker.begin(first, end.run + 1, end.step)
-        while walker.walk() is not Status.DONE:
-            pass
-        return walker.tally()
+    def tally(self) -> Tally:
+        """Return the counts of the runs up to the end, or of all runs so far if there is none."""
+        series = self._finished | {each.first: each.tally() for each in self._busy}
+        if self.end is not None:
+            last = self.end.run - self.end.run % SERIES
+            series = {first: each for first, each in series.items() if first < last}
+            series[last] = self.end.tally
+        return sum(series.values(), self._counted)
 
     def path(self, met: Occurrence) -> list[tuple[int, bytes]]:
-        """Repeat a run up to an event's occurrence, and return its states: see `Walker.retrace`."""
-        return self._watcher().retrace(met.run, met.step)
+        """Repeat the runs up to an occurrence, and return their states: see `Walker.retrace`."""
+        walker = self._walker()
+        walker.use_starts(array("q") if self._starts is None else self._starts)
+        log = walker.retrace(met.legs)
+        return log if met.outside is None else [*log, (met.outside, met.state)]
 
     def some_starts(self) -> list[bytes]:
         """Return a small, deterministic sample of packed initial states."""
-        lister, size = self.walker(), 8 * self.walks.shape.words
-        numbers = next(lister.list_starts())[:_MOST_STARTS]
-        return [lister.combination(number).to_bytes(size, "little") for number in numbers]
-
-    def _watcher(self) -> Walker:
-        """Create a walker that repeats earlier runs without stopping at events."""
-        walker = self.walker()
-        walker.ignore(range(walker.shape.hits))
-        walker.use_starts(array("q") if self._starts is None else self._starts)
-        return walker
-
-
-class _Verdicts:
-    """Converts the events of a finished simulation to its result."""
-
-    def __init__(self, simulation: _Simulation) -> None:
-        self.simulation = simulation
-        self.check = simulation.check
-        self.model: Model = simulation.check.model
-        end, met = simulation.end, simulation.met
-        self.met = {
-            event: each
-            for event, each in sorted(met.items())
-            if end is None or each.place <= end.place
-        }
-        self.interrupted = simulation.interrupted
-        self.origins: list[tuple[str, Origin]] = []
-        self._builder: TraceBuilder | None = None
-        self._tracing = StopCondition(self._is_over, TRACE_GRACE_SECONDS)
-
-    def _is_over(self) -> bool:
-        return self.interrupted or self.simulation.is_over()
-
-    def result(self) -> SimulationResult:
-        """Build the simulation's result, with a verdict for every property and runtime error."""
-        simulation, tally = self.simulation, self.simulation.tally
-        results = [self._of_property(i, each) for i, each in enumerate(self.model.properties)]
-        events = simulation.events
-        results.append(self._of_event("deadlock", "deadlock", [events.deadlock]))
-        for number, kind in enumerate(ERROR_KINDS):
-            firsts = (events.initial, events.checking, events.expanding, events.stepping)
-            results.append(self._of_event(kind, kind, [first + number for first in firsts]))
-        results = [evolve(each, shortest=each.steps is None) for each in results]
-        as_expected, unmet = check_expectations(
-            self.check, results, Stats(0, 0, 0, ()), complete=False
-        )
-        actions = [action.name for action in self.model.actions]
-        stats = Stats(
-            0,
-            tally.runs + sum(tally.enabled),
-            0,
-            tuple(zip(actions, tally.enabled, strict=True)),
-            time.monotonic() - simulation.started,
-        )
-        limits = simulation.limits
-        if self.interrupted:
-            limits += (INTERRUPTION,)
-        outcome = Outcome(
-            self.check, stats, False, limits, tuple(results), as_expected, unmet,
-            tuple(self._warnings()),
-        )  # fmt: skip
-        settings = simulation.settings
-        wanted = settings.runs
-        if wanted is None and settings.seconds is None:
-            wanted = RUNS
-        return SimulationResult(
-            outcome, settings.seed, wanted, settings.steps, tally.runs, tally.steps,
-            tally.longest, tally.lost, self.simulation.empty, tuple(self.origins),
-            self.interrupted,
-        )  # fmt: skip
-
-    def _warnings(self) -> list[Diagnostic]:
-        warnings = []
-        lost = self.simulation.tally.lost
-        if lost:
-            runs = "1 run" if lost == 1 else f"{lost} runs"
-            headline = f"{runs} found no combination of initial values that satisfies `init`"
-            warnings.append(note("no-initial-state", headline))
-        if self.model.constraint is not None:
-            warnings.append(
-                note("within-constraint", "a run ends in a state outside the constraint")
-            )
-        return warnings
-
-    # --- results ---
-
-    def _of_property(self, number: int, each: Property) -> PropertyResult:
-        kind = KINDS[type(each)]
-        if isinstance(each, AlwaysPossible | Liveness | Refinement):
-            return PropertyResult(
-                each.name, kind, Verdict.UNDECIDED, reason=Undecided.BEYOND_SIMULATION
-            )
-        met = self.met.get(number)
-        if isinstance(each, Reachable):
-            if met is not None:
-                return PropertyResult(each.name, kind, Verdict.HOLDS, met.step)
-            reason = NotInRuns(self.simulation.tally.runs, is_goal=True)
-            return PropertyResult(each.name, kind, Verdict.UNDECIDED, reason=reason)
-        result = self._of_event(each.name, kind, [number])
-        if met is not None:  # the runs that were counted may end before it
-            return result
-        hits = self.simulation.tally.hits
-        coverage = self.simulation.events.coverage_of(number, lambda event: bool(hits[event]))
-        return evolve(result, coverage=coverage)
-
-    def _of_event(self, name: str, kind: PropertyKind, events: Sequence[int]) -> PropertyResult:
-        """Return the result for a property or error that any one of `events` violates."""
-        met = [(self.met[event].place, event) for event in events if event in self.met]
-        if not met:
-            reason = NotInRuns(self.simulation.tally.runs)
-            return PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason)
-        event = min(met)[1]
-        place = self.met[event]
-        if not (matters(self.check, name) or _may_need_capacity(self.check, name)):
-            return PropertyResult(name, kind, Verdict.FAILS, place.step)
-        try:
-            with self._tracing.applied():
-                run_trace, steps = self._build_trace(event, place)
-        except OutOfTime:
-            self.simulation.limits = self.simulation.limits or self._time_limit()
-            return PropertyResult(name, kind, Verdict.FAILS, place.step, reason=NoTimeForTrace())
-        self.origins.append((name, Origin(place.run, steps)))
-        return PropertyResult(
-            name,
-            kind,
-            Verdict.FAILS,
-            len(run_trace.trace.steps),
-            run_trace.trace,
-            failure=run_trace.failure,
-            reason=run_trace.reason,
-        )
-
-    def _time_limit(self) -> tuple[Stop, ...]:
-        """Return the time limit as `Outcome.limits` lists it, or () if it has not expired."""
-        deadline = self.simulation.deadline
-        return (deadline.reason,) if deadline.has_expired else ()
-
-    def _build_trace(self, event: int, met: Occurrence) -> tuple[RunTrace, int]:
-        """Build the shortened trace of an event; also return its length before shortening."""
-        if self._builder is None:
-            self._builder = TraceBuilder(self.model)
-        builder = self._builder
-        if met.state is not None:
-            return builder.build_initial(event, met.state), 0
-        path = builder.path(self.simulation.path(met))
-        shortener = builder.shortener(event, path, self.simulation.some_starts())
-        try:
-            if not self.interrupted:
-                # Shortening stops first, which leaves time to build a trace from its result.
-                with stopping_when(self._is_over, NOTE_GRACE_SECONDS):
-                    shortener.shorten()
-        except OutOfTime:
-            self.simulation.limits = self.simulation.limits or self._time_limit()
-        except KeyboardInterrupt:
-            self.interrupted = True
-        run_trace = builder.build(event, shortener.path)
-        return run_trace, met.step + len(run_trace.trace.steps) - len(shortener.path)
-
-
-def _may_need_capacity(check: Check, error: str) -> bool:
-    return any(each.kind == error for each in check.model.inferred)
+        lister = self._walker()
+        return list(map(lister.initial_state, next(lister.list_starts())[:_MOST_STARTS]))

@@ -1,25 +1,21 @@
-"""Compiles random walks, and drives those of one thread."""
+"""Drives the random runs of one thread: see `kernel/walk.c`."""
 
 from __future__ import annotations
 
 import ctypes
-import math
 from array import array
-from collections.abc import Iterator
-
-from attrs import evolve, field
+from collections.abc import Iterable, Iterator, Mapping
+from typing import NamedTuple
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Model
-from modelcheck.native.jit import Native
-from modelcheck.native.kernel.abi import Status, struct
-from modelcheck.native.link import with_kernel
-from modelcheck.native.lower.program import Program, lower
-from modelcheck.native.memory import Words, as_bytes
-from modelcheck.native.search.initial import Combinations, InitialTables
-from modelcheck.native.search.prepare import combinations, shape_of
-from modelcheck.native.shape import Shape
+from modelcheck.model.capacities import Inferred
+from modelcheck.native.kernel.abi import C, Status, Struct, struct
+from modelcheck.native.memory import Words, as_bytes, state_words
+from modelcheck.native.simulation.walks import Walks
 from modelcheck.native.threads import stoppable
+
+SERIES = 2048
+"""The number of consecutive runs that share a pool of rare states, and so need one thread."""
 
 TRIES = 1 << 16
 """The number of candidates that a run draws before it requests a list of initial states."""
@@ -27,54 +23,49 @@ TRIES = 1 << 16
 MOST_LISTED = 1 << 24
 """The largest number of candidates that are enumerated to list the initial states."""
 
+LIGHTEST, HEAVIEST = 0.01, 100
+"""The range of an action's weight, apart from 0. The kernel counts in units of the lightest."""
+
 _WORD_BYTES = 8
 _SCANNED_AT_ONCE = 1 << 14
+_MOST_RARE_STATES, _MOST_POOL_WORDS = 1 << 10, 1 << 18
+_CLAIM_KINDS = {
+    "leads to": C.LEADS_TO,
+    "always eventually": C.ALWAYS_EVENTUALLY,
+    "eventually": C.EVENTUALLY,
+    "eventually always": C.EVENTUALLY_ALWAYS,
+}
 
 
-@frozen(eq=False)
-class Walks:
-    """A model compiled for random simulation, with its candidate initial states.
+class Leg(NamedTuple):
+    """One run's share of a path: it ends when the path has `steps` steps, and the next restarts."""
 
-    tables  the kernel's tables of initial values; None if some variable has no initial value
-    """
-
-    program: Program
-    shape: Shape
-    native: Native = field(repr=False)
-    combinations: Combinations = field(repr=False)
-    tables: InitialTables | None = field(repr=False)
-
-    @property
-    def total(self) -> int:
-        """The number of candidate initial states, before `init` filters them."""
-        return math.prod(len(choice.values) for choice in self.combinations.choices)
-
-
-def compile_walks(model: Model, level: int = 2) -> Walks:
-    """Compile a model with the kernel for random walks. Raises Unsupported, OutOfMemory."""
-    program = lower(model, level)
-    shape = evolve(shape_of(program), actions=len(model.actions) + model.limit_counts)
-    native = with_kernel("walk", program.module, shape, level)
-    first = combinations(program, native)
-    empty = any(not choice.values for choice in first.choices)
-    tables = None if empty else InitialTables(first, shape, 0)
-    return Walks(program, shape, native, first, tables)
+    run: int
+    steps: int
 
 
 @frozen
 class Tally:
     """The accumulated counts of a set of random runs.
 
-    enabled  for each action, the number of its enabled instances
-    hits     a byte for each event, not 0 if it was seen
-    lost     the number of runs that found no initial state
+    lost      the number of runs that found no initial state
+    restarts  the number of runs that began in a rare state of an earlier run
+    outgrown  the number of runs that ended because a value exceeded the largest inferred bound
+    exceeded  those bounds
+    enabled   for each action, the number of its enabled instances
+    taken     for each action, the number of its steps
+    hits      a byte for each event, not 0 if it was seen
     """
 
     runs: int
     steps: int
     longest: int
     lost: int
+    restarts: int
+    outgrown: int
+    exceeded: frozenset[Inferred]
     enabled: tuple[int, ...]
+    taken: tuple[int, ...]
     hits: bytes
 
     def __add__(self, other: Tally) -> Tally:
@@ -83,66 +74,138 @@ class Tally:
             self.steps + other.steps,
             max(self.longest, other.longest),
             self.lost + other.lost,
+            self.restarts + other.restarts,
+            self.outgrown + other.outgrown,
+            self.exceeded | other.exceeded,
             tuple(a + b for a, b in zip(self.enabled, other.enabled, strict=True)),
+            tuple(a + b for a, b in zip(self.taken, other.taken, strict=True)),
             bytes(a | b for a, b in zip(self.hits, other.hits, strict=True)),
         )
 
 
-def nothing(shape: Shape) -> Tally:
+def nothing(walks: Walks) -> Tally:
     """Return the tally of zero runs, with all counts at zero."""
-    return Tally(0, 0, 0, 0, (0,) * (shape.actions - shape.limits), bytes(shape.hits))
+    zeros = (0,) * len(walks.program.model.actions)
+    return Tally(0, 0, 0, 0, 0, 0, frozenset(), zeros, zeros, bytes(walks.shape.hits))
 
 
 class Walker:
-    """Executes a block of random runs in one thread, and counts their steps and events."""
+    """Executes a series of random runs in one thread, and counts their steps and events.
 
-    def __init__(self, walks: Walks, seed: int, most_steps: int) -> None:
+    weights  the weights of actions by name; the others have 1
+    """
+
+    def __init__(
+        self, walks: Walks, seed: int, most_steps: int, weights: Mapping[str, float] | None = None
+    ) -> None:
         assert walks.tables is not None
         self.walks = walks
-        self.shape = walks.shape
-        shape = walks.shape
-        self.first = self.last = 0
-        self.c = c = struct("Walk", seed=seed, most_steps=most_steps, starts_count=-1)
+        self.shape = shape = walks.shape
+        self.most_steps = most_steps
+        self.c = c = struct("Walk", seed=seed, starts_count=-1)
         c.initial = walks.tables.c.address
         c.tries = TRIES if walks.combinations.choices else 1
         self.known = as_bytes(c.allocate("known", shape.hit_words))
         self.hits, self._counts = shape.allocate_reports(c)
-        c.allocate("spare_counts", shape.actions)
-        for state in ("source", "chosen", "free"):
+        for state in ("source", "previous", "chosen", "free", "outside"):
             c.allocate(state, shape.words + 1)
+        actions = walks.program.model.actions
+        c.action_count = len(actions)
+        given = [round((weights or {}).get(each.name, 1) / LIGHTEST) for each in actions]
+        c.allocate("given_weights", len(actions))[:] = given
+        c.allocate("is_fault", len(actions))[:] = [each.fault for each in actions]
+        c.allocate("weights", len(actions))
+        self._taken = c.allocate("taken", len(actions))
+        self._claims = [
+            struct(
+                "RunClaim",
+                kind=_CLAIM_KINDS[claim.obligation.kind],
+                event=event,
+                goal=claim.goal,
+                premise=claim.goal if claim.premise is None else claim.premise,
+            )
+            for event, claim in walks.each_claim()
+        ]
+        c.status_words = -(-len(self._claims) // _WORD_BYTES)
+        c.allocate("status", c.status_words)
+        self._loops = self._new_loops() if self._claims else None
+        self._pool = self._new_pool()
         self._starts = array("q")
+        self._outgrown = 0
+        self._exceeded = frozenset[Inferred]()
         self._polls = walks.program.module.polls
-        self._function = stoppable(walks.native.function("walk", 1), polls=self._polls)
+
+    def _new_loops(self) -> Struct:
+        loops = struct("Loops", claim_count=len(self._claims))
+        loops.allocate("claims", len(self._claims))[:] = [each.address for each in self._claims]
+        loops.status = self.c.status
+        loops.allocate("truths", len(self.walks.claims.predicates) // _WORD_BYTES + 1)
+        loops.allocate("fingerprints", self.most_steps + 1)
+        loops.allocate("earlier", self.most_steps + 1)
+        loops.bucket_mask = (2 << self.most_steps.bit_length()) - 1
+        loops.allocate("buckets", loops.bucket_mask + 1)
+        loops.allocate("instances", C.INSTANCE_SLOTS * struct("RunInstance").bytes // _WORD_BYTES)
+        loops.allocate("used", C.INSTANCE_SLOTS // 2)
+        self.c.loops = loops.address
+        return loops
+
+    def _new_pool(self) -> Struct:
+        c, program = self.c, self.walks.program
+        pool = struct("Pool", entry_words=C.RARE_HEADER_WORDS + self.shape.words + c.status_words)
+        pool.capacity = max(1, min(_MOST_RARE_STATES, _MOST_POOL_WORDS // pool.entry_words))
+        pool.allocate("entries", pool.capacity * pool.entry_words)
+        self._features = pool.allocate("counts", C.FEATURE_SLOTS // 2)
+        self._parents = c.allocate("parents", 2 * SERIES)
+        relevant = (1 << 8 * _WORD_BYTES * self.shape.words) - 1
+        if program.model.history is not None:
+            # The number of a history depends on which thread met it first.
+            entry = program.layout.entries[program.model.history_position]
+            relevant ^= (1 << entry.bits) - 1 << entry.offset
+        c.point("relevant", state_words(relevant, self.shape.words))
+        c.pool = pool.address
+        return pool
 
     # --- runs ---
 
-    def begin(self, first: int, last: int, last_steps: int | None = None) -> None:
-        """Reset the counts, and start on the runs in `range(first, last)`.
-
-        If `last_steps` is given, the last run ends after that many steps.
-        """
-        self.first = first
-        self.last = last
+    def begin(self, first: int, last: int) -> None:
+        """Reset the counts, and start on the series of the runs in `range(first, last)`."""
+        assert last - first <= SERIES
         c = self.c
-        most = c.most_steps
-        c.run = first
+        c.run = c.first = first
         c.last = last
-        c.last_steps = most if last_steps is None else last_steps
-        c.stage = c.step = 0
-        c.steps = c.runs = c.longest = c.lost = 0
+        c.most_steps = self.most_steps
+        c.stage = C.BEFORE
+        c.step = c.abandon = 0
+        c.steps = c.runs = c.longest = c.lost = c.restarts = 0
+        self._outgrown = 0
+        self._exceeded = frozenset()
+        self._pool.size = 0
         self.hits[:] = bytes(len(self.hits))
-        ctypes.memset(self._counts, 0, ctypes.sizeof(self._counts))
+        for counts in (self._counts, self._taken, self._features):
+            ctypes.memset(counts, 0, ctypes.sizeof(counts))
 
     def walk(self) -> Status:
         """Continue the random runs, without the GIL, until they finish or need attention.
 
         Raises OutOfTime.
         """
-        return Status(self._function(self.c.address))
+        function = stoppable(self.walks.native.function("walk", 1), polls=self._polls)
+        return Status(function(self.c.address))
 
     def stop(self, wanted: bool = True) -> None:
         """Ask `walk` to return soon, or withdraw that request if `wanted` is false."""
         self.c.stop = int(wanted)
+
+    def abandon(self, exceeded: Iterable[Inferred]) -> None:
+        """End the current run, because one of its values has exceeded these inferred bounds."""
+        self.c.abandon = 1
+        self._outgrown += 1
+        self._exceeded |= frozenset(exceeded)
+
+    @property
+    def first(self) -> int:
+        """The number of the first run of the walker's series."""
+        return int(self.c.first)
 
     @property
     def run(self) -> int:
@@ -160,35 +223,50 @@ class Walker:
         return self.c.run, self.c.step, self.c.stage
 
     @property
-    def state(self) -> int:
-        """The walker's current state, packed into an integer."""
-        size = self.shape.words * _WORD_BYTES
-        data = ctypes.string_at(self.c.source, size)
-        return int.from_bytes(data, "little")
+    def state(self) -> bytes:
+        """The walker's current state, packed."""
+        return ctypes.string_at(self.c.source, self.shape.words * _WORD_BYTES)
 
-    def tally(self) -> Tally:
-        """Return the counts of runs, steps and events accumulated since `begin`."""
+    @property
+    def outside(self) -> tuple[int, bytes]:
+        """The position and packed state of the last checked successor outside the constraint."""
+        state = ctypes.string_at(self.c.outside, self.shape.words * _WORD_BYTES)
+        return self.c.outside_position, state
+
+    @property
+    def legs(self) -> tuple[Leg, ...]:
+        """The runs that lead from an initial state to the current state, in order."""
+        legs = [Leg(self.c.run, self.c.step)]
+        while True:
+            at = 2 * (legs[-1].run - self.c.first)
+            if self._parents[at] < 0:
+                return tuple(reversed(legs))
+            legs.append(Leg(*self._parents[at : at + 2]))
+
+    def tally(self, *, with_current: bool = False) -> Tally:
+        """Return the counts since `begin`. An unfinished run is counted only `with_current`."""
         c = self.c
         return Tally(
-            c.runs,
+            c.runs + (with_current and c.stage != C.BEFORE),
             c.steps,
             max(c.longest, c.step),
             c.lost,
-            tuple(self._counts[: self.shape.actions - self.shape.limits]),
-            bytes(self.hits)[: self.shape.hits],
+            c.restarts,
+            self._outgrown,
+            self._exceeded,
+            tuple(self._counts[: c.action_count]),
+            tuple(self._taken[:]),
+            bytes(self.hits),
         )
 
     # --- events ---
 
     def news(self) -> list[int]:
-        """Return the events seen that were not reported before, and mark them as reported."""
-        new = [
-            event for event in range(self.shape.hits) if self.hits[event] and not self.known[event]
-        ]
-        self.ignore(new)
-        return new
+        """Return the events that were seen and are not ignored."""
+        events = range(self.shape.hits)
+        return [event for event in events if self.hits[event] and not self.known[event]]
 
-    def ignore(self, events: list[int] | range) -> None:
+    def ignore(self, events: Iterable[int]) -> None:
         """Stop the given events from making `walk` return."""
         for event in events:
             self.known[event] = 255
@@ -206,9 +284,11 @@ class Walker:
             starts.extend(out[:found])
             yield starts
 
-    def combination(self, number: int) -> int:
-        """Return the candidate initial state with the given number, packed."""
-        self.walks.native.function("combine", 2)(self.c.address, number)
+    def initial_state(self, number: int) -> bytes:
+        """Return the packed initial state for a number that `list_starts` has yielded."""
+        out = ctypes.c_int64()
+        function = stoppable(self.walks.native.function("starts", 4), polls=self._polls)
+        function(self.c.address, number, 1, ctypes.addressof(out))
         return self.state
 
     def use_starts(self, starts: array[int]) -> None:
@@ -224,31 +304,36 @@ class Walker:
 
     def states_of(self, run: int) -> list[bytes]:
         """Execute one random run and return its packed states; [] if it finds no initial state."""
-        words = self.shape.words + 1
-        log = self.c.allocate("log", (self.c.most_steps + 1) * words)
-        self.ignore(range(self.shape.hits))
         self.use_starts(array("q"))
-        self.begin(run, run + 1)
-        while self.walk() is not Status.DONE:
-            pass
-        self.c.log = 0
-        return [] if self.c.lost else [state for _, state in read_log(log, words, self.steps + 1)]
+        log = self._logged([Leg(run, self.most_steps)])
+        return [] if self.c.lost else [state for _, state in log]
 
-    def retrace(self, run: int, steps: int) -> list[tuple[int, bytes]]:
-        """Repeat the first `steps` steps of a random run, and return its log.
+    def retrace(self, legs: Iterable[Leg]) -> list[tuple[int, bytes]]:
+        """Repeat the runs that lead to a state, and return the log of the path.
 
         Each entry has the position of the chosen step among the previous state's successors, and
         the packed state. The first entry is for the initial state.
         """
-        words = self.shape.words + 1
-        log = self.c.allocate("log", (steps + 1) * words)
+        legs = list(legs)
+        log = self._logged(legs)
+        assert len(log) == legs[-1].steps + 1, "a run depends only on its number and start"
+        return log
+
+    def _logged(self, legs: list[Leg]) -> list[tuple[int, bytes]]:
+        c, words = self.c, self.shape.words + 1
+        log = c.allocate("log", (legs[-1].steps + 1) * words)
         self.ignore(range(self.shape.hits))
-        self.begin(run, run + 1, steps)
-        while self.walk() is not Status.DONE:
-            pass
-        assert self.c.steps == steps, "a run is a function of its number"
-        self.c.log = 0
-        return read_log(log, words, steps + 1)
+        step = 0
+        for number, leg in enumerate(legs):
+            self.begin(leg.run, leg.run + 1)
+            c.continues = int(number > 0)
+            c.step = step
+            c.most_steps = leg.steps
+            while self.walk() is not Status.DONE:
+                pass
+            step = c.step
+        c.log = c.continues = 0
+        return read_log(log, words, step + 1)
 
 
 def read_log(log: Words, words: int, count: int) -> list[tuple[int, bytes]]:

@@ -106,7 +106,8 @@ def with_violations(case: Case, outcome: Outcome, command: Callable[[str], str])
             first = result is group[0]
             again = command(result.name)
             texts.append(violation.report(outcome, result, command=again, with_trace=first))
-            problems.append(_violated(case, outcome.check.model, result, again))
+            model = result.model_of_trace(outcome.check.model)
+            problems.append(_violated(case, model, result, again))
     if case.status == "failed" and problems:
         case = evolve(case, problems=())
     return evolve(case, text="\n\n".join(texts), problems=(*case.problems, *problems))

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.diagnose.fair_loop import loop_fairness
 from modelcheck.model.limits import Limits
+from modelcheck.reference.fair_loop import loop_fairness
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.reasons import reason_text

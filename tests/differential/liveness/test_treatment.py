@@ -10,7 +10,8 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.diagnose.fair_loop import UnfairLoop, loop_fairness, with_loop_fairness
+from modelcheck.diagnose.fair_loop import with_loop_fairness
+from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.violation import report
 from modelcheck.results.outcome import Verdict
@@ -125,7 +126,7 @@ def test_a_weakly_fair_instance_that_is_always_enabled_must_be_taken():
 def test_an_unfair_loop_is_a_bug_of_ours(tmp_path, monkeypatch):
     path = tmp_path / "ring.model"
     path.write_text(RING, "utf-8")
-    monkeypatch.setattr("modelcheck.diagnose.fair_loop._taken", lambda model, trace: {})
+    monkeypatch.setattr("modelcheck.reference.fair_loop._taken", lambda model, trace: {})
     result = CliRunner().invoke(program, ["check", str(path)], standalone_mode=False)
     assert result.return_value == 70
     assert "UnfairLoop: the loop is unfair to `forward`" in result.stderr

@@ -56,6 +56,19 @@ def test_nothing_met_is_not_decided(counter: Path) -> None:
     assert "1 undecided" in out
 
 
+def test_the_command_shown_has_the_weights(counter: Path) -> None:
+    _, out, _ = run(str(counter), "--weight", "up=100", "--weight", "note=0.01")
+    assert "--weight up=100 --weight note=0.01" in out
+
+
+def test_the_steps_of_each_action_are_counted(counter: Path) -> None:
+    arguments = str(counter), "--weight", "down=0", "--weight", "note=0"
+    assert "      taken: up 4\n      never taken: down, note\n" in run(*arguments)[1]
+    (check,) = json.loads(run(*arguments, "--format", "json")[1])["files"][0]["checks"]
+    assert [each["taken"] for each in check["actions"]] == [4, 0, 0]
+    assert check["sample"]["weights"] == {"down": 0, "note": 0}
+
+
 SMALL = """\
 protocol Small
 
@@ -63,7 +76,7 @@ state
   box
     x: 0..3 = 0
 
-action go
+fair action go
   box.x := (box.x + 1) mod 4
 
 invariant TypeOk
@@ -92,7 +105,7 @@ check only
             "TypeOk holds, Small holds",
             ["expected Small to hold, but it fails after 2 steps", "TypeOk held so far"],
         ),
-        ("Small fails, Returns holds", ["Small fails after 2 steps", "Returns is not checked"]),
+        ("Small fails, Returns holds", ["Small fails after 2 steps", "Returns held so far"]),
         ("Small fails, Four holds", ["Small fails after 2 steps", "Four was not reached"]),
         ("Small fails, deadlock", ["Small fails after 2 steps", "deadlock did not occur"]),
     ],
@@ -137,7 +150,7 @@ def test_json_says_what_was_walked() -> None:
     assert check["as_expected"] is True
     assert (check["distinct"], check["depth"], check["complete"]) == (None, None, False)
     sample = check["sample"]
-    assert (sample["seed"], sample["wanted"], sample["most_steps"]) == (3, 1000, 1000)
+    assert (sample["seed"], sample["wanted"], sample["most_steps"]) == (3, 10_000, 1000)
     found = {each["name"]: each for each in check["properties"]}
     lost = found["NoLostUpdate"]
     assert lost["found_in"]["run"] == sample["runs"]
@@ -162,6 +175,12 @@ def test_wrong_calls_are_refused(counter: Path, tmp_path: Path) -> None:
         [str(counter), "--seed", str(1 << 64)],
         [str(counter), "--seconds", "nan"],
         [str(counter), "-j", "0"],
+        [str(counter), "--weight", "up"],
+        [str(counter), "--weight", "up=nan"],
+        [str(counter), "--weight", "up=-1"],
+        [str(counter), "--weight", "up=0.009"],
+        [str(counter), "--weight", "up=100.1"],
+        [str(counter), "--weight", "upp=1"],
         [str(counter), "nowhere"],
         [*FENCED],
         [str(tmp_path / "nothing.model")],

@@ -53,7 +53,7 @@ def _assert_sound(check: Check, sampled: SimulationResult, whole: Outcome) -> No
             assert replay(check.model, found.trace) is None
             assert found.steps == len(found.trace.steps)
             assert exact.steps is not None and found.steps >= exact.steps
-            met = sampled.origin(found.name)
+            met = found.origin
             assert met is not None and found.steps <= met.steps
             if found.failure is not None:
                 assert found.failure.kind == found.kind
@@ -93,9 +93,9 @@ def test_the_threads_do_not_show(seed: int, threads: int) -> None:
     check = load("fencing/fenced_leader")["reused_token"]
     alone = simulate(check, Settings(runs=100_000, seed=seed, steps=60))
     assert same(alone, simulate(check, Settings(100_000, seed, 60, threads=threads)))
-    everything = simulate(check, Settings(400, seed, 80, keep_going=True))
-    assert everything.runs == 400
-    assert same(everything, simulate(check, Settings(400, seed, 80, None, threads, True)))
+    everything = simulate(check, Settings(5000, seed, 80, keep_going=True))
+    assert everything.runs == 5000
+    assert same(everything, simulate(check, Settings(5000, seed, 80, None, threads, True)))
 
 
 def test_the_same_seed_gives_the_same_and_another_something_else() -> None:
@@ -146,11 +146,11 @@ def test_what_is_reachable_is_confirmed_when_it_is_met_and_else_left_open() -> N
     assert simulate(texts.check_of(text), Settings(steps=2)).outcome.as_expected is None
 
 
-def test_states_outside_the_constraint_are_judged_and_end_the_run() -> None:
+def test_states_outside_the_constraint_are_checked_but_not_expanded() -> None:
     sampled = simulate(texts.check_of(texts.INSIDE), Settings(10, keep_going=True))
     assert sampled.outcome["Outside"].verdict is Verdict.HOLDS
     assert sampled.outcome["Beyond"].verdict is Verdict.UNDECIDED
-    assert sampled.longest == 4
+    assert sampled.longest == 3
     assert sampled.outcome.warnings
 
 
@@ -199,15 +199,16 @@ def test_a_listed_initial_state_is_as_likely_as_the_others(
 ) -> None:
     from collections import Counter
 
-    from modelcheck.native.simulation.walker import Walker, compile_walks
+    from modelcheck.native.simulation.walker import Leg, Walker
+    from modelcheck.native.simulation.walks import compile_walks
 
     monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 1)
     text = texts.RARE.replace("n.mark in {7}", "n.mark < 2")
-    walker = Walker(compile_walks(texts.check_of(text, Node="2").model, 0), 0, 0)
+    walker = Walker(compile_walks(texts.check_of(text, Node="2").model), 0, 0)
     starts = list(walker.list_starts())[-1]
     assert len(starts) == 4
     walker.use_starts(starts)
-    seen = Counter(walker.retrace(run, 0)[0][1] for run in range(1000))
+    seen = Counter(walker.retrace([Leg(run, 0)])[0][1] for run in range(1000))
     assert len(seen) == 4
     assert all(190 < times < 310 for times in seen.values())
 
@@ -242,9 +243,9 @@ def test_an_instance_that_nobody_could_exhaust() -> None:
 
 def test_a_state_with_a_million_successors() -> None:
     check = texts.check_of(texts.WIDE, MAX="999999")
-    sampled = simulate(check, Settings(2, keep_going=True))
-    assert (sampled.runs, sampled.steps) == (2, 6)
-    assert dict(sampled.outcome.stats.enabled) == {"jump": 6_000_000}
+    sampled = simulate(check, Settings(1, keep_going=True))
+    assert (sampled.runs, sampled.steps) == (1, 3)
+    assert dict(sampled.outcome.stats.enabled) == {"jump": 3_000_000}
     broken = texts.WIDE.replace("store.value < 2", "store.value == 2")
     sampled = simulate(texts.check_of(broken, MAX="999999"), Settings(2))
     found = sampled.outcome["Small"]

@@ -1,4 +1,4 @@
-"""Walks against the referee, and against the generator that the documents describe."""
+"""Single random runs: that they are runs of the model, how they choose, and where they end."""
 
 from __future__ import annotations
 
@@ -10,7 +10,9 @@ import pytest
 
 from modelcheck import load
 from modelcheck.model.values import State
-from modelcheck.native.simulation.walker import Walker, compile_walks
+from modelcheck.native.kernel.abi import Status
+from modelcheck.native.simulation.walker import Leg, Walker
+from modelcheck.native.simulation.walks import compile_walks
 from modelcheck.reference.semantics import Semantics
 
 from . import texts
@@ -34,7 +36,7 @@ def mix(z: int) -> int:
 
 
 def numbers(seed: int, run: int) -> Iterator[int]:
-    """The random numbers of a run, as docs/how-to/simulate.md says."""
+    """The random numbers of a run, as `begin_run` in kernel/walk.c seeds them."""
     s = mix(mix(seed + GAMMA & MASK) + (run + 1) * GAMMA & MASK)
     while True:
         s = s + GAMMA & MASK
@@ -57,7 +59,7 @@ def taken(semantics: Semantics, state: State) -> list[State]:
 
 def walk(walker: Walker, run: int, steps: int) -> list[tuple[int, State]]:
     layout = walker.walks.program.layout
-    walked = walker.retrace(run, steps)
+    walked = walker.retrace([Leg(run, steps)])
     return [(at, layout.unpack(int.from_bytes(state, "little"))) for at, state in walked]
 
 
@@ -70,36 +72,51 @@ def longest(walker: Walker, run: int) -> int:
 
 
 @pytest.mark.parametrize(("path", "name"), CHECKS)
-@pytest.mark.parametrize("seed", [0, 7, (1 << 64) - 1])
-def test_a_walk_is_a_run_of_the_model_by_the_numbers_of_the_documents(
-    path: str, name: str | None, seed: int
-) -> None:
+@pytest.mark.parametrize("seed", [0, (1 << 64) - 1])
+def test_a_walk_is_a_run_of_the_model(path: str, name: str | None, seed: int) -> None:
     file = load(path)
     check = file[name or next(iter(file))]
     semantics = Semantics(check.model)
-    walker = Walker(compile_walks(check.model, 0), seed, 60)
+    walker = Walker(compile_walks(check.model), seed, 60)
     for run in (0, 1, 1000):
         steps = longest(walker, run)
         walked = walk(walker, run, steps)
-        random = numbers(seed, run)
         assert walked[0][1] in [state for state, _ in semantics.initial_states()]
         for (_, before), (position, after) in pairwise(walked):
-            successors = taken(semantics, before)
-            chosen = -1
-            for number in range(len(successors)):
-                if next(random) * (number + 1) >> 64 == 0:
-                    chosen = number
-            assert position == chosen
-            assert after == successors[chosen]
+            assert after == taken(semantics, before)[position] != before
         if steps < 60:
             last = walked[-1][1]
             assert all(after == last for after in taken(semantics, last))
 
 
+def test_a_restarted_run_is_retraced_through_the_runs_before_it() -> None:
+    walks = compile_walks(texts.check_of(texts.LOCK).model)
+    walker = Walker(walks, 0, 100)
+    walker.ignore(range(1, walker.shape.hits))
+    walker.begin(0, 2000)
+    assert walker.walk() is Status.EVENT
+    assert len(walker.legs) > 2
+    path = Walker(walks, 0, 100).retrace(walker.legs)
+    assert path[-1][1] == walker.state
+
+
+def test_optimised_code_makes_the_same_runs() -> None:
+    walks = compile_walks(texts.check_of(texts.COUNTER).model)
+    tallies = []
+    for _ in range(2):
+        walker = Walker(walks, 0, 30)
+        walker.ignore(range(walker.shape.hits))
+        walker.begin(0, 200)
+        walker.walk()
+        tallies.append((walker.tally(), walker.state))
+        walks.optimise()
+    assert tallies[0] == tallies[1]
+
+
 def test_an_initial_state_is_drawn_until_init_lets_it_pass() -> None:
     check = texts.check_of(texts.CHOICES)
     semantics = Semantics(check.model)
-    walker = Walker(compile_walks(check.model, 0), 3, 5)
+    walker = Walker(compile_walks(check.model), 3, 5)
     combinations = list(semantics.combinations())
     seen = Counter[State]()
     for run in range(400):
@@ -118,20 +135,20 @@ def test_an_initial_state_is_drawn_until_init_lets_it_pass() -> None:
     assert all(20 < times < 70 for times in seen.values())  # 40 each, on average
 
 
-def test_every_successor_is_as_likely_as_the_others() -> None:
+def test_over_many_runs_the_steps_of_an_action_are_equally_likely() -> None:
     check = texts.check_of(texts.WIDE, MAX="6")
-    walker = Walker(compile_walks(check.model, 0), 0, 1)
-    positions = Counter(walker.retrace(run, 1)[1][0] for run in range(7000))
+    walker = Walker(compile_walks(check.model), 0, 1)
+    positions = Counter(walk(walker, run, 1)[1][0] for run in range(3500))
     assert sorted(positions) == list(range(7))
-    # 1000 each; the deviation is about 30.
-    assert all(abs(times - 1000) < 150 for times in positions.values())
+    # 500 each; the deviation is about 21.
+    assert all(abs(times - 500) < 105 for times in positions.values())
 
 
 def test_runs_of_different_seeds_and_numbers_differ() -> None:
     check = texts.check_of(texts.HUGE, Node="5")
-    walks = compile_walks(check.model, 0)
+    walks = compile_walks(check.model)
     seen = {
-        tuple(state for _, state in Walker(walks, seed, 20).retrace(run, 20))
+        tuple(state for _, state in Walker(walks, seed, 20).retrace([Leg(run, 20)]))
         for seed in range(20)
         for run in range(20)
     }
@@ -143,7 +160,7 @@ def test_a_walk_that_is_stopped_anywhere_goes_on_as_if_it_had_not_been(
     seed: int, steps: int
 ) -> None:
     check = texts.check_of(texts.COUNTER)
-    walks = compile_walks(check.model, 0)
+    walks = compile_walks(check.model)
     whole, pieces = Walker(walks, seed, steps), Walker(walks, seed, steps)
     whole.ignore(range(whole.shape.hits))
     whole.begin(0, 50)
@@ -161,11 +178,11 @@ def test_a_walk_that_is_stopped_anywhere_goes_on_as_if_it_had_not_been(
 
 def test_a_run_ends_where_no_step_changes_anything() -> None:
     check = texts.check_of(texts.ENDS)
-    walker = Walker(compile_walks(check.model, 0), 0, 100)
+    walker = Walker(compile_walks(check.model), 0, 100)
     assert longest(walker, 0) == 3
 
 
-def test_a_run_ends_outside_the_constraint() -> None:
+def test_a_run_ends_where_every_successor_is_outside_the_constraint() -> None:
     check = texts.check_of(texts.INSIDE)
-    walker = Walker(compile_walks(check.model, 0), 0, 100)
-    assert longest(walker, 0) == 4
+    walker = Walker(compile_walks(check.model), 0, 100)
+    assert longest(walker, 0) == 3

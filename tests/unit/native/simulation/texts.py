@@ -258,3 +258,135 @@ reachable Beyond
 check cut
   expect Outside holds, Beyond fails
 """
+
+LOCK = """\
+protocol Lock
+
+state
+  dial
+    right: 0..12 = 0
+    jammed: bool = false
+
+action turn(digit in 0..11)
+  when not dial.jammed and dial.right < 12
+  if digit == dial.right
+    dial.right += 1
+  else
+    dial.jammed := true
+
+stops when true
+
+invariant Closed
+  dial.right < 12
+
+check lock
+  expect Closed fails
+"""
+
+WIDE_ACTION = """\
+protocol Wide
+
+state
+  box
+    noise: 1..200 = 1
+    x: 0..12 = 0
+
+action churn(v in 1..200)
+  box.noise := v
+
+action advance
+  when box.x < 12 and box.noise > 0
+  box.x += 1
+
+fault reset
+  box.x := 0
+
+invariant Low
+  box.x < 12
+
+check c
+  expect Low fails
+"""
+
+COUNTDOWN = """\
+protocol Down
+
+state
+  box
+    x: 0..5 = 5
+
+fair action down
+  when box.x > 0
+  box.x -= 1
+
+stops when box.x == 0
+
+liveness Zero
+  eventually always box.x == 0
+
+liveness One
+  eventually always box.x == 1
+
+check c
+  expect Zero holds, One fails
+"""
+
+GROWING_LOG = """\
+protocol Appends
+
+state
+  store
+    log: seq of bool = []
+
+action append(v in bool)
+  store.log += v
+
+invariant NotEight
+  len(store.log) < 8 or not forall i in 1..8: store.log[i]
+
+check c
+  expect NotEight fails
+"""
+
+HEALTHY_LOG = """\
+protocol Appends
+
+state
+  store
+    log: seq of bool = []
+
+action append(v in bool)
+  store.log += v
+
+step OnlyGrows
+  len(store.log') > len(store.log)
+
+check c
+  expect holds
+"""
+
+CONSTRAINED = """\
+protocol Short
+
+state
+  box
+    x: -50..50 = 0
+
+action negate
+  when box.x > 0
+  box.x := -box.x
+
+action up
+  when box.x < 50
+  box.x += 1
+
+constraint box.x >= 0
+
+stops when true
+
+invariant Low
+  box.x < 40
+
+check c
+  expect Low fails
+"""

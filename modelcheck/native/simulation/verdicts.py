@@ -1,0 +1,269 @@
+"""Converts the events that a simulation has met to verdicts with shortened traces."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import cached_property, partial
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Diagnostic, listing
+from modelcheck.model.limits import INTERRUPTION, Stop
+from modelcheck.model.model import (
+    ERROR_KINDS,
+    AlwaysPossible,
+    Liveness,
+    Model,
+    Property,
+    Reachable,
+    Refinement,
+)
+from modelcheck.model.stopping import (
+    NOTE_GRACE_SECONDS,
+    TRACE_GRACE_SECONDS,
+    OutOfTime,
+    StopCondition,
+    stopping_when,
+)
+from modelcheck.native.simulation.lasso import LassoShortener, RunGraph, lasso_of
+from modelcheck.native.simulation.replay import NO_EVENT
+from modelcheck.native.simulation.run_trace import RunTrace, TraceBuilder
+from modelcheck.native.simulation.shorten import Shortener
+from modelcheck.native.simulation.simulate import Occurrence, Simulation
+from modelcheck.results.expectations import check_expectations, is_listed, matters
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import (
+    KINDS,
+    Origin,
+    Outcome,
+    PropertyKind,
+    PropertyResult,
+    Stats,
+    Verdict,
+)
+from modelcheck.results.reasons import NotInRuns, Stopped, Undecided
+from modelcheck.results.sample import SimulationResult
+
+
+class Verdicts:
+    """The verdicts of a simulation that is finished or paused. Traces are built on demand.
+
+    confirm  checks a result's trace with another engine, and raises an exception if it is wrong.
+             A violation for whose confirmation no time is left is not reported
+    """
+
+    def __init__(
+        self, simulation: Simulation, confirm: Callable[[Model, PropertyResult], PropertyResult]
+    ) -> None:
+        self._confirm = partial(confirm, simulation.check.model)
+        self._simulation = simulation
+        self._check = simulation.check
+        self._model = simulation.check.model
+        self._tally = simulation.tally()
+        end = simulation.end
+        self._met = {
+            event: each
+            for event, each in sorted(simulation.met.items())
+            if end is None or each.place <= end.place
+        }
+        self._out_of_time = simulation.out_of_time
+        self._tracing = StopCondition(simulation.is_over, TRACE_GRACE_SECONDS)
+
+    @property
+    def found(self) -> list[str]:
+        """The names of the properties and errors for which a run found a violation or witness."""
+        return list(dict.fromkeys(map(self._simulation.name_of, self._met)))
+
+    def of(self, name: str) -> PropertyResult:
+        """Return the result for a property, `deadlock` or a kind of runtime error."""
+        events = self._simulation.events
+        if name == "deadlock":
+            return self._of_events(name, "deadlock", [events.deadlock])
+        for number, kind in enumerate(ERROR_KINDS):
+            if name == kind:
+                firsts = (events.initial, events.checking, events.expanding, events.stepping)
+                return self._of_events(name, kind, [first + number for first in firsts])
+        number = [each.name for each in self._model.properties].index(name)
+        return self._of_property(number, self._model.properties[number])
+
+    def result(self) -> SimulationResult:
+        """Build the simulation's result, with a verdict for every property and runtime error."""
+        simulation, tally = self._simulation, self._tally
+        names = [*(each.name for each in self._model.properties), "deadlock", *ERROR_KINDS]
+        results = tuple(map(self.of, names))
+        actions = [action.name for action in self._model.actions]
+        enabled = tuple(zip(actions, tally.enabled, strict=True))
+        generated = max(0, tally.runs - tally.restarts) + sum(tally.enabled)
+        stats = Stats(0, generated, 0, enabled, simulation.seconds)
+        as_expected, unmet = check_expectations(self._check, results, stats, complete=False)
+        outcome = Outcome(
+            self._check, stats, False, self._limits(), results, as_expected, unmet, self._warnings()
+        )
+        settings = simulation.settings
+        return SimulationResult(
+            outcome,
+            settings.seed,
+            settings.wanted,
+            settings.steps,
+            runs=tally.runs,
+            steps=tally.steps,
+            longest=tally.longest,
+            lost=tally.lost,
+            restarts=tally.restarts,
+            outgrown=tally.outgrown,
+            taken=tuple(zip(actions, tally.taken, strict=True)),
+            weights=settings.weights,
+            empty=simulation.empty,
+            interrupted=simulation.interrupted,
+        )
+
+    def _limits(self) -> tuple[Stop, ...]:
+        simulation = self._simulation
+        limits = [simulation.deadline.reason] if self._out_of_time else []
+        return tuple(dict.fromkeys([*limits, INTERRUPTION] if simulation.interrupted else limits))
+
+    def _warnings(self) -> tuple[Diagnostic, ...]:
+        warnings, tally = [], self._tally
+        if tally.lost:
+            headline = "found no combination of initial values that satisfies `init`"
+            warnings.append(note("no-initial-state", f"{_runs(tally.lost)} {headline}"))
+        if tally.outgrown:
+            names = listing(sorted({f"{each.owner}.{each.name}" for each in tally.exceeded}), "or")
+            headline = f"{_runs(tally.outgrown)} ended where {names} grew too large"
+            warnings.append(note("keeps-growing", f"{headline}; lower `--steps`"))
+        if self._model.constraint is not None:
+            warnings.append(note("within-constraint", "the runs stay within the constraint"))
+        return tuple(warnings)
+
+    # --- results ---
+
+    def _of_property(self, number: int, each: Property) -> PropertyResult:
+        kind = KINDS[type(each)]
+        is_checked = number in self._simulation.walks.claims.of_property
+        if isinstance(each, AlwaysPossible | Liveness | Refinement) and not is_checked:
+            reason = Undecided.NOT_SIMULATED if kind == "liveness" else Undecided.BEYOND_SIMULATION
+            return PropertyResult(each.name, kind, Verdict.UNDECIDED, reason=reason)
+        met = self._met.get(number)
+        if met is None:
+            hits = self._tally.hits
+            coverage = self._simulation.events.coverage_of(number, lambda event: bool(hits[event]))
+            if isinstance(each, Reachable):
+                return self._not_found(each.name, kind)
+            return evolve(self._not_found(each.name, kind), coverage=coverage)
+        if isinstance(each, Liveness):
+            try:
+                with self._tracing.applied():
+                    return self._of_liveness(number, each, met)
+            except OutOfTime:
+                return self._unconfirmed(each.name, kind)
+        return self._of_events(each.name, kind, [number])
+
+    def _not_found(self, name: str, kind: PropertyKind) -> PropertyResult:
+        reason = NotInRuns(self._tally.runs, is_goal=kind == "reachable")
+        return PropertyResult(name, kind, Verdict.UNDECIDED, reason=reason)
+
+    def _of_events(self, name: str, kind: PropertyKind, events: Sequence[int]) -> PropertyResult:
+        """Return the result for a property or error that any one of `events` decides."""
+        seen = [(self._met[event].place, event) for event in events if event in self._met]
+        if not seen:
+            return self._not_found(name, kind)
+        event = min(seen)[1]
+        met = self._met[event]
+        is_step = self._simulation.events.is_of_step(event)
+        verdict = Verdict.HOLDS if kind == "reachable" else Verdict.FAILS
+        result = PropertyResult(name, kind, verdict, met.steps + is_step, shortest=False)
+        if kind == "reachable" and not is_listed(self._check, name):
+            return result
+        is_shown = matters(self._check, name)
+        try:
+            with self._tracing.applied():
+                built = self._trace(event, met, shortened=is_shown)
+                traced = evolve(
+                    result,
+                    steps=len(built.trace.steps),
+                    trace=built.trace,
+                    failure=built.failure,
+                    reason=built.reason,
+                    origin=self._origin(met, met.steps + is_step),
+                )
+                traced = self._confirm(traced)
+        except OutOfTime:
+            return self._unconfirmed(name, kind)
+        return traced if is_shown else result
+
+    def _unconfirmed(self, name: str, kind: PropertyKind) -> PropertyResult:
+        """Return the result for a finding whose trace the time limit or an interruption has cut."""
+        self._out_of_time = not self._simulation.interrupted
+        return PropertyResult(name, kind, Verdict.UNDECIDED, reason=Stopped(self._limits()))
+
+    def _of_liveness(self, number: int, each: Liveness, met: Occurrence) -> PropertyResult:
+        """Return the result for a liveness violation that the kernel reports. Raises OutOfTime."""
+        simulation = self._simulation
+        graph = RunGraph(simulation.walks, simulation.replayer(), simulation.bounds)
+        path = self._builder.path(simulation.path(met))
+        claims = simulation.walks.claims.of_property[number]
+        lassos = ((claim, lasso_of(graph, claim, path)) for claim in claims)
+        claim, lasso = next((e for e in lassos if e[1]), (claims[0], None))
+        if lasso is None:  # two states had the same fingerprint
+            return self._not_found(each.name, "liveness")
+        starts = simulation.some_starts()
+        shortener = LassoShortener(
+            graph.replayer, NO_EVENT, path, starts, graph=graph, claim=claim, lasso=lasso
+        )
+        self._shorten(shortener)
+        lasso = shortener.lasso
+        trace = evolve(self._builder.trace(lasso.path), loop=lasso.loop)
+        # One run cannot show whether the property blocks somewhere, or only livelocks.
+        result = PropertyResult(
+            each.name,
+            "liveness",
+            Verdict.FAILS,
+            max(lasso.loop, len(lasso.path) - 1),  # not the step that closes the loop
+            trace,
+            claim.obligation if len(each.obligations) > 1 else None,
+            claim.binding,
+            shortest=False,
+            origin=self._origin(met, met.steps),
+        )
+        return self._confirm(result)
+
+    # --- traces ---
+
+    @cached_property
+    def _builder(self) -> TraceBuilder:
+        return TraceBuilder(self._simulation.replayer())
+
+    def _origin(self, met: Occurrence, steps: int) -> Origin:
+        settings = self._simulation.settings
+        return Origin(met.run, steps, settings.seed, settings.steps, self._model)
+
+    def _trace(self, event: int, met: Occurrence, *, shortened: bool) -> RunTrace:
+        """Build the trace of an event. Raises OutOfTime."""
+        simulation, builder = self._simulation, self._builder
+        if not met.legs:
+            return builder.build_initial(event, met.state)
+        path = builder.path(simulation.path(met), without_loops=True)
+        if not shortened:
+            return builder.build(event, path)
+        shortener = Shortener(builder.replayer, event, path, simulation.some_starts())
+        self._shorten(shortener)
+        # The shorter path may end in the overflow of an inferred bound, which is the same event.
+        is_real = not simulation.bounds.exceeded(event, shortener.path.states[-1])
+        return builder.build(event, shortener.path if is_real else path)
+
+    def _shorten(self, shortener: Shortener) -> None:
+        """Let a shortener work until it is done, interrupted or out of time."""
+        simulation = self._simulation
+        try:
+            if not simulation.interrupted:
+                # Shortening stops first, which leaves time to build a trace from its result.
+                with stopping_when(simulation.is_over, NOTE_GRACE_SECONDS):
+                    shortener.shorten()
+        except OutOfTime:
+            self._out_of_time = True
+        except KeyboardInterrupt:
+            simulation.interrupted = True
+
+
+def _runs(count: int) -> str:
+    return "1 run" if count == 1 else f"{count:,} runs"

@@ -1,0 +1,55 @@
+"""What random runs find in generated protocols, compared with the reference engine's search."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+import pytest
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.diagnostics import SpecError
+from modelcheck.model.model import ExpectHolds
+from modelcheck.native.simulation.simulate import Settings
+from modelcheck.reference.replay import replay
+from modelcheck.results.outcome import VIOLATED, Verdict
+from tests.differential.liveness.check_lasso import complaint
+from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.population import FEW_STATES, model
+
+
+def compare(seed: int) -> Counter[str]:
+    """Require that every verdict of a simulation is true, and count their kinds."""
+    check = evolve(load(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
+    try:
+        right = api.check(check, FEW_STATES, "reference", keep_going=True)
+    except SpecError:  # it has no initial state, or grows for ever
+        return Counter()
+    sampled = api.simulate(check, Settings(100, seed, 30, keep_going=True)).outcome
+    simulated, seen = sampled.check.model, Counter[str]()
+    for ours in sampled.results:
+        if ours.verdict is Verdict.UNDECIDED or ours.kind == "scenario":
+            continue
+        seen[ours.kind] += 1
+        theirs = right[ours.name].verdict
+        if theirs is not Verdict.UNDECIDED:
+            assert (ours.verdict in VIOLATED) == (theirs in VIOLATED), (seed, ours.name)
+        if ours.kind == "liveness":
+            line = ours.part or simulated.property(ours.name).obligations[0]
+            if not any(binder.lets for binder in line.binders):
+                livelock = evolve(ours, verdict=Verdict.LIVELOCKS)
+                assert complaint(simulated, line, livelock) is None, (seed, ours.name)
+        elif ours.trace is not None and ours.trace.steps:
+            assert replay(simulated, ours.trace) is None, (seed, ours.name)
+    return seen
+
+
+@pytest.mark.slow
+def test_runs_of_generated_protocols_find_only_real_violations() -> None:
+    assert len(sum(map(compare, range(6)), Counter[str]())) > 1
+
+
+@pytest.mark.full
+def test_the_same_on_many_more_protocols() -> None:
+    seen = sum(map(compare, range(6, 200)), Counter[str]())
+    assert {"liveness", "invariant", "deadlock", "range"} <= seen.keys(), seen
