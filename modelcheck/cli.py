@@ -154,6 +154,11 @@ def _only(checks: Iterable[str]) -> str:
     "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
     help="Cache verdicts in DIR, and skip the checks that have not changed.",
 )  # fmt: skip
+@click.option(
+    "--hunt", type=click.Choice(["on", "off"]), default="on", show_default=True,
+    help="Whether a long search spends a tenth of its time on random runs, which may find a "
+    "violation that the search does not reach.",
+)  # fmt: skip
 @click.option("--watch", is_flag=True, help="Run the checks again whenever a file is saved.")
 @reports
 @shared(but=("--format",))

@@ -7,9 +7,11 @@ import os
 import signal
 import tempfile
 from collections.abc import Iterator
+from math import inf
 
 import pytest
 
+from modelcheck.native.options import Hunting
 from tests import plugin
 from tests.uncached import uncached
 
@@ -68,6 +70,14 @@ def _runs_take_no_time() -> Iterator[None]:
 def _models_are_lowered_anew() -> Iterator[None]:
     """Let any test patch the code generator: see `uncached.py`."""
     with uncached():
+        yield
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _searches_run_alone() -> Iterator[None]:
+    """Keep a command in this process from starting random runs, however slow the machine is."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("modelcheck.native.options.Hunting", lambda: Hunting(after=inf))
         yield
 
 

@@ -16,7 +16,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager
 from math import prod
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -30,8 +30,7 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty, has_only_scenarios
 from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
-from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, stopping_when
-from modelcheck.native.options import HAND_OVER, SearchOptions
+from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source, Span
 
@@ -465,6 +464,7 @@ def check(
     checkpoint: str | os.PathLike[str] | None = None,
     cluster: str | Exchange | None = None,
     hand_over: int | None = None,
+    hunt: bool = False,
     progress: Progress | None = None,
 ) -> Outcome:
     """Search a check's states and return the outcome. Raises SpecError if nothing can be checked.
@@ -486,6 +486,8 @@ def check(
                      there
     cluster          "auto", or the HOST:PORT of a Ray cluster. It takes over when memory is short,
                      or a level has `hand_over` states (a million). Liveness must still fit here
+    hunt             make random runs beside a long search, as the command does. If the search is
+                     stopped, the outcome has their violations, so it depends on timing
     progress         called now and then with the counts so far. If it returns true, the search ends
                      as soon as it can, and so it does if it is interrupted and progress then
                      returns true
@@ -510,6 +512,7 @@ def check(
         checkpoint=None if checkpoint is None else Path(checkpoint),
         cluster=cluster,
         hand_over=hand_over or HAND_OVER,
+        hunt=Hunting() if hunt else None,
     )
     return check_with(check, options, progress)
 
@@ -531,10 +534,11 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     from modelcheck.diagnose.after_error import with_possible_causes
     from modelcheck.diagnose.empty_check import nothing_to_check
     from modelcheck.diagnose.fair_loop import with_loop_fairness
-    from modelcheck.diagnose.limit_notes import with_edge
+    from modelcheck.diagnose.limit_notes import with_edge, with_edge_of_runs
     from modelcheck.diagnose.removed_rules import with_removed_rules
     from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
     from modelcheck.driver.engines import search
+    from modelcheck.driver.hunt import Hunt, with_sampled
 
     def annotate(outcome: Outcome) -> Outcome:
         return with_edge(with_loop_fairness(outcome))
@@ -543,7 +547,12 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     if has_only_scenarios(check.expectations) and not (options.keep_going or options.until):
         # The search ends at the initial states, so there is no point in compiling the model.
         options = evolve(options, engine="reference", checkpoint=None, cluster=None)
-    outcome = search(check, options, progress, annotate)
+    if options.hunt is None or options.engine != "native":
+        outcome = search(check, options, progress, annotate)
+    else:
+        with closing(Hunt(check, options, options.hunt, progress)) as hunt:
+            outcome = search(check, options, hunt.progress, annotate)
+        outcome = with_edge_of_runs(with_sampled(outcome, hunt.found))
     nothing = nothing_to_check(outcome)
     if nothing is not None:
         raise SpecError([nothing])
@@ -564,7 +573,7 @@ def simulate(
     >>> sampled.outcome["NoLostUpdate"].verdict.value
     'fails'
     """
-    from modelcheck.diagnose.limit_notes import with_edge
+    from modelcheck.diagnose.limit_notes import with_edge_of_runs
     from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
     from modelcheck.diagnose.why_not import unknown_action
     from modelcheck.driver.search import rejecting_uncompiled
@@ -579,9 +588,7 @@ def simulate(
     scenarios = run_scenarios(check, deadline.remaining())
     with rejecting_uncompiled():
         sampled = simulate(check, settings, deadline, progress)
-    outcome = sampled.outcome
-    with suppress(OutOfTime), stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
-        outcome = with_edge(outcome)
+    outcome = with_edge_of_runs(sampled.outcome)
     return evolve(sampled, outcome=with_scenarios(outcome, scenarios))
 
 

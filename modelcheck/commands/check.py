@@ -39,7 +39,7 @@ from modelcheck.driver.shrink import at_any_size, is_too_large, shrink
 from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds, ExpectScenario
-from modelcheck.report import cross_check, summary
+from modelcheck.report import cross_check, simulation, summary
 from modelcheck.report.larger_instances import larger_instances_lines
 from modelcheck.report.status import INDENT, Columns, Status, result_line
 from modelcheck.report.unfinished import estimate_lines, smaller_instances_lines
@@ -227,8 +227,12 @@ class Checking:
             self.out.say("\n".join([line, *remarks(outcome), *estimate_lines(outcome)]))
             if self.options.stats:
                 self.out.say("\n".join(summary.measured(outcome)))
-            command = partial(self.options.command, shipped.called(file.path), outcome.check.name)
-            self.out.show_findings(outcome, unexpected_violations(outcome), command)
+            command = partial(self.options.command_for, shipped.called(file.path), outcome)
+            unexpected = unexpected_violations(outcome)
+            for each in outcome.results:
+                if each.origin and each not in unexpected:  # `trace` would not find it
+                    self.out.say(f"{INDENT}reproduce: {command(each.name)}")
+            self.out.show_findings(outcome, unexpected, command, simulation.origin)
 
     def _cross_check(self, file: api.File, outcome: Outcome) -> Outcome:
         """Cross-check an outcome and print the result; save a reproducer on a disagreement."""
@@ -309,7 +313,7 @@ def _search_resized(
     should_hold = ExpectHolds() in expectations.wanted(check.expectations)
     until = (ANY_VIOLATION,) if should_hold else ()
     label = f"{name} {' '.join(options.words)}"
-    return search(options, check, label, unexpected_only=True, until=until)
+    return search(options.with_search(hunt=None), check, label, unexpected_only=True, until=until)
 
 
 def _expecting_to_hold(check: Check) -> Check:

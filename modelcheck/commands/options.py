@@ -267,7 +267,7 @@ def _take_search_options(given: dict[str, Any]) -> SearchOptions:
     from modelcheck.api import processors
     from modelcheck.commands.settings import take_fields
     from modelcheck.model.limits import Limits
-    from modelcheck.native.options import HAND_OVER, SearchOptions
+    from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
 
     if given.get("hand_over") and not given.get("cluster"):
         raise click.UsageError("`--hand-over` needs `--cluster`")
@@ -277,6 +277,7 @@ def _take_search_options(given: dict[str, Any]) -> SearchOptions:
     given["symmetry"] = given.get("symmetry") != "off"
     given["threads"] = given.get("threads") or processors()
     given["hand_over"] = given.get("hand_over") or HAND_OVER
+    given["hunt"] = Hunting() if given.get("hunt") == "on" else None
     options = SearchOptions(**take_fields(SearchOptions, given))
     native_only = {
         "--trace-order file": options.least,

@@ -71,7 +71,7 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
     if grown is not None and grown.failed is not None:
         sizes, outcome = grown.failed
         options = options.with_sizes(dict(zip(grown.names, sizes, strict=True)))
-    command = partial(options.command, shipped.called(path), case.name)
+    command = partial(options.command_for, shipped.called(path), outcome)
     return cases.with_violations(case, outcome, command)
 
 

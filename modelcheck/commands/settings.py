@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import sys
 import threading
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, Literal, TypeAlias
 
 from attrs import evolve, fields_dict
@@ -16,6 +16,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.model.settings import option_words
 from modelcheck.native.options import SearchOptions
+from modelcheck.results.outcome import Origin, Outcome
 from modelcheck.text import command_line
 
 Vacuity: TypeAlias = Literal["error", "warn", "off"]
@@ -87,6 +88,33 @@ class Options:
         """Return the shell command that shows a property's trace again with these options."""
         order = ["--trace-order", "file"] if self.search.least else []
         return command_line(["modelcheck", verb, path, check, name, *self.words, *order])
+
+    def command_for(self, path: str, outcome: Outcome, name: str) -> str:
+        """Return the shell command that shows a result of `check` again, however it was found."""
+        origin, check = outcome[name].origin, outcome.check
+        if origin is None:
+            return self.command(path, check.name, name)
+        # The runs beside a search skip liveness in these cases, so `simulate` must not stop there.
+        keep_going = check.model.constraint is not None or self.limits.depth is not None
+        return self.with_search(keep_going=keep_going).simulation(path, check.name, origin)
+
+    def simulation(
+        self, path: str, check: str, origin: Origin, weights: Sequence[tuple[str, float]] = ()
+    ) -> str:
+        """Return the shell command that repeats a simulation up to the run that found a trace."""
+        from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS
+
+        words = ["modelcheck", "simulate", path, check]
+        if origin.run >= RUNS:
+            words += ["--runs", str(origin.run + 1)]
+        if origin.seed != SEED:
+            words += ["--seed", str(origin.seed)]
+        if origin.most_steps != STEPS:
+            words += ["--steps", str(origin.most_steps)]
+        for action, weight in weights:
+            words += ["--weight", f"{action}={weight:g}"]
+        words += self.words
+        return command_line([*words, "--keep-going"] if self.search.keep_going else words)
 
 
 def take_fields(kind: type[Any], given: dict[str, Any]) -> dict[str, Any]:

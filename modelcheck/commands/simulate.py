@@ -17,13 +17,12 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
-from modelcheck.native.simulation.simulate import RUNS, SEED, STEPS, Settings
+from modelcheck.native.simulation.simulate import Settings
 from modelcheck.report import simulation
 from modelcheck.report.status import Status
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.sample import SimulationResult
-from modelcheck.text import command_line
 
 
 def simulate(options: Options, out: Console, file: api.File, name: str, **given: Any) -> None:
@@ -57,16 +56,4 @@ def _command(options: Options, path: str, result: SimulationResult, name: str) -
     met = result.outcome[name].origin
     if met is None:
         return ""
-    words = ["modelcheck", "simulate", path, result.outcome.check.name]
-    if met.run >= RUNS:
-        words += ["--runs", str(met.run + 1)]
-    if result.seed != SEED:
-        words += ["--seed", str(result.seed)]
-    if result.most_steps != STEPS:
-        words += ["--steps", str(result.most_steps)]
-    for action, weight in result.weights:
-        words += ["--weight", f"{action}={weight:g}"]
-    words += options.words
-    if options.search.keep_going:
-        words.append("--keep-going")
-    return command_line(words)
+    return options.simulation(path, result.outcome.check.name, met, result.weights)

@@ -206,21 +206,20 @@ def _logging_to(show: Callable[[str], None], label: str) -> Iterator[None]:
 
 def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
     """Yield a line for each violation that is not yet in `reported`, after the initial delay."""
-    if so_far.seconds < _QUIET_SECONDS:
-        return
     from modelcheck.report.words import finding
 
-    for result in so_far.violated:
-        if result.name not in reported:
-            reported.add(result.name)
-            yield f"note: {label}: {finding(result)}; the search continues"
+    for result in (*(so_far.violated if so_far.seconds >= _QUIET_SECONDS else ()), *so_far.sampled):
+        how = "" if result.origin is None else " in a random run, perhaps not the shortest"
+        if result.name + how not in reported:
+            reported.add(result.name + how)
+            yield f"note: {label}: {finding(result)}{how}; the search continues"
 
 
 def _counts(so_far: Snapshot) -> dict[str, str]:
     """Return the fields that follow the state count on the progress line."""
     shown = {"depth": str(so_far.depth)}
-    if so_far.violated:
-        shown["violated"] = ", ".join(result.name for result in so_far.violated)
+    if violated := (*so_far.violated, *so_far.sampled):
+        shown["violated"] = ", ".join(dict.fromkeys(result.name for result in violated))
     if so_far.checking is not None:
         done = so_far.expanded / max(1, so_far.frontier)
         return {**shown, "checking": so_far.checking, "this pass": f"{done:.0%}"}

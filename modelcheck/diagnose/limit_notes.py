@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
+from functools import partial
 
 from attrs import evolve
 
 from modelcheck.diagnostics import listing
 from modelcheck.model.model import Model
+from modelcheck.model.stopping import if_time_allows
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.expectations import matters
 from modelcheck.results.notes import note
@@ -22,10 +24,9 @@ def with_edge(outcome: Outcome) -> Outcome:
     """Add notes to an outcome on the states that reached a `limit`, and on affected verdicts."""
     model = outcome.check.model
     counts = outcome.stats.at_limits
-    # A random run may reach a limit that no counted state has reached.
-    if not any(counts) and not any(each.origin for each in outcome.results):
+    if not any(counts):
         return outcome
-    reached = {text: count for text, count in zip(model.limits, counts[1:], strict=False) if count}
+    reached = {text: count for text, count in zip(model.limits, counts[1:], strict=True) if count}
     notes = []
     if outcome.complete:
         if len(reached) > 1:
@@ -36,15 +37,30 @@ def with_edge(outcome: Outcome) -> Outcome:
         notes.append(f"checked only within the limit {', '.join(parts)}; {states} reached it")
     for result in outcome.results:
         if matters(outcome.check, result.name) and (limits := _behind(result, model, reached)):
-            notes.append(
-                f"the failure of `{result.name}` may be a false alarm caused by the limit "
-                f"{listing(limits, 'or')}; see `modelcheck explain at-limit`"
-            )
+            notes.append(_false_alarm(result, limits))
     held = [e.name for e in outcome.results if e.kind == "liveness" and e.verdict is Verdict.HOLDS]
     if held and outcome.verdict == "holds":
         notes.append("liveness was checked only for runs within the limits")
     return evolve(
         outcome, warnings=(*outcome.warnings, *(note("at-limit", each) for each in notes))
+    )
+
+
+def with_edge_of_runs(outcome: Outcome) -> Outcome:
+    """Add a note to an outcome for each random run that may miss its goal because of a `limit`."""
+    notes = []
+    for result in outcome.results:
+        if result.origin is None or not result.origin.model.limits:
+            continue
+        if limits := if_time_allows(partial(_behind, result, result.origin.model, ())):
+            notes.append(note("at-limit", _false_alarm(result, limits)))
+    return evolve(outcome, warnings=(*outcome.warnings, *notes))
+
+
+def _false_alarm(result: PropertyResult, limits: Sequence[str]) -> str:
+    return (
+        f"the failure of `{result.name}` may be a false alarm caused by the limit "
+        f"{listing(limits, 'or')}; see `modelcheck explain at-limit`"
     )
 
 
@@ -54,7 +70,6 @@ def _behind(result: PropertyResult, model: Model, reached: Collection[str]) -> l
         return []
     if result.trace is None:
         return list(reached)
-    model = result.model_of_trace(model)
     actions = tuple(each for each in model.actions if not each.fault)
     semantics = Semantics(evolve(model, actions=actions))
     loops = result.has_fair_loop

@@ -60,7 +60,8 @@ class Sampler:
 
     The constructor compiles the model. It raises SpecError, Unsupported, OutOfMemory, OutOfTime.
 
-    simulation  the simulation with the current sizes
+    simulation         the simulation with the current sizes
+    processor_seconds  the processor time of the threads that have made runs, with any sizes
     """
 
     def __init__(
@@ -71,6 +72,7 @@ class Sampler:
         self._settings = settings
         self._deadline = deadline
         self._progress = progress
+        self.processor_seconds = 0.0
         inferred = check.model.inferred if check.resized else ()
         self._largest: frozenset[Inferred] = frozenset()
         try:
@@ -96,7 +98,9 @@ class Sampler:
         """Make runs for up to `seconds`, or compile the model with larger bounds if that is due."""
         simulation = self.simulation
         if not simulation.is_finished:
+            before = simulation.processor_seconds
             simulation.run(seconds)
+            self.processor_seconds += simulation.processor_seconds - before
             return
         try:
             if self._deadline.is_over():
@@ -128,10 +132,12 @@ class Sampler:
     def _start(self, sizes: dict[Inferred, int]) -> None:
         """Compile the model with these sizes, and begin a new simulation of it."""
         check = self._check
-        with stopping_when(self._deadline.is_over, LEAST_SECONDS):
+        grace = 0.0 if self._settings.seconds is None else LEAST_SECONDS
+        with stopping_when(self._deadline.is_over, grace):
             model = check.resized(sizes) if sizes and check.resized else check.model
             check = evolve(check, model=evolve(model, inferred=()))
-            claims = liveness_claims(check.model, liveness_choices, partial(matters, check))
+            is_wanted = partial(matters, check) if self._settings.liveness else lambda _: False
+            claims = liveness_claims(check.model, liveness_choices, is_wanted)
             walks = compile_walks(check.model, claims)
         self._sizes = sizes
         self._largest |= {each for each, size in sizes.items() if each.after(size) is None}

@@ -133,6 +133,7 @@ def _run_compiler(
         try:
             while process.poll() is None:
                 current_budget().check()
+                current_budget().count_subprocess(process.pid)
                 with contextlib.suppress(subprocess.TimeoutExpired):
                     process.wait(_BETWEEN_LOOKS_SECONDS)
         finally:

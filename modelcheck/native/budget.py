@@ -7,7 +7,7 @@ compiled in a subprocess (see `background_compile`). Small modules are always co
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from math import inf
 
@@ -38,6 +38,7 @@ class Budget:
         self.memory = inf if memory is None else memory
         self._before = 0 if memory is None else _resident()
         self._blocks = 0
+        self._subprocesses: dict[int, float] = {}
 
     def check(self) -> None:
         """Raise OutOfTime or OutOfMemory if a limit is exceeded. Also calls `poll`."""
@@ -52,6 +53,17 @@ class Budget:
         self._blocks += 1
         if self._blocks % _BLOCKS_BETWEEN_LOOKS == 0:
             self.check()
+
+    def count_subprocess(self, pid: int) -> None:
+        """Note the processor time that a compiler's process has used so far."""
+        with suppress(psutil.Error):
+            times = psutil.Process(pid).cpu_times()
+            self._subprocesses[pid] = times.user + times.system
+
+    @property
+    def subprocess_seconds(self) -> float:
+        """The total processor time that `count_subprocess` has seen."""
+        return sum(self._subprocesses.values())
 
     @contextmanager
     def applied(self) -> Iterator[None]:

@@ -21,6 +21,24 @@ if TYPE_CHECKING:
 HAND_OVER = 1_000_000
 
 
+@frozen(kw_only=True)
+class Hunting:
+    """The start and the budget of the random runs beside a search: see `driver/hunt.py`.
+
+    after  the seconds for which the search runs alone
+    share  the processor time for random runs, as a fraction of that of the search
+    runs   for tests: if given, the search waits while this many runs are made, without a budget
+    """
+
+    after: float = 3.0
+    share: float = 0.1
+    runs: int | None = None
+
+    def allows(self, spent: float, total: float) -> bool:
+        """Return true if the hunt may have used `spent` of the process's `total` seconds."""
+        return spent <= self.share * (total - spent)
+
+
 @frozen(eq=False, kw_only=True)
 class SearchOptions:
     """The options of one search. A new field is part of `cache_key` unless it says otherwise.
@@ -41,8 +59,10 @@ class SearchOptions:
     checkpoint       the folder in which searches keep their finished levels
     cluster          the address of a Ray cluster, or an exchange, that takes over a large search
     hand_over        the number of states in a level at which the cluster takes over
+    hunt             if given, `api.check_with` makes random runs beside a long native search
 
-    The last three need a model whose histories have no numbers yet: see `with_new_history`.
+    `checkpoint` and `cluster` need a model whose histories have no numbers yet: see
+    `with_new_history`.
     """
 
     limits: Limits = Factory(Limits)
@@ -61,6 +81,8 @@ class SearchOptions:
     checkpoint: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     cluster: Exchange | str | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     hand_over: int = field(default=HAND_OVER, metadata=NOT_IN_CACHE_KEY)
+    # Only the outcome of a stopped search depends on this, and that is never cached.
+    hunt: Hunting | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
 
     def cache_key(self) -> str:
         """Return the options that can affect a result, as a key for the verdict cache."""

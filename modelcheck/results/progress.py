@@ -37,6 +37,8 @@ class Snapshot:
     stored    the number of states after symmetry reduction; 0 if unknown
     estimate  the estimated size of the whole search; None if there is none yet
     machines  statistics of the cluster, once it has taken over
+    seen      the names of all that the finished levels violate, whether expected or not
+    sampled   the violations that random runs beside the search have found, with their traces
     """
 
     distinct: int
@@ -51,6 +53,8 @@ class Snapshot:
     stored: int = 0
     estimate: Estimate | None = None
     machines: Machines | None = None
+    seen: tuple[str, ...] = ()
+    sampled: tuple[PropertyResult, ...] = ()
 
 
 Progress: TypeAlias = Callable[[Snapshot], bool | None]
@@ -133,6 +137,7 @@ class Watch:
         self._kinds["deadlock"] = "deadlock"
         self._kinds |= zip(ERROR_KINDS, ERROR_KINDS, strict=True)
         self._violated: tuple[PropertyResult, ...] = ()
+        self._seen: tuple[str, ...] = ()
         self._ended = False
 
     @property
@@ -142,7 +147,8 @@ class Watch:
 
     def _report(self, so_far: Snapshot) -> bool:
         assert self._progress is not None
-        self._ended = self._ended or bool(self._progress(evolve(so_far, violated=self._violated)))
+        so_far = evolve(so_far, violated=self._violated, seen=self._seen)
+        self._ended = self._ended or bool(self._progress(so_far))
         return self._ended
 
     def is_over(self, steps: Callable[[str], int | None]) -> bool:
@@ -153,6 +159,7 @@ class Watch:
         """
         if any(steps(each.kind) is not None for each in self._check.model.inferred):
             return True
+        self._seen = tuple(name for name in self._kinds if steps(name) is not None)
         self._violated = tuple(
             PropertyResult(name, kind, Verdict.FAILS, away)
             for name, kind in self._kinds.items()

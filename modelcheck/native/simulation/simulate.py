@@ -69,10 +69,11 @@ _MOST_STARTS = 64
 class Settings:
     """The options of a random simulation.
 
-    runs     the number of runs; None for as many as `seconds` allows, or RUNS without a time limit
-    steps    the maximum length of a run, counted from an initial state
-    seconds  the time limit, which includes compilation
-    weights  pairs of an action's name and its weight: 0, or from 0.01 to 100. The default is 1
+    runs      the number of runs; None for as many as `seconds` allows, or RUNS without a time limit
+    steps     the maximum length of a run, counted from an initial state
+    seconds   the time limit, which includes compilation
+    weights   pairs of an action's name and its weight: 0, or from 0.01 to 100. The default is 1
+    liveness  false to check no liveness property
     """
 
     runs: int | None = None
@@ -82,6 +83,7 @@ class Settings:
     threads: int = 1
     keep_going: bool = False
     weights: tuple[tuple[str, float], ...] = ()
+    liveness: bool = True
 
     def __attrs_post_init__(self) -> None:
         for name, weight in self.weights:
@@ -162,6 +164,8 @@ class Simulation:
         self.interrupted = False
         self.empty = walks.tables is None
         self.seconds = 0.0
+        self.processor_seconds = 0.0
+        """The processor time of the threads that make the runs."""
         self._largest = frozenset(sizes.largest)
         self._progress = progress
         self._overflow: tuple[Occurrence, frozenset[Inferred]] | None = None
@@ -250,6 +254,7 @@ class Simulation:
             is_stopping = self.out_of_time or now - began >= seconds
             for future in done:
                 walker = working.pop(future)
+                self.processor_seconds += walker.last_seconds
                 try:
                     self._answer(walker, future.result())
                 except OutOfTime:  # cancelled in the middle of a state

@@ -70,9 +70,11 @@ class Verdicts:
         self._tracing = StopCondition(simulation.is_over, TRACE_GRACE_SECONDS)
 
     @property
-    def found(self) -> list[str]:
-        """The names of the properties and errors for which a run found a violation or witness."""
-        return list(dict.fromkeys(map(self._simulation.name_of, self._met)))
+    def violated(self) -> list[str]:
+        """The names of the properties and errors that a run has violated, before confirmation."""
+        goals = {each.name for each in self._model.properties if isinstance(each, Reachable)}
+        names = dict.fromkeys(map(self._simulation.name_of, self._met))
+        return [name for name in names if name not in goals]
 
     def of(self, name: str) -> PropertyResult:
         """Return the result for a property, `deadlock` or a kind of runtime error."""

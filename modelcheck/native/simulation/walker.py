@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import time
 from array import array
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
@@ -131,6 +132,8 @@ class Walker:
         self._loops = self._new_loops() if self._claims else None
         self._pool = self._new_pool()
         self._starts = array("q")
+        self.last_seconds = 0.0
+        """The processor time of the last call of `walk`."""
         self._outgrown = 0
         self._exceeded = frozenset[Inferred]()
         self._polls = walks.program.module.polls
@@ -190,7 +193,11 @@ class Walker:
         Raises OutOfTime.
         """
         function = stoppable(self.walks.native.function("walk", 1), polls=self._polls)
-        return Status(function(self.c.address))
+        began = time.thread_time()
+        try:
+            return Status(function(self.c.address))
+        finally:
+            self.last_seconds = time.thread_time() - began
 
     def stop(self, wanted: bool = True) -> None:
         """Ask `walk` to return soon, or withdraw that request if `wanted` is false."""

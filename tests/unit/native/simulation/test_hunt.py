@@ -1,0 +1,264 @@
+"""Random runs beside a search. The search waits for a given number of runs, so nothing is timed."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import threading
+from functools import partial
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.driver import hunt, simulate
+from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.native import options
+from modelcheck.native.options import Hunting, SearchOptions
+from modelcheck.reference import confirm
+from modelcheck.results.estimate import Estimate
+from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.results.progress import NOTHING, Progress, Snapshot
+from tests import command
+
+from . import texts
+
+AT_ONCE = Hunting(after=0, runs=300)
+FEW_STATES = Limits(states=3)
+
+DEEP = """\
+protocol Deep
+
+state
+  box
+    x: 0..40 = 0
+    drops: int = 0
+    noise: 0..999999999999 = 0
+
+fair action up
+  when box.x < 30
+  box.x += 1
+
+fault drop
+  when box.x > 0
+  box.x -= 1
+  box.drops += 1
+
+stops when true
+
+invariant Low
+  box.x < 20
+
+invariant Steady
+  box.drops < 3
+
+liveness Top
+  eventually box.x == 40
+
+{more}
+
+check c
+  faults drop = {drops}
+  expect {expect}
+"""
+
+STIR = """\
+action stir(k in 0..9)
+  when box.noise < 100000000000
+  box.noise := 10 * box.noise + k
+"""
+"""An action that gives the search far too many states before it reaches any violation."""
+
+
+def deep(expect: str = "Low holds, Steady fails", more: str = "", drops: int = 2) -> str:
+    return DEEP.format(expect=expect, more=more, drops=drops)
+
+
+def hunted(
+    text: str,
+    limits: Limits = FEW_STATES,
+    hunting: Hunting = AT_ONCE,
+    progress: Progress | None = None,
+) -> Outcome:
+    return api.check_with(
+        texts.check_of(text), SearchOptions(limits=limits, hunt=hunting), progress
+    )
+
+
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize(
+    ("expect", "as_expected"),
+    [
+        ("Low holds, Steady fails", False),
+        ("Low fails", True),
+        ("Low fails in 19 steps", None),
+        ("Low fails in 20 steps", None),
+        ("Low fails in 21 steps", False),
+        ("Low fails, Steady holds", None),
+    ],
+)
+def test_a_stopped_search_has_the_violations_of_the_runs(
+    expect: str, as_expected: bool | None
+) -> None:
+    outcome = hunted(deep(expect))
+    assert outcome.as_expected is as_expected
+    low = outcome["Low"]
+    assert (outcome.verdict, low.steps, low.shortest) == ("violated", 20, False)
+    assert "maybe-not-shortest" in [each.id for each in outcome.warnings]
+
+
+@pytest.mark.slow
+def test_a_search_that_is_interrupted_or_out_of_memory_keeps_the_violation() -> None:
+    interrupted = hunted(deep(), Limits(), progress=lambda so_far: bool(so_far.sampled))
+    assert (interrupted.verdict, interrupted.limits) == ("violated", (INTERRUPTION,))
+    full = hunted(deep(more=STIR), Limits(memory=1 << 26))
+    assert (full.verdict, full.limits[0].reason.name) == ("violated", "MEMORY")
+
+
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize(
+    ("text", "name", "is_violated"),
+    [
+        (deep("Steady fails", drops=2), "Steady", False),
+        (deep("Steady fails", drops=3), "Steady", True),
+        (deep("Low fails", "constraint box.x < 19"), "Low", False),
+        (deep("Low fails", "constraint box.x < 20"), "Low", True),
+        (deep("Top fails"), "Top", True),
+        (deep("Top fails", "constraint box.drops < 1"), "Top", False),
+    ],
+    ids=["budget", "larger budget", "constraint", "wider constraint", "liveness", "cut liveness"],
+)
+def test_runs_report_only_what_the_search_would(text: str, name: str, is_violated: bool) -> None:
+    whole = api.check(texts.check_of(text), engine="reference")
+    assert (whole[name].steps is not None) is is_violated
+    assert hunted(text)[name].verdict is (Verdict.FAILS if is_violated else Verdict.UNDECIDED)
+
+
+@pytest.mark.parametrize(("depth", "verdict"), [(19, "unfinished"), (20, "violated")])
+def test_runs_stay_within_the_depth_limit(depth: int, verdict: str) -> None:
+    assert hunted(deep(), Limits(states=3, depth=depth)).verdict == verdict
+
+
+def test_a_violation_that_does_not_matter_is_not_reported() -> None:
+    assert hunted(deep("Steady fails")).verdict == "unfinished"
+
+
+@pytest.mark.always_in("ci")
+def test_a_run_that_outgrows_an_inferred_bound_is_no_violation() -> None:
+    assert hunted(texts.HEALTHY_LOG).verdict == "unfinished"
+
+
+def test_a_violation_that_the_reference_engine_rejects_is_a_bug(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(confirm, "replay", Mock(return_value="a step is not enabled"))
+    with pytest.raises(confirm.NotConfirmed):
+        hunted(deep())
+
+
+def test_a_search_survives_a_bug_in_the_hunt(
+    monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    monkeypatch.setattr(simulate, "Sampler", Mock(side_effect=KeyError("x")))
+    assert hunted(deep("Low fails"), Limits()).as_expected
+    assert "a bug in modelcheck" in caplog.text
+
+
+# --- the start and the budget ---
+
+
+def test_a_short_search_starts_no_thread(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(hunt, "Thread", Mock(side_effect=AssertionError))
+    assert hunted(deep(), hunting=evolve(AT_ONCE, after=1e9)).verdict == "unfinished"
+
+
+def test_a_hunt_without_a_budget_sleeps_until_the_search_ends(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(simulate.Sampler, "advance", advance := Mock())
+    assert hunted(deep(), hunting=Hunting(after=0, share=0)).verdict == "unfinished"
+    advance.assert_not_called()
+    assert "hunt" not in [each.name for each in threading.enumerate()]
+
+
+@pytest.mark.slow
+def test_a_hunt_within_its_budget_runs_beside_the_search() -> None:
+    hunting = Hunting(after=0, share=1e9)
+    outcome = hunted(deep(more=STIR), Limits(), hunting, lambda so_far: bool(so_far.sampled))
+    assert outcome.limits == (INTERRUPTION,) and outcome["Low"].origin is not None
+
+
+def test_the_budget_is_a_tenth_of_the_time_of_the_search() -> None:
+    assert Hunting().allows(spent=0.99, total=11) and not Hunting().allows(spent=1.01, total=11)
+
+
+@pytest.mark.parametrize(
+    ("so_far", "is_useful"),
+    [
+        (NOTHING, True),
+        (evolve(NOTHING, estimate=Estimate(1.5, early=False)), True),
+        (evolve(NOTHING, estimate=Estimate(1.4, early=True)), True),
+        (evolve(NOTHING, estimate=Estimate(1.4, early=False)), False),
+        (evolve(NOTHING, checking="Top"), False),
+        (evolve(NOTHING, violated=(Mock(),)), False),
+    ],
+)
+def test_the_hunt_rests_when_the_search_is_nearly_decided(
+    so_far: Snapshot, is_useful: bool
+) -> None:
+    assert hunt.is_useful(so_far) is is_useful
+
+
+def test_runs_are_a_few_times_as_long_as_the_search_is_deep() -> None:
+    assert [hunt.run_length(depth, None) for depth in (0, 62, 63, 1000)] == [250, 250, 500, 4000]
+
+
+# --- the command ---
+
+
+@pytest.fixture
+def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
+    """Run `modelcheck check` on a text, with a hunt for which the search waits."""
+    monkeypatch.setattr(options, "Hunting", lambda: AT_ONCE)
+
+    def run(text: str, *arguments: str) -> command.Ran:
+        (tmp_path / "deep.model").write_text(text, "utf-8")
+        return command.run("check", "deep.model", *arguments, cwd=tmp_path)
+
+    return run
+
+
+@pytest.mark.always_in("ci")
+@pytest.mark.parametrize("format_", ["text", "json"])
+def test_a_search_that_finishes_prints_the_same_with_and_without_runs(check, format_: str) -> None:
+    run = partial(check, deep("holds"), "--format", format_)
+    plain, ran = run("--hunt", "off"), run()
+    timing = re.compile(r'"stats": \{.*?\n {10}\}|\d+\.\d+(e-\d+)?', re.DOTALL)
+    assert (ran.code, timing.sub("", ran.out)) == (plain.code, timing.sub("", plain.out))
+    assert "found_in" not in ran.out and "random run" not in plain.err
+    assert "c: Low fails after 20 steps in a random run, perhaps not the shortest" in ran.err
+
+
+@pytest.mark.parametrize(("expect", "code"), [("Low holds, Steady fails", 1), ("Low fails", 0)])
+def test_a_stopped_search_shows_how_to_reproduce_the_run(
+    check, tmp_path: Path, expect: str, code: int
+) -> None:
+    assert check(deep(expect), "--states", "3", "--hunt", "off").code == 3
+    ran = check(deep(expect), "--states", "3")
+    assert ran.code == code and "a shorter trace may exist" in ran.out
+    (again,) = re.findall(r"reproduce: modelcheck (simulate .*)", ran.out)
+    assert "after 20 steps" in command.run(*shlex.split(again), cwd=tmp_path).out
+
+
+def test_reports_show_a_run_that_needs_larger_bounds_than_the_search(check, tmp_path: Path) -> None:
+    text = texts.GROWING_LOG.replace("NotEight fails", "holds")
+    ran = check(text, "--states", "3", "--format", "json", "--sarif", "s", "--markdown", "m")
+    (entry,) = json.loads(ran.out)["files"][0]["checks"]
+    assert (ran.code, entry["verdict"], entry["limits"]) == (1, "violated", ["states: 3"])
+    result = entry["properties"][0]
+    assert result["trace"][-1]["state"]["store.log"] == [True] * 8
+    assert result["found_in"]["most_steps"] == 250
+    assert all("modelcheck simulate" in (tmp_path / name).read_text("utf-8") for name in "sm")
