@@ -20,24 +20,10 @@ NOTHING_TO_AUDIT = {"streams/batch_latency"}
 """Each check of these expects a failure, and requires nothing to hold."""
 
 NOT_REVIEWED = """
-    commit/locks_in_doubt commit/paxos_commit commit/two_phase commit/two_phase_acks
-    consensus/kafka_truncation consensus/log_recovery consensus/multi_paxos
-    consensus/needless_elections consensus/paxos consensus/raft consensus/raft_election
-    consensus/raft_log consensus/raft_membership consensus/reconfiguration consensus/viewstamped
-    consensus/zab detect/ct_consensus detect/split_brain detect/termination_ring
-    exactly_once/alternating_bit exactly_once/id_dedup exactly_once/lineage_chain
-    exactly_once/numbers_by_receiver exactly_once/recompute exactly_once/seq_dedup
-    exactly_once/stored_results fencing/consumer_group fencing/epoch_allocator
-    fencing/fenced_leader fencing/hbase_region fencing/insert_registry fencing/lock_lease
-    fencing/number_blocks fencing/partition_consumer fencing/region_files
-    fencing/registry_generations fencing/sealed_ledgers fencing/tas_epoch registers/clocks
-    registers/linear_reads registers/quorums registers/replicated_register
-    registers/snapshot_isolation streams/exactly_once_matrix streams/flink_2pc_db
-    streams/flink_2pc_kafka streams/flink_async streams/flink_barrier streams/flink_incremental
-    streams/kafka_producer streams/kafka_streams streams/kafka_transactions streams/kafka_txn
-    streams/millwheel streams/read_committed streams/spark_continuous streams/spark_microbatch
-    streams/stage_chain streams/two_sinks streams/txn_log zoo/lease_transfer
-    zoo/queue_incarnation
+    consensus/raft consensus/reconfiguration consensus/viewstamped consensus/zab
+    exactly_once/lineage_chain streams/exactly_once_matrix streams/flink_2pc_db
+    streams/flink_barrier streams/kafka_streams streams/kafka_transactions streams/kafka_txn
+    streams/millwheel streams/spark_microbatch streams/txn_log
 """.split()  # noqa: SIM905
 """The findings in these have no reasons yet."""
 
