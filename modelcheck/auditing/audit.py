@@ -18,6 +18,7 @@ from modelcheck.auditing.mutants import mutants_of
 from modelcheck.auditing.result import Audit, AuditProgress, AuditSettings, Fate, RuleEffect
 from modelcheck.auditing.rewriting import separated
 from modelcheck.auditing.tolerance import tolerance_of
+from modelcheck.auditing.weak_properties import weak_properties
 from modelcheck.auditing.workers import Monitor, Workers
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.driver.fairness_needed import with_fairness_needed
@@ -170,6 +171,11 @@ class _Stages:
         settings, targets = self.settings, [*main, *large]
         is_whole = len(audit.outcomes) == len(self.file.checks) and not settings.lines
         warnings = hollow_parts(self.file, audit.outcomes) if is_whole else []
+        if is_whole:
+            self.monitor.so_far = AuditProgress("stronger properties", 0, None)
+            reported = {each.subject for each in warnings}
+            weak = weak_properties(self.bench, targets)
+            warnings += [each for each in weak if each.subject not in reported]
         examined = fates.examine_all(self.workers, main)
         if settings.lines and not examined and not self.monitor.stopped:
             raise _nothing_to_audit("the selected lines have no well-typed mutant")

@@ -226,6 +226,14 @@ class Bench:
                 return outcome
         return self.search(check, options)
 
+    def decide(self, check: Check, names: Sequence[str]) -> Outcome:
+        """Search for only the named properties, until all are violated. Raises SpecError."""
+        properties = tuple(each for each in check.model.properties if each.name in names)
+        model = evolve(check.model, properties=properties)
+        check = evolve(check, model=model, expectations=tuple(_expecting_failure(model, ())))
+        options = SearchOptions(unexpected_only=True, liveness_traces=False, until=tuple(names))
+        return self.search(check, options)
+
     def _first_violation(
         self, check: Check, target: Target, states: int, code: SharedCode | None
     ) -> Outcome:

@@ -11,6 +11,7 @@ from attrs import evolve
 from modelcheck import api
 from modelcheck.auditing.bench import instance, is_budget
 from modelcheck.auditing.mutants import Mutant
+from modelcheck.auditing.never_lost import never_lost
 from modelcheck.auditing.result import Audit, Fate, Finding, LargerInstance, MutantResult, Violation
 from modelcheck.auditing.words import sizes_text, trace_command, violation_text
 from modelcheck.diagnose.accepted import Acceptance, acceptance_of, acceptances
@@ -27,11 +28,14 @@ from modelcheck.text import plural
 def hollow_parts(file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic]:
     """Return the findings about the file's own lines that need no mutants, accepted or not.
 
-    These are the errors of `check --vacuity error`, tautologies, idle rules and redundant controls.
-    `outcomes` are those of all checks of the file.
+    These are the errors of `check --vacuity error`, tautologies, idle rules, redundant controls
+    and volatile variables that are never lost. `outcomes` are those of all checks of the file.
     """
     found = [e for e in file_warnings(outcomes, error=True) if e.severity is Severity.ERROR]
     found += hollow_warnings(outcomes, file.rule_guards, found)
+    parsed = file.resolved.module.file
+    assert parsed is not None
+    found += never_lost(parsed, [each.check.model for each in outcomes])
     return [e for e in found if e.primary and e.primary.span.source is file.resolved.source]
 
 
@@ -40,7 +44,7 @@ def with_findings(
 ) -> Audit:
     """Add the findings to an audit.
 
-    warnings  from `hollow_parts`
+    warnings  from `hollow_parts` and `weak_properties`
     unbroken  the properties that no mutant violates, each with its number of unfinished searches
     is_whole  all checks and lines of the file were audited
     """

@@ -1,0 +1,37 @@
+"""Finds variables that are declared volatile although nothing in the model can crash them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.model.model import Model
+from modelcheck.model.statements import Lose
+from modelcheck.model.visit import walk
+from modelcheck.parse import tree
+from modelcheck.source import one_line
+
+
+def never_lost(file: tree.File, models: Sequence[Model]) -> Iterator[Diagnostic]:
+    """Yield a finding for each group whose volatile variables no `lose` resets in any model."""
+    lost = {
+        variable.owner.name
+        for model in models
+        for statement in walk(model.actions)
+        if isinstance(statement, Lose)
+        for variable in model.variables
+        if statement.resets(variable) and not variable.module
+    }
+    states = (each for each in file.declarations if isinstance(each, tree.State))
+    for group in (each for state in states for each in state.groups):
+        volatile = [each for each in group.variables if each.modifier == "volatile"]
+        if volatile and group.name.name not in lost:
+            yield Diagnostic(
+                "never-lost",
+                f"the volatile state of `{group.name.name}` is never lost",
+                Label(one_line(volatile[0].span)),
+                notes=(
+                    "no check has a `lose` that resets it, so it behaves as if it were durable",
+                ),
+                help=("add a fault with `lose`, or remove `volatile`",),
+            )

@@ -1,0 +1,151 @@
+"""Finds the alternatives of a property that no check needs.
+
+If `eventually decided or crashed` also holds without `or crashed`, the property promises less than
+the protocol does, and a bug that only matters after a crash goes unnoticed. Mutants of the protocol
+need not reveal this, because others still violate the weak property. So the property is mutated
+instead: each operand of an `or` is replaced by `false`, and the stronger property is checked.
+
+This is vacuity detection as in Beer, Ben-David, Eisner and Rodeh, "Efficient Detection of Vacuity
+in Temporal Model Checking" (2001). `check` already examines the two sides of `implies`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import TypeAlias
+
+from attrs import evolve
+
+from modelcheck import api
+from modelcheck.auditing.bench import Bench, Target
+from modelcheck.auditing.rewriting import rewritten
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.stopping import OutOfTime
+from modelcheck.parse import tree
+from modelcheck.results.outcome import Verdict
+from modelcheck.source import one_line
+
+_Property: TypeAlias = tree.Invariant | tree.Step | tree.AlwaysPossible | tree.Liveness
+
+
+@frozen(eq=False)
+class _Stronger:
+    """A copy, under a new name, of the property `original` without one alternative."""
+
+    original: str
+    alternative: tree.Term
+    declaration: _Property
+
+    @property
+    def name(self) -> str:
+        return self.declaration.name.name
+
+
+def weak_properties(bench: Bench, targets: Sequence[Target]) -> list[Diagnostic]:
+    """Return a finding for each alternative without which its property holds in all targets.
+
+    Only the file's own properties are examined, and not the `let`s that they use. Nothing is
+    reported if the audit's time runs out.
+
+    Cost: at most one search of each target, which ends when all stronger properties are violated.
+    """
+    claimed = frozenset[str]().union(*(each.claims for each in targets))
+    candidates = _candidates(bench.file, claimed)
+    holding = [each for each in candidates if _is_well_typed(bench.file, each)]
+    for target in sorted(targets, key=lambda each: each.stored):
+        if tried := [each for each in holding if each.original in target.claims]:
+            needed = _not_shown_to_hold(bench, target, tried)
+            holding = [each for each in holding if each not in needed]
+    return [_finding(each) for each in holding]
+
+
+def _candidates(file: api.File, claimed: frozenset[str]) -> Iterator[_Stronger]:
+    for declaration in _tree(file).declarations:
+        if not isinstance(declaration, _Property) or declaration.name.name not in claimed:
+            continue
+        if isinstance(declaration, tree.Invariant) and declaration.lemma:
+            continue
+        alternatives = (each for line in declaration.body for each in _alternatives(line))
+        for number, alternative in enumerate(alternatives):
+            yield _without(declaration, alternative, number)
+
+
+def _without(declaration: _Property, alternative: tree.Term, number: int) -> _Stronger:
+    false = tree.BoolLiteral(False, span=alternative.span)
+    stronger = rewritten(declaration, lambda old, new: false if old is alternative else new)
+    # No name in a file contains `$`.
+    name = evolve(declaration.name, name=f"{declaration.name.name}${number}")
+    return _Stronger(declaration.name.name, alternative, evolve(stronger, name=name))
+
+
+def _alternatives(node: tree.Node) -> Iterator[tree.Term]:
+    """Yield the operands of each `or` in a positive position, where `false` is more demanding."""
+    match node:
+        case tree.Or(left, right):
+            for operand in (left, right):
+                if not isinstance(operand, tree.Or):
+                    yield operand
+                yield from _alternatives(operand)
+        case tree.And(first, second) | tree.If(_, first, second):
+            yield from _alternatives(first)
+            yield from _alternatives(second)
+        case (
+            tree.Parenthesized(inner=inner)
+            | tree.Implies(right=inner)
+            | tree.LeadsTo(conclusion=inner)
+            | tree.Modal(body=inner)
+            | tree.LetTerm(body=inner)
+            | tree.Quantified("forall" | "exists", body=inner)
+        ):
+            yield from _alternatives(inner)
+        case tree.ForallTemporal(body=formula):
+            yield from _alternatives(formula)
+        case _:
+            pass
+
+
+def _tree(file: api.File) -> tree.File:
+    parsed = file.resolved.module.file
+    assert parsed is not None
+    return parsed
+
+
+def _with_copies(file: api.File, copies: Sequence[_Stronger]) -> api.File:
+    """Resolve the file with the given properties added. Raises SpecError."""
+    kept = (each for each in _tree(file).declarations if not isinstance(each, tree.Proof))
+    declarations = (*kept, *(each.declaration for each in copies))
+    return api.load_parsed(file.resolved.source, evolve(_tree(file), declarations=declarations))
+
+
+def _is_well_typed(file: api.File, copy: _Stronger) -> bool:
+    """In `x == none or x > 0`, the second operand needs the first."""
+    try:
+        _with_copies(file, [copy])
+    except SpecError:
+        return False
+    return True
+
+
+def _not_shown_to_hold(bench: Bench, target: Target, copies: list[_Stronger]) -> list[_Stronger]:
+    try:
+        check = _with_copies(bench.file, copies)[target.check]
+        outcome = bench.decide(check, [each.name for each in copies])
+    except (SpecError, OutOfTime, MemoryError):
+        return copies
+    holding = {each.name for each in outcome.results if each.verdict is Verdict.HOLDS}
+    return [each for each in copies if each.name not in holding]
+
+
+def _finding(copy: _Stronger) -> Diagnostic:
+    return Diagnostic(
+        "weak-property",
+        f"`{copy.original}` also holds without this alternative",
+        Label(one_line(copy.alternative.span)),
+        notes=("no check needs it, so the property promises less than the protocol does",),
+        help=(
+            "remove it, or add a check that needs it",
+            "or accept it with `# audit(weak-property): REASON`",
+        ),
+        subject=copy.original,
+    )

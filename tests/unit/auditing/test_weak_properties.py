@@ -1,0 +1,83 @@
+"""Alternatives of a property that no check needs, and volatile state that no crash resets."""
+
+from __future__ import annotations
+
+import pytest
+
+from .models import audited
+
+JOB = """\
+protocol Job
+
+type Result = 1..2
+
+state
+  worker
+    up: bool = true
+    done: bool = false
+    result: Result? = none
+
+fair action finish
+  when worker.up and not worker.done
+  worker.done   := true
+  worker.result := 1
+
+fault crash at most 1
+  worker.up := false
+
+stops when true
+
+{property}
+
+check small
+  faults none
+  expect holds
+"""
+
+WITH_CRASH = "\ncheck crashing\n  expect holds\n"
+FINISHES = "liveness Finishes\n  eventually worker.done or not worker.up"
+
+
+def reported(text: str, id: str, *checks: str) -> list[str]:
+    """The code that each open finding with this id points at."""
+    diagnostics = (each.diagnostic for each in audited(text, *checks, larger=0).open_findings)
+    return [each.primary.span.text for each in diagnostics if each.id == id]
+
+
+@pytest.mark.parametrize(
+    ("declaration", "expected"),
+    [
+        (FINISHES, ["not worker.up"]),
+        (
+            "invariant P\n  worker.done implies worker.result == 1 or not worker.up",
+            ["not worker.up"],
+        ),
+        # Both alternatives are needed.
+        ("invariant P\n  worker.result == 1 or not worker.done", []),
+        # Without the first alternative, the second is not well-typed.
+        ("invariant P\n  worker.result == none or worker.result < 2", []),
+        # Under a negation or on the left of `implies`, `false` would weaken the property.
+        ("invariant P\n  not (worker.result == 2 or not worker.up)", []),
+        ("invariant P\n  (worker.done or not worker.up) implies worker.result == 1", []),
+    ],
+)
+def test_an_alternative_that_is_never_needed_is_reported(declaration, expected):
+    assert reported(JOB.format(property=declaration), "weak-property") == expected
+
+
+def test_an_alternative_is_not_reported_if_another_check_needs_it():
+    text = JOB.format(property=FINISHES) + WITH_CRASH
+    assert reported(text, "weak-property") == []
+    assert reported(text, "weak-property", "small") == []
+
+
+def test_a_comment_accepts_an_alternative():
+    text = JOB.format(property=f"{FINISHES}  # audit(weak-property): crashes come later")
+    assert reported(text, "weak-property") == []
+
+
+def test_volatile_state_needs_a_lose():
+    text = JOB.format(property=FINISHES).replace("    done:", "    volatile done:") + WITH_CRASH
+    assert len(reported(text, "never-lost")) == 1
+    with_lose = text.replace("worker.up := false", "worker.up := false\n  lose worker")
+    assert reported(with_lose, "never-lost") == []
