@@ -13,7 +13,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from modelcheck.api import File, check, load
+    from modelcheck.api import File, advise, check, load
     from modelcheck.api.readable import (
         Plain,
         Position,
@@ -45,7 +45,9 @@ if TYPE_CHECKING:
     from modelcheck.diagnostics import Diagnostic, SpecError
     from modelcheck.model.limits import Limits, Stop, StopReason
     from modelcheck.model.model import Check, Model
+    from modelcheck.report.advice import describe_advice
     from modelcheck.report.reasons import reason_text
+    from modelcheck.results.advice import Advice
     from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
     from modelcheck.results.progress import Snapshot
     from modelcheck.results.proof import ProofResult, ProofStatus
@@ -54,6 +56,7 @@ if TYPE_CHECKING:
     __version__: str
 
 __all__ = [
+    "Advice",
     "Audit",
     "AuditProgress",
     "Check",
@@ -84,12 +87,14 @@ __all__ = [
     "Trace",
     "Undecided",
     "Verdict",
+    "advise",
     "arguments_as_dict",
     "audit",
     "check",
     "check_history",
     "conform",
     "describe",
+    "describe_advice",
     "describe_audit",
     "describe_history",
     "describe_logs",
@@ -107,6 +112,9 @@ _HOME = {
     "File": "modelcheck.api",
     "check": "modelcheck.api",
     "load": "modelcheck.api",
+    "advise": "modelcheck.api",
+    "Advice": "modelcheck.results.advice",
+    "describe_advice": "modelcheck.report.advice",
     "Check": "modelcheck.model.model",
     "Model": "modelcheck.model.model",
     "PropertyResult": "modelcheck.results.outcome",

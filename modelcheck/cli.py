@@ -151,6 +151,11 @@ def _only(checks: Iterable[str]) -> str:
     "higher bounds, more faults), and show the smallest one that fails.",
 )  # fmt: skip
 @click.option(
+    "--advice", is_flag=True,
+    help="After each check, measure which variables multiply its states, and which data could be "
+    "cleared because nothing reads it again.",
+)  # fmt: skip
+@click.option(
     "--cache", type=click.Path(file_okay=False, path_type=Path), metavar="DIR",
     help="Cache verdicts in DIR, and skip the checks that have not changed.",
 )  # fmt: skip

@@ -29,7 +29,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty, has_only_scenarios
-from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text
+from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text, with_sizes
 from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source, Span
@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from modelcheck.parse import tree
     from modelcheck.resolve.file import CheckInfo, ProofInfo, Read, ResolvedFile
     from modelcheck.resolve.symbols.uses import Uses
+    from modelcheck.results.advice import Advice
     from modelcheck.results.agreement import Agreement, Disagreement
     from modelcheck.results.matrix import Axis, Cell
     from modelcheck.results.progress import Progress
@@ -557,6 +558,36 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     if nothing is not None:
         raise SpecError([nothing])
     return with_scenarios(with_removed_rules(with_possible_causes(outcome)), scenarios)
+
+
+@_rejecting_long_chains()
+def advise(
+    file: File,
+    name: str,
+    *,
+    settings: Sequence[tuple[str, str]] = (),
+    faults: str | None = None,
+    seconds: float | None = None,
+) -> Advice:
+    """Measure which variables multiply the states of a check, and which data is dead and when.
+
+    If the check has more than 500,000 states, or 40,000 after symmetry reduction, a smaller
+    instance is analysed. This takes a few searches, and up to a millisecond per reduced state.
+    Raises SpecError.
+
+    settings, faults  as for `File.instance`
+    seconds           a time limit, after which the result has no model and no findings
+
+    >>> advice = advise(load("fencing/fenced_leader"), "fenced")
+    >>> advice.states, advice.dead
+    (1080, ())
+    """
+    from modelcheck.driver.advice.advise import advise
+
+    def resized(sizes: dict[str, int]) -> Check:
+        return file.instance(name, *with_sizes(settings, faults, sizes))
+
+    return advise(resized({}), resized, Deadline(seconds))
 
 
 @_rejecting_long_chains()

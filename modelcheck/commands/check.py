@@ -37,9 +37,11 @@ from modelcheck.diagnostics import Severity
 from modelcheck.driver.grow import grow
 from modelcheck.driver.shrink import at_any_size, is_too_large, shrink
 from modelcheck.lazy_attrs import define
+from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds, ExpectScenario
 from modelcheck.report import cross_check, simulation, summary
+from modelcheck.report.advice import advice_lines, has_findings
 from modelcheck.report.larger_instances import larger_instances_lines
 from modelcheck.report.status import INDENT, Columns, Status, result_line
 from modelcheck.report.unfinished import estimate_lines, smaller_instances_lines
@@ -54,6 +56,9 @@ if TYPE_CHECKING:
     from modelcheck.results.proof import ProofResult
 
 _BYTES_TO_COMPILE = 64 << 20
+_STORED_FOR_ADVICE = 1_000_000
+_SECONDS_FOR_ADVICE = 30
+"""The size from which an unfinished search gets advice without `--advice`, and the time for it."""
 
 
 class _Disagree(Exception):
@@ -111,6 +116,9 @@ class Checking:
             elif is_too_large(outcome) and self._may_shrink():
                 with self.out.guarded(f"smaller instances of {name} of {file.path}"):
                     outcomes[-1] = self._shrink(file, outcomes[-1])
+            if self.options.advice or _deserves_advice(outcomes[-1]):
+                with self.out.guarded(f"advice for {name} of {file.path}"):
+                    outcomes[-1] = self._advise(file, outcomes[-1])
             if self.out.wants_cases:
                 from modelcheck.commands.reports import of_check
 
@@ -139,6 +147,25 @@ class Checking:
         smaller = shrink(first, self.options.limits, attempt)
         self.out.say("\n".join(smaller_instances_lines(first, smaller)))
         return evolve(first, smaller_instances=smaller)
+
+    def _advise(self, file: api.File, first: Outcome) -> Outcome:
+        """Analyse the state space. Unless the user has asked, print only what was found."""
+        from modelcheck.driver.advice.advise import advise
+
+        def resized(sizes: dict[str, int]) -> Check:
+            options = self.options.with_sizes(sizes)
+            return file.instance(first.check.name, options.settings, options.faults)
+
+        interruption.start_item(None)  # running out of time here must not change the exit code
+        deadline = Deadline(self.options.limits.seconds).interrupted_by(lambda: interruption.came)
+        if not self.options.advice:
+            deadline = deadline.within(_SECONDS_FOR_ADVICE)
+        advice = advise(first.check, resized, deadline, first)
+        if (self.options.advice and not interruption.came) or has_findings(advice):
+            self.out.say("\n".join(advice_lines(advice, line_width())))
+        if advice.dead and first.smaller_instances is None:  # which names the same page
+            self.out.say(f"{INDENT}help: `modelcheck explain does-not-finish` has an example")
+        return evolve(first, advice=advice)
 
     def _grow(self, file: api.File, first: Outcome, seconds: float) -> Outcome:
         """Search larger instances, and print their results."""
@@ -319,6 +346,13 @@ def _search_resized(
 def _expecting_to_hold(check: Check) -> Check:
     scenarios = (each for each in check.expectations if isinstance(each, ExpectScenario))
     return evolve(check, expectations=(ExpectHolds(), *scenarios))
+
+
+def _deserves_advice(outcome: Outcome) -> bool:
+    """Return true for the first large search of a command that a limit has left unfinished."""
+    cost = outcome.stats.measured
+    is_large = cost is not None and cost.stored >= _STORED_FOR_ADVICE
+    return is_large and outcome.smaller_instances is not None
 
 
 def _may_grow(outcome: Outcome) -> bool:

@@ -14,7 +14,7 @@ from attrs import evolve, fields_dict
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
-from modelcheck.model.settings import option_words
+from modelcheck.model.settings import option_words, with_sizes
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Origin, Outcome
 from modelcheck.text import command_line
@@ -33,6 +33,7 @@ class Options:
               all checks of the file as it is written
     shown     expressions that traces show beside the state
     grow      seconds for larger instances of each check that holds
+    advice    analyse the state space of each check
     """
 
     search: SearchOptions
@@ -42,6 +43,7 @@ class Options:
     vacuity: Vacuity | None = None
     cross_check: bool = False
     grow: float | None = None
+    advice: bool = False
     shown: tuple[str, ...] = ()
 
     @property
@@ -59,7 +61,7 @@ class Options:
         """True if worker processes can be forked, and no option rules them out."""
         limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
         limited = limited or bool(self.search.checkpoint or self.search.cluster)
-        special = self.stats or self.cross_check or self.search.engine != "native"
+        special = self.stats or self.cross_check or self.advice or self.search.engine != "native"
         return (
             sys.platform == "linux" and threading.active_count() == 1 and not (limited or special)
         )
@@ -76,13 +78,8 @@ class Options:
 
     def with_sizes(self, sizes: Mapping[str, int]) -> Options:
         """Return a copy that overrides the given sort sizes, parameters and fault budgets."""
-        settings = {name: str(size) for name, size in sizes.items() if name[0].isupper()}
-        budgets = [f"{name}={size}" for name, size in sizes.items() if name not in settings]
-        return evolve(
-            self,
-            settings=tuple((dict(self.settings) | settings).items()),
-            faults=",".join(filter(None, [self.faults, *budgets])) or None,
-        )
+        settings, faults = with_sizes(self.settings, self.faults, sizes)
+        return evolve(self, settings=settings, faults=faults)
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """Return the shell command that shows a property's trace again with these options."""

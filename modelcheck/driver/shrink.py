@@ -72,7 +72,7 @@ def shrink(
             break
         elif tried.outcome.as_expected is None:
             row = smaller
-        elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
+        elif tried.outcome.as_expected and not lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
         elif instances.failed is None and _shows_a_flaw(tried.outcome):
             instances = evolve(instances, failed=tried)
@@ -136,7 +136,7 @@ def _shows_a_flaw(outcome: Outcome) -> bool:
     )
 
 
-def _lacks_something(small: Outcome, first: Outcome) -> bool:
+def lacks_something(small: Outcome, first: Outcome) -> bool:
     """Return true if an action or property line was exercised in `first` but not in `small`."""
     if not small.complete:  # it has found the failure that it looked for
         return False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 WITH, WITHOUT = "with", "without"
 """The two values of a setting that switches a named rule on or off."""
@@ -31,3 +31,14 @@ def left_out(settings: Iterable[tuple[str, str]]) -> tuple[str, ...]:
 def option_words(name: str, value: str) -> list[str]:
     """Return the command-line arguments that select a setting: `-D Node=2`, `--without r`."""
     return ["--without", name] if left_out([(name, value)]) else ["-D", f"{name}={value}"]
+
+
+def with_sizes(
+    settings: Iterable[tuple[str, str]], faults: str | None, sizes: Mapping[str, int]
+) -> tuple[tuple[tuple[str, str], ...], str | None]:
+    """Return the settings and fault budgets with other sizes for sorts, parameters and faults."""
+    given = {name: str(size) for name, size in sizes.items() if name[0].isupper()}
+    budgets = [f"{name}={size}" for name, size in sizes.items() if name not in given]
+    return tuple((dict(settings) | given).items()), ",".join(
+        filter(None, [faults, *budgets])
+    ) or None

@@ -19,6 +19,7 @@ from modelcheck.model.settings import left_out
 from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.values import show
 from modelcheck.report import summary
+from modelcheck.report.advice import advice_as_json
 from modelcheck.report.cross_check import why_no_further
 from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.reasons import reason_text, stop_texts
@@ -131,6 +132,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "larger_instances": outcome.larger_instances and _grown(outcome.larger_instances),
         "estimate": _estimate(outcome),
         "smaller_instances": outcome.smaller_instances and _smaller(outcome.smaller_instances),
+        "advice": outcome.advice and advice_as_json(outcome.advice),
     }
 
 

@@ -30,6 +30,7 @@ from modelcheck.model.model import (
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.values import Value
+from modelcheck.results.advice import Advice
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
@@ -389,6 +390,8 @@ class Outcome:
     """The results for larger instances; None if not requested."""
     smaller_instances: SmallerInstances | None = None
     """The results for smaller instances; None if none was tried."""
+    advice: Advice | None = None
+    """The advice on how to shrink the state space; None if the check was not analysed."""
 
     @property
     def verdict(self) -> Literal["holds", "violated", "unfinished"]:

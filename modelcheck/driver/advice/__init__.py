@@ -1,0 +1,1 @@
+"""Finds the variables that multiply a model's states, and the data that nothing reads again."""

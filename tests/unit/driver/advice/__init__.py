@@ -1,0 +1,1 @@
+"""Tests of the advice on how to shrink a state space."""
