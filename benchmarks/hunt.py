@@ -6,8 +6,8 @@
 
 Each bug is searched twice for the same time: breadth first alone (`--hunt off`), and with plain
 `check`. A command is interrupted as soon as it reports the bug. Every command starts with an empty
-cache, so compiling counts. The exit code is 1 if fewer than 12 of 20 bugs are found by random runs
-alone, or if a search that holds is more than 12 % slower.
+cache, so compiling counts. The exit code is 1 if fewer than 60 % of the bugs are found by random
+runs only, or if a search that holds is more than 12 % slower. Use an idle machine.
 """
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[1]
-LEAST_FOUND, MOST_SLOWDOWN = 12 / 20, 1.12
+LEAST_FOUND, MOST_SLOWDOWN = 0.6, 1.12
 
 HOLDING = (
     "benchmarks/models/twophase.model n10 --symmetry off",
     "benchmarks/models/paxos.model a3b4v2 -D Acceptor=4",
-    "benchmarks/models/kafka.model p2r2e4t2l3 -D LOG=4",
+    "benchmarks/models/kafka.model p2r2e4t2l3 -D EPOCHS=5",
 )
 """The arguments of searches that hold, and that are long enough for random runs to start."""
 

@@ -9,10 +9,13 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectHolds
+from modelcheck.native.options import Hunting, SearchOptions
 from modelcheck.native.simulation.simulate import Settings
 from modelcheck.reference.replay import replay
 from modelcheck.results.outcome import VIOLATED, Verdict
+from modelcheck.results.reasons import Undecided
 from tests.differential.liveness.check_lasso import complaint
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.population import FEW_STATES, model
@@ -53,3 +56,27 @@ def test_runs_of_generated_protocols_find_only_real_violations() -> None:
 def test_the_same_on_many_more_protocols() -> None:
     seen = sum(map(compare, range(6, 200)), Counter[str]())
     assert {"liveness", "invariant", "deadlock", "range"} <= seen.keys(), seen
+
+
+def compare_hunt(seed: int) -> int:
+    """Require that a whole search has each violation that a hunt adds; return their number."""
+    check = evolve(load(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
+    options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=50))
+    try:
+        right = api.check(check, FEW_STATES, "reference", keep_going=True)
+        hunted = [each for each in api.check_with(check, options).results if each.origin]
+    except SpecError:
+        return 0
+    for ours in hunted:
+        theirs = right[ours.name]
+        is_excused = right.limits or theirs.reason in (
+            Undecided.NO_VALUE,
+            Undecided.CAPACITY_UNKNOWN,
+        )
+        assert theirs.verdict in VIOLATED or is_excused, (seed, ours.name)
+    return len(hunted)
+
+
+@pytest.mark.full
+def test_the_runs_beside_a_search_add_only_what_it_would_find() -> None:
+    assert sum(map(compare_hunt, range(80))) > 10

@@ -262,3 +262,13 @@ def test_reports_show_a_run_that_needs_larger_bounds_than_the_search(check, tmp_
     assert result["trace"][-1]["state"]["store.log"] == [True] * 8
     assert result["found_in"]["most_steps"] == 250
     assert all("modelcheck simulate" in (tmp_path / name).read_text("utf-8") for name in "sm")
+
+
+@pytest.mark.slow
+def test_a_run_has_its_own_histories(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(options, "Hunting", lambda: AT_ONCE)
+    path = Path(__file__).parents[2] / "histories" / "single_copy.model"
+    arguments = str(path), "two_servers", "--states", "2", "--format", "json"
+    (entry,) = json.loads(command.run("check", *arguments).out)["files"][0]["checks"]
+    (result,) = (each for each in entry["properties"] if "found_in" in each)
+    assert result["kind"] == "linearizable" and len(result["operations"]) > 1
