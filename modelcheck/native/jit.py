@@ -28,6 +28,7 @@ _INTERFACE = (
     "check_properties",
     "inside",
     "accept",
+    "rejected_prefix",
     "map",
     "arrive",
     "emit",

@@ -56,6 +56,10 @@ extern const u64 WORDS, HIT_WORDS, ACTIONS, HAS_CONSTRAINT, ARRIVES;
 /* Returns whether the state satisfies the model's state constraint. */
 bool inside(const u64 *state);
 
+/* For a candidate that `accept` has rejected, returns a number n such that `init` rejects every
+   candidate with the same first n choices, and reports no new event for it.  See Initial. */
+u64 rejected_prefix(const u64 *state);
+
 /* Completes a new state in place.  If ARRIVES, it must run before anything else reads the state. */
 void arrive(u64 *state);
 
@@ -368,6 +372,13 @@ typedef struct {
   u64 *values; /* each value is padded to whole words */
 } Choice;
 
+/* Compares one choice of a candidate with the same choice after two members are exchanged. */
+struct comparison {
+  u64 choice;
+  u64 other;          /* the choice whose value moves there; never an earlier one */
+  const u64 *renamed; /* the digit that each of its digits turns into; null if they stay the same */
+};
+
 /* An enumeration of all candidates, which counts through them like an odometer. */
 typedef struct {
   u64 count; /* the number of choices */
@@ -379,6 +390,12 @@ typedef struct {
   u64 done;
   u64 most_inside; /* the limit on the number of states */
   u64 limited;     /* true if there was an initial state beyond that limit */
+  u64 tried;       /* the number of candidates that were not skipped over */
+
+  /* Under symmetry reduction, a list of comparisons for each of several transpositions. */
+  u64 transpositions;
+  struct comparison *comparisons;
+  u64 *starts; /* where each list begins in `comparisons`, followed by where the last one ends */
 } Initial;
 
 /* Writes value number `digit` of a choice into the state. */

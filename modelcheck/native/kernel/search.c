@@ -599,12 +599,46 @@ static void combine(Initial *all) {
   }
 }
 
-/* Advances to the next candidate, and returns false after the last. */
-static bool next_combination(Initial *all) {
+/* Returns whether a transposition turns the candidate into an earlier one.  If so, it does the same
+   to all candidates with the same first `*prefix` choices. */
+static bool has_earlier_image(const Initial *all, u64 *prefix) {
+  bool found = false;
+  for (u64 t = 0; t < all->transpositions; t++) {
+    u64 compared = 0;
+    for (u64 i = all->starts[t]; i < all->starts[t + 1]; i++) {
+      const struct comparison *each = all->comparisons + i;
+      u64 image = all->digits[each->other];
+      if (each->renamed) image = each->renamed[image];
+      if (each->other >= compared) compared = each->other + 1;
+      if (image == all->digits[each->choice]) continue;
+      if (image < all->digits[each->choice]) {
+        found = true;
+        *prefix = min(*prefix, compared);
+      }
+      break;
+    }
+  }
+  return found;
+}
+
+/* Returns whether the candidate is an initial state that must be listed.  No other candidate with
+   the same first `*prefix` choices is. */
+static bool try_candidate(Initial *all, u8 *hits, u64 *prefix) {
+  all->tried++;
+  *prefix = all->count;
+  if (MEMBERS && has_earlier_image(all, prefix)) return false;
+  if (accept(all->state, hits)) return true;
+  *prefix = min(*prefix, rejected_prefix(all->state));
+  return false;
+}
+
+/* Advances to the next candidate that differs in the first `prefix` choices.  Returns false if
+   there is none. */
+static bool next_combination(Initial *all, u64 prefix) {
   u64 i = all->count;
   while (i > 0) {
     i--;
-    u64 digit = all->digits[i] + 1;
+    u64 digit = i < prefix ? all->digits[i] + 1 : 0;
     all->digits[i] = digit;
     if (digit == all->choices[i]->count) all->digits[i] = 0;
     choose(all->state, all->choices[i], all->digits[i]);
@@ -622,7 +656,8 @@ static u64 fill_batch(Thread *t, Initial *all) {
      0 and the loop only finds out whether there is another initial state. */
   u64 capacity = min(all->most_inside - known, BATCH);
   for (int tried = 0; tried < 4096 && !all->done && (count < capacity || !capacity); tried++) {
-    bool is_initial = accept(all->state, t->hits);
+    u64 prefix;
+    bool is_initial = try_candidate(all, t->hits, &prefix);
     if (is_initial && capacity) {
       u64 *out = t->batch + count * STORED_WORDS;
       count++;
@@ -633,7 +668,7 @@ static u64 fill_batch(Thread *t, Initial *all) {
       }
     }
     all->limited = is_initial && !capacity;
-    all->done = all->limited || !next_combination(all);
+    all->done = all->limited || !next_combination(all, prefix);
   }
   return count;
 }
@@ -662,16 +697,17 @@ void first_initial(const Store *store, Initial *all, u64 index, u64 *out) {
   u64 stored[WORDS + 1];
   u64 buffer[WORDS + 1];
   u64 hits[HIT_WORDS];
+  u64 prefix;
   zero(all->digits, all->count);
   combine(all);
   do {
+    if (!try_candidate(all, (u8 *)hits, &prefix)) continue;
     copy(out, all->state, WORDS);
-    if (!accept(out, (u8 *)hits)) continue;
     if (ARRIVES) arrive(out);
     copy(stored, out, WORDS + 1);
     represent(store, stored, 0);
     if (equal(stored, state_at(store, index, buffer), WORDS)) return;
-  } while (next_combination(all));
+  } while (next_combination(all, prefix));
 }
 
 /* --- Growing the table --- */

@@ -4,6 +4,7 @@
                                        evaluates the properties of a new state
     i1   @inside(ptr s)                returns true if the state satisfies the constraint
     i1   @accept(ptr s, ptr hits)      solves the equations; returns true if `init` holds
+    i64  @rejected_prefix(ptr s)       says which other candidates `init` rejects: see `pruning`
     ptr  @step(...)                    generates the successors: see `steps`
     void @first(ptr out)               writes the variables that have a single initial value
     i64  @choice.N(ptr out)            writes all initial values of variable N, and returns their
@@ -50,6 +51,7 @@ from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.member_keys import symmetry_functions
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import report_antecedents, report_unless
+from modelcheck.native.lower.pruning import rejected_prefix_function
 from modelcheck.native.lower.renaming import at_rank
 from modelcheck.native.lower.reporting import (
     emit_record,
@@ -189,6 +191,8 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     _inside_function(c)
     _accept_function(c)
     choices = _first(c)
+    if not (c.detailed or c.fair):
+        rejected_prefix_function(c, choices)
     return Program(
         c.model,
         c.module,

@@ -184,7 +184,7 @@ class Search(Searcher):
         self.level_inside = 0
         self.exact = Counts(0, 0, 0, (0,) * program.shape.actions, 0, 0)
         self._not_stepped = self.exact
-        """The counts of the levels that were loaded, which this store's threads never counted."""
+        """What this store's threads never counted: loaded levels, and skipped initial states."""
         super().__init__(program, threads, memory_allowed(limits), beside)
         self.writer = Writer(checkpoint, self.pool.size, self.packers) if checkpoint else None
 
@@ -242,16 +242,28 @@ class Search(Searcher):
         store = self._store
         tables = self.initial = InitialTables(initial, self.program.shape, self.most_inside)
         store.reserve(tables.bytes)
+        if not store.shape.arrives:  # otherwise candidates are not the states that are counted
+            tables.skip_images(initial.transpositions, store.group.pinned)
         first = store.workers[0].c.address
         self.levels.add_piece(0, 0)
         self.between_levels = False
         finished = self._run([partial(self._kernel, "initial", first, tables.c.address)])
         self._note_hits(self._hits(), INITIAL)
+        if tables.c.transpositions:
+            self._count_skipped(tables)
         if finished and tables.c.limited:
             self.cut += (Stop(StopReason.STATES, self.most_inside),)
         elif finished:
             self._end_level()
         return self.between_levels
+
+    def _count_skipped(self, tables: InitialTables) -> None:
+        """Count the initial states that were skipped by symmetry: the rest of the stored orbits."""
+        counts = self._counts()
+        total = counts.distinct + counts.outside
+        self._not_stepped = evolve(self._not_stepped, generated=total - counts.generated)
+        if self.limits.states is not None and total > self.limits.states:
+            tables.c.limited = True
 
     def _stop_between_levels(self) -> None:
         states, steps = self.limits.states, self.limits.depth

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from itertools import accumulate
+from typing import NamedTuple
 
+from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.memory import state_words
+from modelcheck.native.memory import Words, allocate, state_words
 from modelcheck.native.shape import Shape
 
 _WORD = 64
@@ -27,17 +30,38 @@ class Choice:
     values: Sequence[int]
 
 
+class Comparison(NamedTuple):
+    """Compares one choice of a candidate with the same choice after two members are exchanged.
+
+    choice, other  the positions of that choice, and of the one whose value moves there
+    renamed        the position that each value of `other` gets; None if values do not change
+    """
+
+    choice: int
+    other: int
+    renamed: tuple[int, ...] | None
+
+
+class Transposition(NamedTuple):
+    """An exchange of two members. The first unequal comparison says which candidate is earlier."""
+
+    members: tuple[Member, Member]
+    comparisons: tuple[Comparison, ...]
+
+
 @frozen
 class Combinations:
     """The candidate initial states: the Cartesian product of the variables' initial values.
 
     The first choice varies slowest.
 
-    base  a packed state, for the bits that no choice covers
+    base            a packed state, for the bits that no choice covers
+    transpositions  symmetries of the initial states: see `initial_order.py`
     """
 
     base: int
     choices: tuple[Choice, ...] = ()
+    transpositions: tuple[Transposition, ...] = ()
 
 
 class InitialTables:
@@ -58,6 +82,23 @@ class InitialTables:
         self.c.allocate("base", shape.words + 1)[:] = state_words(combinations.base, shape.words)[:]
         self.c.allocate("state", shape.words + 1)
         self.bytes = sum(each.bytes for each in (self.c, *choices))
+        self._tables = dict[tuple[int, ...], Words]()
+
+    def skip_images(self, all_: Sequence[Transposition], pinned: Collection[Member]) -> None:
+        """Skip the candidates that a transposition of unpinned members turns into earlier ones."""
+        lists = [each.comparisons for each in all_ if set(each.members).isdisjoint(pinned)]
+        words = list[int]()
+        for choice, other, renamed in (each for list_ in lists for each in list_):
+            words += (choice, other, 0 if renamed is None else self._address(renamed))
+        self.c.transpositions = len(lists)
+        self.c.allocate("comparisons", len(words))[:] = words
+        self.c.allocate("starts", len(lists) + 1)[:] = [*accumulate(map(len, lists), initial=0)]
+
+    def _address(self, table: tuple[int, ...]) -> int:
+        if table not in self._tables:
+            self._tables[table] = allocate(len(table))
+            self._tables[table][:] = list(table)
+        return ctypes.addressof(self._tables[table])
 
 
 def _choice(choice: Choice) -> Struct:

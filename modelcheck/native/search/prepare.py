@@ -25,6 +25,7 @@ from modelcheck.native.link import text_for_kernel, with_kernel
 from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
+from modelcheck.native.search.initial_order import transpositions
 from modelcheck.native.search.store import SearchCode
 from modelcheck.native.shape import Shape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
@@ -137,6 +138,7 @@ def combinations(lowered: Lowered, native: Native) -> Combinations:
     stoppable(native.function("first", 1), polls=lowered.module.polls)(ctypes.addressof(base))
     code = int.from_bytes(bytes(base)[: layout.words * 8], "little")
     choices: list[Choice] = []
+    by_position = dict[int, Sequence[int]]()
     for position in lowered.choices:
         entry = layout.entries[position]
         values = _values(lowered, native, position)
@@ -144,7 +146,8 @@ def combinations(lowered: Lowered, native: Native) -> Combinations:
             offset = entry.offset + copy * entry.stride
             if entry.stride or not values:
                 choices.append(Choice(offset, max(1, entry.stride), values))
-    return Combinations(code, tuple(choices))
+                by_position[position] = values
+    return Combinations(code, tuple(choices), transpositions(lowered, by_position))
 
 
 def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:

@@ -74,6 +74,7 @@ class Hand:
             f = Function(module, heading)
             f.ret(f"i1 {'true' if writer is None else writer(f)}")
             module.add(f)
+        module.declare("rejected_prefix", "define i64 @rejected_prefix(ptr %s) { ret i64 -1 }")
         step = StepWriter(module, self.words)
         self.write_step(step)
         step.end()
