@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from copy import copy
 from pathlib import Path
 from typing import TypeAlias, TypeVar
@@ -58,15 +58,16 @@ from modelcheck.native.search.marks import Goal, StatesLost
 from modelcheck.native.search.prepare import (
     AT_ONCE,
     FOR_LONG_SEARCHES,
+    Prepared,
     combinations,
     model_digest,
     prepare,
 )
 from modelcheck.native.search.stepper import Record, Stepper
-from modelcheck.native.search.store import Store
+from modelcheck.native.search.store import PoorCompression, Store
 from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
-from modelcheck.native.shape import Shape
-from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
+from modelcheck.native.shape import Shape, Tuning
+from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.results.conclude import why_open
 from modelcheck.results.expectations import all_decided, foresees, matters
 from modelcheck.results.outcome import (
@@ -158,7 +159,6 @@ class Run:
         self.check = check
         self.model = check.model
         self._numbers = {each.name: i for i, each in enumerate(self.model.properties)}
-        memory = memory_allowed(limits)
         symmetry = symmetry_of(self.model) if self.options.symmetry else NO_SYMMETRY
         keep_going, until = self.options.keep_going, self.options.until
         self.watch = Watch(check, progress, keep_going=keep_going, until=until)
@@ -171,19 +171,10 @@ class Run:
             lambda: reports.ask(lambda: self._so_far)
         )
         self.trace_cut: tuple[Stop, ...] = ()
-        try:
-            with (
-                Budget(self.deadline, memory).applied(),
-                stopping_when(self._interruptible.is_over),
-            ):
-                tuning = self.options.tuning
-                self.prepared = self.compiled(
-                    ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
-                )
-        except OutOfTime:
-            raise NotCompiled(self._interruptible.reason) from None
-        except OutOfMemory:
-            raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
+        tuning = self.options.tuning
+        if self.options.cluster is not None:  # each machine would need its own dictionaries
+            tuning = (tuning or Tuning()).only_wide()
+        self.prepared = self._prepare(tuning, symmetry)
         self.events: Events = self.prepared.lowered.events
         self._stepper: Stepper | None = None
         with ExitStack() as self._opened:
@@ -201,6 +192,22 @@ class Run:
             )
             if self.explored.elsewhere is not None:
                 self._opened = self._opened.pop_all()
+
+    def _prepare(self, tuning: Tuning | None, symmetry: Symmetry) -> Prepared:
+        """Compile the search within the limits. Raises NotCompiled."""
+        memory = memory_allowed(self.options.limits)
+        try:
+            with (
+                Budget(self.deadline, memory).applied(),
+                stopping_when(self._interruptible.is_over),
+            ):
+                return self.compiled(
+                    ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
+                )
+        except OutOfTime:
+            raise NotCompiled(self._interruptible.reason) from None
+        except OutOfMemory:
+            raise NotCompiled(Stop(StopReason.MEMORY, memory)) from None
 
     def compiled(self, what: Hashable, make: Callable[[Model], T]) -> T:
         """Return the code that `make` compiles for the model, or an earlier search's, if shared.
@@ -244,7 +251,19 @@ class Run:
             from modelcheck.native.cluster.driver import ClusterSearch
 
             search = ClusterSearch(prepared, options.cluster, options.hand_over, *arguments)
-        self._opened.callback(search.close)
+        shape = self.shape
+        with ExitStack() as first_attempt:
+            first_attempt.callback(search.close)
+            with suppress(PoorCompression):
+                tentative = shape.compressed and shape.words < shape.tuning.wide
+                explored = search.run(initial, tentative=tentative)
+                self._opened.push(first_attempt.pop_all())
+                return explored
+        assert search.store is not None
+        search.store.close()
+        # A checkpoint holds uncompressed states, so the second search resumes from it.
+        self.prepared = self._prepare(shape.tuning.only_wide(), shape.symmetry)
+        search = self._opened.enter_context(closing(Search(self.prepared.program, *arguments)))
         return search.run(initial)
 
     def close(self) -> None:
