@@ -82,15 +82,20 @@ def _uses(process: psutil.Process, cache: Path) -> bool:
     return False
 
 
+def extract(commit: str, folder: Path) -> None:
+    """Create `folder` with the files of a commit."""
+    folder.mkdir()
+    archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
+    subprocess.run(["tar", "-x"], cwd=folder, input=archive, check=True)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("--against", default=BEFORE, help="the earlier commit")
     options, arguments = parser.parse_known_args()
     with tempfile.TemporaryDirectory() as scratch:
         earlier = Path(scratch, "earlier")
-        earlier.mkdir()
-        archive = subprocess.check_output(["git", "archive", options.against], cwd=ROOT)
-        subprocess.run(["tar", "-x"], cwd=earlier, input=archive, check=True)
+        extract(options.against, earlier)
         print("| version | run | CPU s | lowerings | searches | optimised from the start |")
         print("|---|---|--:|--:|--:|--:|")
         seconds = []
