@@ -1,4 +1,4 @@
-"""Every shipped protocol passes `modelcheck audit`.
+"""The shipped protocols pass `modelcheck audit`.
 
 So each line is needed by some property, and each property can fail, unless a comment in the file
 gives a reason. An audit takes from a second to minutes, so the lower tiers run it only on two
@@ -20,12 +20,11 @@ NOTHING_TO_AUDIT = {"streams/batch_latency"}
 """Each check of these expects a failure, and requires nothing to hold."""
 
 NOT_REVIEWED = """
-    consensus/raft consensus/reconfiguration consensus/viewstamped consensus/zab
-    exactly_once/lineage_chain streams/exactly_once_matrix streams/flink_2pc_db
-    streams/flink_barrier streams/kafka_streams streams/kafka_transactions streams/kafka_txn
-    streams/millwheel streams/spark_microbatch streams/txn_log
+    consensus/raft consensus/reconfiguration consensus/zab exactly_once/lineage_chain
+    streams/exactly_once_matrix streams/flink_barrier streams/kafka_streams
+    streams/kafka_transactions streams/millwheel streams/spark_microbatch
 """.split()  # noqa: SIM905
-"""The findings in these have no reasons yet."""
+"""No audit of these large protocols has been run to its end, so findings may lack reasons."""
 
 
 def case(path: Path):
