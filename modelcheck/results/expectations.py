@@ -186,6 +186,10 @@ def _property(expected: ExpectProperty, result: PropertyResult) -> tuple[bool | 
         same = result.verdict in VIOLATED
     if not same or expected.steps is None:
         return same, result_message(result)
+    if is_unspecific:
+        # A search counts the steps to a state that blocks the goal, or else prefers a short stem
+        # to a short lasso. So a fair run of any length tells nothing about the expected one.
+        return None, result_message(result)
     if not result.shortest and result.steps is not None and result.steps >= expected.steps:
         # The shortest trace may or may not have the expected length.
         return None, result_message(result)

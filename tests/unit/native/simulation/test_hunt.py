@@ -137,6 +137,40 @@ def test_runs_report_only_what_the_search_would(text: str, name: str, is_violate
     assert hunted(text)[name].verdict is (Verdict.FAILS if is_violated else Verdict.UNDECIDED)
 
 
+# A run may stay in the initial state, but the search shows that the goal is lost after 5 steps.
+LATE_BLOCK = """\
+protocol LateBlock
+
+state
+  box
+    x: 0..5 = 0
+    done: bool = false
+
+action up
+  when box.x < 5 and not box.done
+  box.x += 1
+
+action finish
+  when box.x < 5
+  box.done := true
+
+stops when true
+
+liveness Done
+  eventually box.done
+
+check c
+  expect Done fails in 5 steps
+"""
+
+
+def test_a_short_fair_loop_does_not_refute_the_expected_length_of_a_liveness_violation() -> None:
+    check = texts.check_of(LATE_BLOCK)
+    assert api.check(check, engine="reference").as_expected is True
+    for outcome in (api.simulate(check).outcome, hunted(LATE_BLOCK, Limits(states=1))):
+        assert (outcome["Done"].steps, outcome.as_expected) == (0, None)
+
+
 @pytest.mark.parametrize(("depth", "verdict"), [(19, "unfinished"), (20, "violated")])
 def test_runs_stay_within_the_depth_limit(depth: int, verdict: str) -> None:
     assert hunted(deep(), Limits(states=3, depth=depth)).verdict == verdict
