@@ -61,14 +61,17 @@ class Switched:
         """Return the check of one mutant, given by its position in the list of `with_switch`."""
 
         def resized(sizes: dict[Inferred, int]) -> Model:
-            return self.code.selecting(self._resized(tuple(sizes.items())), number)
+            model, used = self._resized(tuple(sizes.items()))
+            sizes |= used  # with stale sizes, an overflow would look like an error of the mutant
+            return self.code.selecting(model, number)
 
         model = self.code.selecting(self._check.model, number)
         return evolve(self._check, model=model, resized=self._check.resized and resized)
 
-    def _resize(self, sizes: tuple[tuple[Inferred, int], ...]) -> Model:
+    def _resize(self, sizes: tuple[tuple[Inferred, int], ...]) -> tuple[Model, dict[Inferred, int]]:
         assert self._check.resized is not None
-        return self._check.resized(dict(sizes))
+        used = dict(sizes)
+        return self._check.resized(used), used
 
 
 def _switched(declaration: tree.AnyDeclaration, mutants: Sequence[Mutant]) -> tree.AnyDeclaration:

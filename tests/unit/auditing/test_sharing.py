@@ -97,6 +97,37 @@ def test_the_mutants_of_a_shipped_protocol_have_the_same_results_alone(monkeypat
     assert_same_alone(monkeypatch, lambda: modelcheck.audit(name, max_faults=0, larger=0))
 
 
+# The initial value does not fit the smallest inferred range, nor the last value the next one.
+PREFILLED = """\
+protocol Prefilled
+
+state
+  box
+    total: int = 20
+
+action add
+  when box.total < 70
+  when box.total > 0
+  box.total += 20
+
+stops when true
+
+invariant Positive
+  box.total > 0
+
+check small
+  expect holds
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.always_in("ci")
+def test_a_bound_that_was_raised_for_a_constant_is_raised_again_in_shared_code():
+    audit = audited(PREFILLED, max_faults=0, larger=0)
+    harmless = [each for each in audit.mutants if each.mutant.line == 9]
+    assert harmless and not any(each.errors for each in harmless)
+
+
 def test_the_mutants_of_a_check_are_compiled_once(monkeypatch):
     compiled = []
     prepare = engine.prepare
