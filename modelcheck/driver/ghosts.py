@@ -10,6 +10,7 @@ from modelcheck.analysis.unread_ghosts import UnreadGhosts
 from modelcheck.model.model import Check, Model
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.values import State, cardinality
+from modelcheck.reference.replay import instance_of
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.reasons import NoTimeForTrace
@@ -52,8 +53,8 @@ def _with_ghosts(ghosts: UnreadGhosts, model: Model, trace: Trace) -> Trace:
     states: list[State] = [tuple(first)]
     steps = []
     for step in trace.steps:
-        instances = semantics.steps_of(step.action.name, states[-1])
-        taken = next(each for each in instances if each.arguments == step.arguments)
+        taken = instance_of(semantics, states[-1], step)
+        assert taken is not None, "no guard reads a ghost"
         # The process of a step may be the owner of the first variable that it writes.
         steps.append(Step(taken.action, step.arguments, taken.process, step.result))
         if len(states) < len(trace.states):

@@ -11,6 +11,7 @@ from modelcheck.analysis.unread_ghosts import UnreadGhosts, unread_ghosts
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.reference.replay import replay
+from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Outcome
 from tests.fuzz.generate.drawn import draft
 
@@ -105,6 +106,20 @@ def test_a_trace_has_the_values_of_the_ghosts() -> None:
     assert trace is not None
     assert [state[:3] for state in trace.states] == [(0, 1, 0), (1, 0, 1), (2, 1, 0)]
     assert [state[4] for state in trace.states] == [(False, False), (True, False), (True, False)]
+
+
+def test_computing_the_ghosts_of_a_trace_does_not_try_other_steps() -> None:
+    """An action may have millions of choices, for which the interpreter would take minutes."""
+    check = check_of("s.a := s.x", "action jump(k in 0..99)\n  s.x := 2 * (k div 99)")
+    tried = []
+    steps_of = Semantics.steps_of
+
+    def counting(*given):
+        return (tried.append(each) or each for each in steps_of(*given))
+
+    with patch.object(Semantics, "steps_of", counting):
+        assert api.check(check)["Low"].steps == 1
+    assert len(tried) == 1
 
 
 def test_a_ghost_that_a_refinement_maps_is_stored(tmp_path) -> None:
