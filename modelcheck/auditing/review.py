@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import Literal
@@ -20,12 +21,20 @@ from modelcheck.auditing.document import (
     as_html,
     as_markdown,
 )
-from modelcheck.auditing.result import Audit, Fate, Finding, Frontier, MutantResult, Tolerance
-from modelcheck.model.model import Action, Model, Property
+from modelcheck.auditing.result import (
+    Audit,
+    Budgets,
+    Fate,
+    Finding,
+    Frontier,
+    MutantResult,
+    Tolerance,
+)
+from modelcheck.model.model import Action, Model, Property, Reachable
 from modelcheck.model.settings import left_out
 from modelcheck.report import summary
 from modelcheck.report.finding_picture import picture_of_finding
-from modelcheck.report.words import finding, settings
+from modelcheck.report.words import settings
 from modelcheck.results.outcome import (
     KINDS,
     VIOLATED,
@@ -117,31 +126,31 @@ def _promise(name: str) -> str:
 def _summary(audit: Audit) -> Iterator[Text]:
     for tolerance in audit.tolerances:
         model = _outcome(audit, tolerance.check).check.model
-        where = f"In the check `{tolerance.check}`{_sizes(model)}"
-        frontiers = words.shown_frontiers(tolerance)
-        if unlimited := [_promise(each.name) for each in frontiers if words.is_unlimited(each)]:
-            holds = "holds" if len(unlimited) == 1 else "hold"
-            faults = _codes(tolerance.faults)
-            yield Text(
-                f"{where}, {', '.join(unlimited)} {holds} with any number of faults ({faults})."
-            )
-        for each in (each for each in frontiers if not words.is_unlimited(each)):
-            yield Text(_frontier_sentence(tolerance, each))
+        yield Text(f"The fault budgets were varied in `{tolerance.check}`{_sizes(model)}.")
+        alike = defaultdict[tuple[str, ...], list[str]](list)
+        for each in words.shown_frontiers(tolerance):
+            alike[tuple(_frontier_sentences(tolerance, each))].append(_promise(each.name))
+        yield from (Text(f"{', '.join(names)}: {' '.join(text)}") for text, names in alike.items())
+    if any(each.fairness_needed for each in audit.outcomes):
+        yield Text("Liveness properties hold only under the fairness assumptions listed below.")
     if not any(action.fault for each in audit.outcomes for action in each.check.model.actions):
         yield Text(
             "The model declares no faults, so it shows nothing about crashes or lost messages, "
             "unless its actions include them."
         )
-    if proved := [name for name in audit.properties if _proof_of(audit, name)]:
-        yield Text(f"Proved beyond the sizes of the checks: {_codes(proved)}.")
-    else:
+    proved = defaultdict[str, list[str]](list)
+    for name in audit.properties:
+        if proof := _proof_of(audit, name):
+            proved[_scope(proof)].append(name)
+    yield from (Text(f"Proved{scope}: {_codes(names)}.") for scope, names in proved.items())
+    if not proved:
         yield Text(f"{_why_nothing_is_proved(audit)}: the results are for the checked sizes only.")
     tones: dict[str, Tone] = {"clean": "good", "undecided": "open"}
     tone = tones.get(audit.verdict, "bad")
-    yield Text(
-        f"Audit of the model itself: {words.verdict_text(audit)} ({words.counts_text(audit)}).",
-        tone,
-    )
+    text = f"Audit of the model itself: {words.verdict_text(audit)} ({words.counts_text(audit)})."
+    if any(each.accepted is not None for each in audit.findings):
+        text += " An accepted finding is a gap for which the author gives a reason, shown below."
+    yield Text(text, tone)
 
 
 def _why_nothing_is_proved(audit: Audit) -> str:
@@ -152,17 +161,24 @@ def _why_nothing_is_proved(audit: Audit) -> str:
     return "This audit has not proved any of the properties"
 
 
-def _frontier_sentence(tolerance: Tolerance, frontier: Frontier) -> str:
-    clauses = []
+def _frontier_sentences(tolerance: Tolerance, frontier: Frontier) -> Iterator[str]:
+    if words.is_unlimited(frontier):
+        yield f"Holds with any number of faults ({_codes(tolerance.faults)})."
+        return
+    if frontier.holds:
+        most = (f"`{_all_budgets(tolerance, each)}`" for each in frontier.holds)
+        yield f"Holds with up to {', or with up to '.join(most)}."
     if frontier.breaches:
         least = (f"`{words.faults_text(tolerance, each.budgets)}`" for each in frontier.breaches)
-        clauses.append(f"is violated with {' or with '.join(least)}")
-    if frontier.holds:
-        most = (f"`{words.faults_text(tolerance, each)}`" for each in frontier.holds)
-        clauses.append(f"holds with at most {' or '.join(most)}")
+        yield f"Violated with {', or with '.join(least)}."
     if frontier.undecided:
-        clauses.append("is undecided for other budgets")
-    return f"{_promise(frontier.name)} {'; it '.join(clauses)}."
+        yield "Undecided for other budgets."
+
+
+def _all_budgets(tolerance: Tolerance, budgets: Budgets) -> str:
+    """Format fault budgets including those that are 0, which readers otherwise take for `any`."""
+    pairs = zip(tolerance.faults, budgets, strict=True)
+    return ", ".join(f"{name} = {'any' if budget is None else budget}" for name, budget in pairs)
 
 
 # --- promises and faults -------------------------------------------------------------
@@ -179,11 +195,12 @@ def _promises(audit: Audit) -> Iterator[Block]:
         meaning += (Text(f"`{each}`", "soft") for each in _definition(audit, prop))
         holding = [e.check.name for e in _audited(audit) if _has(e, name, {Verdict.HOLDS})]
         failing = [e.check.name for e in _audited(audit) if _has(e, name, VIOLATED)]
-        evidence = [Text(f"holds in {_codes(holding)}")]
+        verb = "reached" if isinstance(prop, Reachable) else "holds"
+        evidence = [Text(f"{verb} in {_codes(holding)}")]
         if proof := _proof_of(audit, name):
             evidence.insert(0, Text(f"proved{_scope(proof)}", "good"))
         if failing:
-            evidence.append(Text(f"violated in {_codes(failing)}", "bad"))
+            evidence.append(Text(f"violated in the broken variants {_codes(failing)}", "soft"))
         rows.append(
             [[Text(f"`{name}`"), Text(_KINDS[KINDS[type(prop)]], "soft")], meaning, evidence]
         )
@@ -211,12 +228,15 @@ def _tolerance(audit: Audit, tolerance: Tolerance) -> Iterator[Block]:
     several = len(audit.tolerances) > 1
     yield Heading("Which faults it tolerates" + (f" in `{tolerance.check}`" if several else ""))
     yield Text(
-        f"These results are for the check `{tolerance.check}`{_sizes(model)}. A number is how "
-        "often a fault may happen in one run, and a fault that is not named does not happen."
+        f"These results are for the check `{tolerance.check}`{_sizes(model)}, with other fault "
+        "budgets than its own. A number is how often a fault may happen in one run, `any` includes "
+        "infinitely often, and a fault that is not named does not happen. A property blocks if "
+        "the system can stay idle before its goal, and livelocks if it can take steps forever "
+        "without reaching it."
     )
     frontiers = words.shown_frontiers(tolerance)
     yield Table(
-        ["property", "holds with at most", "is violated with"],
+        ["property", "holds with", "is violated with"],
         [_frontier_row(tolerance, each) for each in frontiers],
     )
     yield Items([_fault(each) for each in model.actions if each.fault])
@@ -228,7 +248,8 @@ def _tolerance(audit: Audit, tolerance: Tolerance) -> Iterator[Block]:
         if breach.outcome is not None and result is not None and result.trace is not None:
             faults = words.faults_text(tolerance, breach.budgets)
             figure = _figure(breach.outcome, result, f"{tolerance.check}, {faults}")
-            yield Folded(f"The run: with `{faults}`, {finding(result)}", [figure])
+            what = f"{words.promise(name)} {words.breach_text(breach, name)}"
+            yield Folded(f"Trace with `{faults}`: {what}", [figure])
 
 
 def _fault(fault: Action) -> Text:
@@ -241,9 +262,9 @@ def _fault(fault: Action) -> Text:
 def _frontier_row(tolerance: Tolerance, frontier: Frontier) -> list[list[Text]]:
     name = [Text(_promise(frontier.name).strip("“”"))]
     if words.is_unlimited(frontier):
-        every = _codes(tolerance.faults) if tolerance.fixed else "all faults"
-        return [name, [Text(f"any number of {every}", "good")], [Text("never", "soft")]]
-    holds = [Text(words.faults_text(tolerance, each), "good") for each in frontier.holds]
+        every = _codes(tolerance.faults) if tolerance.fixed else "faults"
+        return [name, [Text(f"any number of {every}", "good")], [Text("no budget", "soft")]]
+    holds = [Text(f"up to {_all_budgets(tolerance, each)}", "good") for each in frontier.holds]
     violated = [
         Text(
             f"{words.faults_text(tolerance, e.budgets)} ({words.breach_text(e, frontier.name)})",
@@ -269,12 +290,14 @@ def _assumptions(audit: Audit) -> Iterator[Block]:
     yield Heading("Sizes that were checked")
     yield Text("Each check visits every state that the protocol can reach with its settings.")
     yield _checks_table(_audited(audit))
+    if others := [each for each in audit.outcomes if each.check.name not in audit.audited]:
+        yield Folded("Checks that only expect a violation", [_checks_table(others)])
     for outcome in (each for each in audit.outcomes if each.fairness_needed):
         yield Heading(f"Fairness that `{outcome.check.name}` assumes")
         yield Text(
-            "A liveness property holds only for fair runs. Weak fairness: an action that stays "
-            "possible is taken in the end. Strong fairness: so is one that is possible again and "
-            "again. The implementation has to provide what is needed."
+            "A liveness property holds only for fair runs. Under weak fairness, an action that "
+            "stays enabled is eventually taken. Under strong fairness, it is enough that the "
+            "action is enabled infinitely often. The implementation has to provide this fairness."
         )
         yield Table(
             ["property", "needs"],
@@ -328,7 +351,10 @@ def _proof_of(audit: Audit, name: str) -> ProofResult | None:
 def _scope(result: ProofResult) -> str:
     proof = result.proof
     general = f" for any {_codes(proof.general)}" if proof.general else ""
-    return general + (f" with `{settings(proof.settings)}`" if proof.settings else "")
+    fixed = settings(each for each in proof.settings if each[0] != "faults")
+    faults = (each for each in proof.model.actions if each.fault and each.at_most is not None)
+    budgets = ", ".join(f"{each.name} = {each.at_most}" for each in faults)
+    return general + (f" with `{fixed}`" if fixed else "") + (budgets and f", up to `{budgets}`")
 
 
 def _proofs(audit: Audit) -> Iterator[Block]:
@@ -342,8 +368,7 @@ def _proofs(audit: Audit) -> Iterator[Block]:
     for each in audit.proofs:
         goals = _codes([name for line in each.goal_results for name in line.argument.names])
         if each.status is ProofStatus.PROVED:
-            faults = "".join(f" Here, {text.text}." for text in _budgets(each.proof.model))
-            items.append(Text(f"`{each.proof.name}` proves {goals}{_scope(each)}.{faults}"))
+            items.append(Text(f"`{each.proof.name}` proves {goals}{_scope(each)}."))
         else:
             items.append(
                 Text(f"`{each.proof.name}` does not prove {goals}: {each.status.value}.", "bad")
