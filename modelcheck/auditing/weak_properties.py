@@ -3,7 +3,8 @@
 If `eventually decided or crashed` also holds without `or crashed`, the property promises less than
 the protocol does, and a bug that only matters after a crash goes unnoticed. Mutants of the protocol
 need not reveal this, because others still violate the weak property. So the property is mutated
-instead: each operand of an `or` is replaced by `false`, and the stronger property is checked.
+instead: one alternative is removed from an `or`, from an `in {...}` or from a `<=`, and the
+stronger property is checked.
 
 This is vacuity detection as in Beer, Ben-David, Eisner and Rodeh, "Efficient Detection of Vacuity
 in Temporal Model Checking" (2001). `check` already examines the two sides of `implies`.
@@ -24,9 +25,19 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.parse import tree
 from modelcheck.results.outcome import Verdict
-from modelcheck.source import one_line
+from modelcheck.source import Span, one_line
 
 _Property: TypeAlias = tree.Invariant | tree.Step | tree.AlwaysPossible | tree.Liveness
+
+
+@frozen(eq=False)
+class _Change:
+    """A replacement in a property. A finding points at `span`, and ends with `description`."""
+
+    old: tree.Term
+    new: tree.Term
+    span: Span
+    description: str
 
 
 @frozen(eq=False)
@@ -34,7 +45,7 @@ class _Stronger:
     """A copy, under a new name, of the property `original` without one alternative."""
 
     original: str
-    alternative: tree.Term
+    change: _Change
     declaration: _Property
 
     @property
@@ -66,30 +77,37 @@ def _candidates(file: api.File, claimed: frozenset[str]) -> Iterator[_Stronger]:
             continue
         if isinstance(declaration, tree.Invariant) and declaration.lemma:
             continue
-        alternatives = (each for line in declaration.body for each in _alternatives(line))
-        for number, alternative in enumerate(alternatives):
-            yield _without(declaration, alternative, number)
+        changes = (each for line in declaration.body for each in _strengthenings(line))
+        for number, change in enumerate(changes):
+            yield _applied(declaration, change, number)
 
 
-def _without(declaration: _Property, alternative: tree.Term, number: int) -> _Stronger:
-    false = tree.BoolLiteral(False, span=alternative.span)
-    stronger = rewritten(declaration, lambda old, new: false if old is alternative else new)
+def _applied(declaration: _Property, change: _Change, number: int) -> _Stronger:
+    stronger = rewritten(declaration, lambda old, new: change.new if old is change.old else new)
     # No name in a file contains `$`.
     name = evolve(declaration.name, name=f"{declaration.name.name}${number}")
-    return _Stronger(declaration.name.name, alternative, evolve(stronger, name=name))
+    return _Stronger(declaration.name.name, change, evolve(stronger, name=name))
 
 
-def _alternatives(node: tree.Node) -> Iterator[tree.Term]:
-    """Yield the operands of each `or` in a positive position, where `false` is more demanding."""
+def _strengthenings(node: tree.Node) -> Iterator[_Change]:
+    """Yield the changes in positive positions, where a stronger part makes the whole stronger."""
     match node:
         case tree.Or(left, right):
             for operand in (left, right):
                 if not isinstance(operand, tree.Or):
-                    yield operand
-                yield from _alternatives(operand)
+                    false = tree.BoolLiteral(False, span=operand.span)
+                    yield _Change(operand, false, operand.span, "without this alternative")
+                yield from _strengthenings(operand)
+        case tree.In(_, tree.SetLiteral(items) as listed, negated=False) if len(items) > 1:
+            for item in items:
+                fewer = evolve(listed, items=tuple(each for each in items if each is not item))
+                yield _Change(listed, fewer, item.span, "without this alternative")
+        case tree.Compare(operator="<=" | ">="):
+            # Not `<`: that a bound is never reached is what many properties are meant to say.
+            yield _Change(node, evolve(node, operator="=="), node.span, "with `==` here")
         case tree.And(first, second) | tree.If(_, first, second):
-            yield from _alternatives(first)
-            yield from _alternatives(second)
+            yield from _strengthenings(first)
+            yield from _strengthenings(second)
         case (
             tree.Parenthesized(inner=inner)
             | tree.Implies(right=inner)
@@ -98,9 +116,9 @@ def _alternatives(node: tree.Node) -> Iterator[tree.Term]:
             | tree.LetTerm(body=inner)
             | tree.Quantified("forall" | "exists", body=inner)
         ):
-            yield from _alternatives(inner)
+            yield from _strengthenings(inner)
         case tree.ForallTemporal(body=formula):
-            yield from _alternatives(formula)
+            yield from _strengthenings(formula)
         case _:
             pass
 
@@ -140,11 +158,11 @@ def _not_shown_to_hold(bench: Bench, target: Target, copies: list[_Stronger]) ->
 def _finding(copy: _Stronger) -> Diagnostic:
     return Diagnostic(
         "weak-property",
-        f"`{copy.original}` also holds without this alternative",
-        Label(one_line(copy.alternative.span)),
-        notes=("no check needs it, so the property promises less than the protocol does",),
+        f"`{copy.original}` also holds {copy.change.description}",
+        Label(one_line(copy.change.span)),
+        notes=("the property permits something that happens in no check",),
         help=(
-            "remove it, or add a check that needs it",
+            "strengthen the property, or add a check that needs it as it is",
             "or accept it with `# audit(weak-property): REASON`",
         ),
         subject=copy.original,

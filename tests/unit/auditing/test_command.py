@@ -70,11 +70,19 @@ def test_the_review_pages_of_the_example_with_the_property_from_the_guide(audit,
     text = text.replace("The network loses", "The <script> network loses")
     assert audit(text, "--markdown", "page.md", "--html", "page.html").code == 0
     markdown, html = ((tmp_path / f"page.{e}").read_text("utf-8") for e in ("md", "html"))
-    assert "`Arrives` is violated with `drop = 2`" in markdown and "```mermaid" in markdown
-    assert "<code>Arrives</code> is violated with <code>drop = 2</code>" in html and "<svg" in html
+    assert "`Arrives`: Holds with up to `drop = 1`. Violated with `drop = 2`." in markdown
+    assert "```mermaid" in markdown
+    assert "Violated with <code>drop = 2</code>" in html and "<svg" in html
     for page in (markdown, html):
         assert "just another duplicate" in page and "The model has no proofs" in page
     assert "<script>" not in html and "&lt;script&gt;" in html
+
+
+@pytest.mark.slow
+def test_the_page_gives_the_fault_budget_that_a_proof_assumes():
+    text = TANK + "\nfault leak at most 1\n  tank.level := 0\n\nproof Always\n  Safe by induction\n"
+    page = modelcheck.review_page(audited(text, review=True))
+    assert "Proved, up to `leak = 1`: `Safe`." in page
 
 
 @pytest.mark.slow
@@ -82,6 +90,4 @@ def test_the_page_tells_proofs_that_were_not_run_from_proofs_that_were():
     text = TANK + "\nproof Always\n  Safe by induction\n"
     stopped = audited(text, review=True, progress=lambda at: "mutants" in at.stage)
     assert "did not run the model's proofs" in modelcheck.review_page(stopped)
-    assert "Proved beyond the sizes of the checks: `Safe`" in modelcheck.review_page(
-        audited(text, review=True)
-    )
+    assert "Proved: `Safe`" in modelcheck.review_page(audited(text, review=True))

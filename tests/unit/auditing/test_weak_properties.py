@@ -9,7 +9,7 @@ from .models import audited
 JOB = """\
 protocol Job
 
-type Result = 1..2
+type Result = 0..3
 
 state
   worker
@@ -52,6 +52,9 @@ def reported(text: str, id: str, *checks: str) -> list[str]:
             "invariant P\n  worker.done implies worker.result == 1 or not worker.up",
             ["not worker.up"],
         ),
+        ("invariant P\n  worker.result is some(r) implies r in {1, 2}", ["2"]),
+        ("invariant P\n  worker.result is some(r) implies r >= 1", ["r >= 1"]),
+        ("invariant P\n  worker.result is some(r) implies r <= 2", []),
         # Both alternatives are needed.
         ("invariant P\n  worker.result == 1 or not worker.done", []),
         # Without the first alternative, the second is not well-typed.
