@@ -196,6 +196,8 @@ class Searcher:
         store, left = self._store, list(calls)
         store.c.pause = 0
         while left:
+            # `_tick` is called only during a long call, and a search may have none but short ones.
+            self.tier_up.is_ready(time.monotonic() - self.started)
             store.use_latest_code()
             store.c.stop = 0
             store.c.alone = int(len(calls) == 1)

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
+from modelcheck import api
 from modelcheck.native import threads
 from modelcheck.native.engine import Run
 from modelcheck.native.search import breadth_first, tier_up
@@ -53,3 +54,18 @@ def test_what_is_found_does_not_depend_on_the_code(
     later = prepare(check.model, None, symmetry_of(check.model))
     assert later.program.better is None, "the next search begins with the better code"
     assert Run(check).explored.counts == first.explored.counts
+
+
+@pytest.mark.parametrize("after", [-1.0, math.inf])
+def test_a_long_search_of_short_kernel_calls_starts_the_optimiser(
+    after: float, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    text = "protocol P\nstate\n  s\n    n: 0..9 = 0\naction a\n  s.n := 9 - s.n\n"
+    text += "invariant Ends\n  s.n in {0, 9}\ncheck c\n  expect Ends holds\n"
+    check = api.load_source(api.decode("p.model", text.encode()))["c"]
+    ordered = list[object]()
+    monkeypatch.setattr(threads, "_TICK_SECONDS", 3600)  # no call is long enough for a tick
+    monkeypatch.setattr(tier_up, "_AFTER_SECONDS", after)
+    monkeypatch.setattr(tier_up.TierUp, "_order", lambda _, better: ordered.append(better))
+    assert Run(check).stats.distinct == 2
+    assert bool(ordered) == (after < 0)
