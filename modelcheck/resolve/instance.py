@@ -214,7 +214,7 @@ class _Instance:
         }
         try:
             closing.everything()
-            protocol = Protocol(self.module, closing.terms, errors, budgets)
+            protocol = Protocol(self.module, closing.terms, errors, budgets, formulas=False)
             protocol.elaborate()
             errors.raise_if_errors()
             return protocol.model(()).actions

@@ -69,6 +69,7 @@ class Protocol:
     budgets   the fault budgets that replace those of the file
     refine    elaborates a `refines`; None to skip these, as in an abstract protocol
     only      for a proof, the names of its properties; what it does not need is skipped
+    formulas  false to skip the properties that are formulas, on which no action depends
     computed  an equation for each initial value that is not a constant
     alone     `let`s, effects and ranking functions, elaborated whether or not they are used
     lines     the scope and premise of each liveness line, for its ranking function
@@ -80,6 +81,7 @@ class Protocol:
     budgets: Budgets | None = None
     refine: Refine | None = None
     only: frozenset[str] | None = None
+    formulas: bool = True
     statements: Statements = field(init=False)
     objects: Objects = field(init=False)
     actions: list[Action] = Factory(list)
@@ -190,7 +192,7 @@ class Protocol:
                     | tree.Reachable()
                     | tree.AlwaysPossible()
                     | tree.Liveness()
-                ) if self._wants(each.name.name):
+                ) if self.formulas and self._wants(each.name.name):
                     self.properties.append(properties.property(each, module))
                 case tree.Use():
                     self.properties += properties.use(each, module, self._wants)
