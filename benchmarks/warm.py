@@ -3,9 +3,10 @@
     python -m benchmarks.warm                                # all shipped protocols
     python -m benchmarks.warm consensus/raft two_terms       # any arguments of `check`
 
-Each version runs twice with a cache of its own, on the protocols of the earlier commit. The second
-run starts when no optimiser of the first is left. Their time is not counted, since nobody waits for
-them. The exit code is 1 if the second run of this version lowers a model, or a command fails.
+Each version runs twice with a cache of its own, on the protocols and specs of the earlier commit.
+The second run starts when no optimiser of the first is left. An optimiser that outlasts its command
+is not counted, since nobody waits for it. The exit code is 1 if the second run of this version
+lowers a model, or a command fails.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from __future__ import annotations
 import argparse
 import os
 import resource
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -57,13 +59,13 @@ class Run(NamedTuple):
     optimised: int
 
 
-def run(source: Path, folder: Path, cache: Path, arguments: list[str]) -> Run:
+def run(source: Path, cache: Path, arguments: list[str]) -> Run:
     """Run `check` of the package in `source` once, and wait for the optimisers that it leaves."""
     environment = os.environ | {"PYTHONPATH": str(source), "XDG_CACHE_HOME": str(cache)}
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     done = subprocess.run(
         [sys.executable, "-P", "-c", _COUNTING, "check", *arguments, "-j1"],
-        cwd=folder,
+        cwd=source,
         env=environment | {"MODELCHECK_BACKGROUND_COMPILE": "on"},
         capture_output=True,
         text=True,
@@ -89,24 +91,34 @@ def extract(commit: str, folder: Path) -> None:
     subprocess.run(["tar", "-x"], cwd=folder, input=archive, check=True)
 
 
+def with_this_package(earlier: Path, folder: Path) -> None:
+    """Create `folder` with the package of this version and the model files in `earlier`."""
+    shutil.copytree(ROOT / "modelcheck", folder / "modelcheck")
+    for name in ("protocols", "specs"):  # each package finds names and imports next to itself
+        shutil.copytree(earlier / name, folder / name)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("--against", default=BEFORE, help="the earlier commit")
     options, arguments = parser.parse_known_args()
     with tempfile.TemporaryDirectory() as scratch:
-        earlier = Path(scratch, "earlier")
+        earlier, this = Path(scratch, "earlier"), Path(scratch, "this")
         extract(options.against, earlier)
+        with_this_package(earlier, this)
         print("| version | run | CPU s | lowerings | searches | optimised from the start |")
         print("|---|---|--:|--:|--:|--:|")
-        seconds = []
-        for name, source in ((options.against, earlier), ("this", ROOT)):
-            for which in ("first", "second"):
-                cache = Path(scratch, f"cache-{len(seconds)}")
-                cost = run(source, earlier, cache, arguments or ["protocols"])
+        seconds: dict[str, list[float]] = {"first": [], "second": []}
+        for name, source in ((options.against, earlier), ("this", this)):
+            cache = Path(tempfile.mkdtemp(dir=scratch))
+            for which, times in seconds.items():
+                cost = run(source, cache, arguments or ["protocols"])
                 counts = " | ".join(map(str, cost[1:]))
                 print(f"| {name} | {which} | {cost.seconds:.1f} | {counts} |", flush=True)
-            seconds.append(cost.seconds)
-    print(f"\nThe second run is {seconds[0] / seconds[1]:.2f} times as fast.")
+                times.append(cost.seconds)
+    print()
+    for which, (before, now) in seconds.items():
+        print(f"The {which} run takes {now:.1f} s, and is {before / now:.2f} times as fast.")
     return int(cost.lowerings > 0)
 
 
