@@ -13,6 +13,7 @@ from modelcheck.auditing.bench import instance, is_budget
 from modelcheck.auditing.mutants import Mutant
 from modelcheck.auditing.never_lost import never_lost
 from modelcheck.auditing.result import Audit, Fate, Finding, LargerInstance, MutantResult, Violation
+from modelcheck.auditing.single_members import single_members
 from modelcheck.auditing.words import sizes_text, trace_command, violation_text
 from modelcheck.diagnose.accepted import Acceptance, acceptance_of, acceptances
 from modelcheck.diagnose.hollow import hollow_warnings, idle_rule
@@ -28,14 +29,17 @@ from modelcheck.text import plural
 def hollow_parts(file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic]:
     """Return the findings about the file's own lines that need no mutants, accepted or not.
 
-    These are the errors of `check --vacuity error`, tautologies, idle rules, redundant controls
-    and volatile variables that are never lost. `outcomes` are those of all checks of the file.
+    These are the errors of `check --vacuity error`, tautologies, idle rules, redundant controls,
+    volatile variables that are never lost, and sorts with a single member.
+    `outcomes` are those of all checks of the file.
     """
     found = [e for e in file_warnings(outcomes, error=True) if e.severity is Severity.ERROR]
     found += hollow_warnings(outcomes, file.rule_guards, found)
     parsed = file.resolved.module.file
     assert parsed is not None
-    found += never_lost(parsed, [each.check.model for each in outcomes])
+    models = [each.check.model for each in outcomes]
+    found += never_lost(parsed, models)
+    found += single_members(parsed, models)
     return [e for e in found if e.primary and e.primary.span.source is file.resolved.source]
 
 

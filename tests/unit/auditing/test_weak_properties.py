@@ -1,4 +1,4 @@
-"""Alternatives of a property that no check needs, and volatile state that no crash resets."""
+"""Alternatives of a property that no check needs, unused volatility, and sorts of one member."""
 
 from __future__ import annotations
 
@@ -84,3 +84,11 @@ def test_volatile_state_needs_a_lose():
     assert len(reported(text, "never-lost")) == 1
     with_lose = text.replace("worker.up := false", "worker.up := false\n  lose worker")
     assert reported(with_lose, "never-lost") == []
+
+
+@pytest.mark.parametrize(("members", "expected"), [(1, ["Client"]), (2, [])])
+def test_a_sort_needs_two_members_in_some_check(members, expected):
+    text = JOB.format(property=FINISHES).replace("type Result", "sort Client\ntype Result")
+    text = text.replace("  faults none", "  Client = 1")
+    text += f"\ncheck other\n  Client = {members}\n  expect holds\n"
+    assert reported(text, "check-too-small") == expected
