@@ -21,6 +21,7 @@ from modelcheck.diagnose.scenarios import run_scenarios
 from modelcheck.diagnostics import SpecError
 from modelcheck.driver.engines import search
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model.capacities import Inferred
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -309,17 +310,32 @@ class Bench:
     def is_equivalent(self, index: int, target: Target) -> bool:
         """Return true if a mutant has the same runs as the protocol. Raises OutOfTime."""
         with stopping_when(self.is_over):
-            return self._original(target).is_equivalent(self.check_of(index, target).model)
+            original, bounds = self._original(target)
+            return original.is_equivalent(_with_bounds(self.check_of(index, target), bounds))
 
-    def _list_states(self, target: Target) -> equivalence.Original:
+    def _list_states(self, target: Target) -> tuple[equivalence.Original, dict[Inferred, int]]:
+        """List the states of the protocol; also return the inferred bounds that they need."""
         sized = original = self.check_of(None, target)
+        bounds: dict[Inferred, int] = {}
+
+        def resized(sizes: dict[Inferred, int]) -> Model:
+            assert original.resized is not None
+            model = original.resized(sizes)
+            bounds.update(sizes)
+            return model
+
         if original.model.inferred:
-            outcome = self.verdicts(original, target.states + 1)
+            outcome = self.verdicts(evolve(original, resized=resized), target.states + 1)
             if not outcome.complete:
                 raise OutOfTime
             sized = outcome.check
         states = equivalence.reachable_states(sized, self.is_over)
-        return equivalence.Original(original.model, sized.model, states)
+        return equivalence.Original(_with_bounds(original, bounds), sized.model, states), bounds
+
+
+def _with_bounds(check: Check, bounds: dict[Inferred, int]) -> Model:
+    """The model of a check with these sizes of its inferred bounds. Raises SpecError."""
+    return check.resized(dict(bounds)) if bounds and check.resized else check.model
 
 
 def instance(file: api.File, name: str, sizes: Sizes, without: Sequence[str] = ()) -> Check:

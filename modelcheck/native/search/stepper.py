@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import builtins
 import ctypes
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from attrs import evolve, field
 
@@ -142,6 +142,35 @@ class Stepper:
         Afterwards `hits` holds the events seen, and `counts` the numbers of enabled instances.
         """
         return self._collect("list_steps", state)[1]
+
+    def successors(self, codes: Iterable[int]) -> Iterator[set[bytes] | None]:
+        """For each packed state, yield the other states that its steps lead to, as their bytes.
+
+        None stands for a state with a runtime error. This is much faster than `steps`, because it
+        decodes no record. The model must not have a history.
+        """
+        assert self._histories is None
+        function = self.native.function("list_steps", 1)
+        list_steps = stoppable(function, polls=self.program.module.polls)
+        c, address, size = self.c, self.c.address, len(self._state)
+        stride, start = _WORD_BYTES * self.entry_words, _WORD_BYTES * self.program.record_words
+        listed = as_bytes(self.entries)
+        for code in codes:
+            self._state[:] = before = code.to_bytes(size, "little")
+            c.count = 0
+            list_steps(address)
+            count = c.count
+            if count > c.capacity:
+                self.ensure_capacity(2 * count)
+                listed = as_bytes(self.entries)
+                self.call("list_steps", before)
+            kinds = self.entries[record.WHAT : count * self.entry_words : self.entry_words]
+            if kinds.count(record.TAKEN) < count:
+                yield None
+                continue
+            after = {bytes(listed[at : at + size]) for at in range(start, count * stride, stride)}
+            after.discard(before)
+            yield after
 
     def check(self, state: State | int) -> list[Record]:
         """Evaluate the state properties in a state, and return the records of runtime errors.
