@@ -19,11 +19,21 @@ SAMPLE = ("registers/processor_caches", "zoo/marker_expiry")
 NOTHING_TO_AUDIT = {"streams/batch_latency"}
 """Each check of these expects a failure, and requires nothing to hold."""
 
-NOT_REVIEWED = """
-    consensus/raft consensus/reconfiguration consensus/zab exactly_once/lineage_chain
-    streams/exactly_once_matrix streams/flink_barrier streams/kafka_streams
-    streams/kafka_transactions streams/millwheel streams/spark_microbatch
-""".split()  # noqa: SIM905
+LARGE: dict[str, dict[str, int]] = {
+    "consensus/raft": {"larger": 0},
+    "consensus/reconfiguration": {},
+    "consensus/zab": {"larger": 0},
+    "exactly_once/lineage_chain": {"larger": 0},
+    "streams/exactly_once_matrix": {"larger": 0},
+    "streams/kafka_streams": {"larger": 0},
+    "streams/spark_microbatch": {"larger": 0},
+}
+"""The protocols with the longest audits, each with the settings under which it is clean.
+
+With `larger=0`, the audit tries no instances beyond the checks of the file.
+"""
+
+NOT_REVIEWED = ["streams/flink_barrier", "streams/kafka_transactions", "streams/millwheel"]
 """No audit of these large protocols has been run to its end, so findings may lack reasons."""
 
 
@@ -31,6 +41,8 @@ def case(path: Path):
     name = corpus.short_name(path)
     # An audit tests the protocol and not the tool, so no protocol stands in for the others.
     marks = [] if name in SAMPLE else [pytest.mark.protocol(path, only_if_changed=True)]
+    if name in LARGE:
+        marks.append(pytest.mark.full)
     return pytest.param(path, id=path.stem, marks=marks)
 
 
@@ -40,7 +52,7 @@ def case(path: Path):
     [case(e) for e in corpus.ALL if corpus.short_name(e) not in {*NOTHING_TO_AUDIT, *NOT_REVIEWED}],
 )
 def test_the_audit_of_a_protocol_is_clean(path: Path) -> None:
-    audit = modelcheck.audit(path, max_faults=0)
+    audit = modelcheck.audit(path, max_faults=0, **LARGE.get(corpus.short_name(path), {}))
     assert (audit.verdict, audit.warnings) == ("clean", ()), modelcheck.describe_audit(audit)
 
 
