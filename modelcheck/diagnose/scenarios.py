@@ -15,6 +15,7 @@ The symmetry of sorts is not used, because a scenario names their members.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cache, cached_property
 from itertools import islice
 from typing import NamedTuple, assert_never
 
@@ -25,7 +26,7 @@ from modelcheck.diagnose.disabled import Attempt, GuardFalse, NoValue, attempts,
 from modelcheck.histories.numbering import with_new_history
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed
-from modelcheck.model.capacities import SIZES
+from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Check, ExpectScenario, Model
@@ -54,11 +55,12 @@ def run_scenarios(check: Check, seconds: float | None = None) -> tuple[PropertyR
     """
     deadline = Deadline(seconds)
     is_interrupted = current_condition()
+    runners = _Runners(check)
     results = []
     for name in (each.name for each in check.expectations if isinstance(each, ExpectScenario)):
         try:
             with stopping_when(lambda: deadline.is_over() or is_interrupted()):
-                results.append(_with_enough_capacity(check, name))
+                results.append(runners.result(name))
         except OutOfTime:
             if not deadline.is_over():  # the caller has ended the work
                 raise
@@ -86,20 +88,34 @@ def matching_attempts(
     return list(attempts(semantics, action, state, _selector(action, arguments)))
 
 
-def _with_enough_capacity(check: Check, name: str) -> PropertyResult:
-    """Run a scenario, and again with larger inferred bounds as long as it exceeds one."""
-    sizes = {each: SIZES[each.kind][0] for each in check.model.inferred}
-    while True:
+class _Runners:
+    """Runs the scenarios of a check. They share an interpreter, which takes long to build."""
+
+    def __init__(self, check: Check) -> None:
+        self._check = check
+        self._runner = cache(self._new_runner)
+
+    def result(self, name: str) -> PropertyResult:
+        """Run a scenario, and again with larger inferred bounds as long as it exceeds one."""
+        sizes = {each: SIZES[each.kind][0] for each in self._check.model.inferred}
+        while True:
+            runner, sizes = self._runner(tuple(sizes.items()))
+            result = runner.result(next(e for e in runner.model.scenarios if e.name == name))
+            overflow = result.failure and result.failure.overflow
+            small = too_small(overflow.type, sizes) if overflow and self._check.resized else []
+            larger = {each: size for each in small if (size := each.after(sizes[each]))}
+            if not larger:
+                return result
+            sizes = sizes | larger
+
+    def _new_runner(
+        self, wanted: tuple[tuple[Inferred, int], ...]
+    ) -> tuple[_Runner, dict[Inferred, int]]:
+        """Also return the sizes of the bounds, which a constant may have raised."""
+        check, sizes = self._check, dict(wanted)
         model = check.resized(sizes) if sizes and check.resized else check.model
-        scenario = next(each for each in model.scenarios if each.name == name)
         # The numbers that the search gives to histories must not depend on the scenarios.
-        result = _Runner(with_new_history(model)).result(scenario)
-        overflow = result.failure and result.failure.overflow
-        small = too_small(overflow.type, sizes) if overflow and check.resized else []
-        larger = {each: size for each in small if (size := each.after(sizes[each]))}
-        if not larger:
-            return result
-        sizes |= larger
+        return _Runner(with_new_history(model)), sizes
 
 
 class _Run(NamedTuple):
@@ -135,13 +151,17 @@ class _Fails(Exception):
 
 
 class _Runner:
-    """Follows a scenario in one model. `runs` has a run for each state that it may be in."""
+    """Follows scenarios in one model. `runs` has a run for each state the current one may be in."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
         self.semantics = Semantics(model)
-        self.unbudgeted = Semantics(without_budgets(model))
         self.runs: dict[State, _Run] = {}
+
+    @cached_property
+    def unbudgeted(self) -> Semantics:
+        """The interpreter for the model without its fault budgets."""
+        return Semantics(without_budgets(self.model))
 
     def result(self, scenario: Scenario) -> PropertyResult:
         """Run a scenario; return its verdict with a run that shows it. Raises OutOfTime."""
@@ -169,6 +189,7 @@ class _Runner:
         yield from polling(self.runs.items())
 
     def _start(self) -> None:
+        self.runs = {}
         for state, failure in self.semantics.initial_states():
             if failure is not None:
                 raise _Fails(Cause.RUNTIME_ERROR, _Run(state), failure=failure)
