@@ -25,16 +25,16 @@ LARGE: dict[str, dict[str, int]] = {
     "consensus/zab": {"larger": 0},
     "exactly_once/lineage_chain": {"larger": 0},
     "streams/exactly_once_matrix": {"larger": 0},
+    "streams/flink_barrier": {"larger": 0},
     "streams/kafka_streams": {"larger": 0},
+    "streams/kafka_transactions": {"larger": 0},
+    "streams/millwheel": {"larger": 0},
     "streams/spark_microbatch": {"larger": 0},
 }
 """The protocols with the longest audits, each with the settings under which it is clean.
 
 With `larger=0`, the audit tries no instances beyond the checks of the file.
 """
-
-NOT_REVIEWED = ["streams/flink_barrier", "streams/kafka_transactions", "streams/millwheel"]
-"""No audit of these large protocols has been run to its end, so findings may lack reasons."""
 
 
 def case(path: Path):
@@ -48,8 +48,7 @@ def case(path: Path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "path",
-    [case(e) for e in corpus.ALL if corpus.short_name(e) not in {*NOTHING_TO_AUDIT, *NOT_REVIEWED}],
+    "path", [case(e) for e in corpus.ALL if corpus.short_name(e) not in NOTHING_TO_AUDIT]
 )
 def test_the_audit_of_a_protocol_is_clean(path: Path) -> None:
     audit = modelcheck.audit(path, max_faults=0, **LARGE.get(corpus.short_name(path), {}))
