@@ -133,7 +133,7 @@ def test_the_mutants_of_a_check_are_compiled_once(monkeypatch):
     prepare = engine.prepare
     monkeypatch.setattr(engine, "prepare", lambda *given: compiled.append(1) or prepare(*given))
     assert len(audited(TANK).mutants) == 3
-    assert len(compiled) == 2  # the protocol, and all its mutants
+    assert len(compiled) == 3  # the protocol, its stronger properties, and all its mutants
 
 
 @pytest.mark.slow
