@@ -84,7 +84,7 @@ def test_a_section_that_an_edit_has_changed_ends_with_1(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     name = "exactly_once/id_dedup.model"
-    text = (PROTOCOLS / name).read_text("utf-8").replace("TEST = Contents", "CAPACITY = 2")
+    text = (PROTOCOLS / name).read_text("utf-8").replace("DEDUPLICATION = Contents", "CAPACITY = 2")
     (tmp_path / "protocols" / "exactly_once").mkdir(parents=True)
     (tmp_path / "protocols" / name).write_text(text, "utf-8")
     monkeypatch.chdir(tmp_path)
