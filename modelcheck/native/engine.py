@@ -13,6 +13,8 @@ from copy import copy
 from pathlib import Path
 from typing import TypeAlias, TypeVar
 
+from attrs import evolve
+
 from modelcheck.analysis.members import Member
 from modelcheck.analysis.possible_errors import errors_that_hide_each_other
 from modelcheck.model.deadline import Deadline
@@ -437,7 +439,10 @@ class Run:
 
     def coverage_of(self, number: int) -> tuple[Coverage, ...]:
         """Return, for each line of property `number`, which of its cases the search exercised."""
-        return self.events.coverage_of(number, self._was_hit)
+        coverage = self.events.coverage_of(number, self._was_hit)
+        if self.explored.counts.distinct == 0:  # not even an unconditional line was evaluated
+            return tuple(evolve(each, triggered=False) for each in coverage)
+        return coverage
 
     def _was_hit(self, event: int) -> bool:
         return self.explored.first_hit[event] != NEVER

@@ -205,7 +205,10 @@ class Obligations:
     def _coverage(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
         """Return the coverage of one line of a property: see `analysis/antecedent.py`."""
         own = [claim for claim in claims if claim.line == line]
-        triggered = any(c.premise is None or self.truths.maps[c.premise] for c in own)
+        has_states = self.run.explored.counts.distinct > 0
+        triggered = any(
+            has_states if c.premise is None else self.truths.maps[c.premise] for c in own
+        )
         return Coverage(bool(own), triggered, any(map(self._open, own)))
 
     def _bitmap(self, bits: int, owner: ExitStack | None = None) -> Bitmap:

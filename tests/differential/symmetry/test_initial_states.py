@@ -177,6 +177,12 @@ def test_random_models(seed: int) -> None:
     compare(random_check(seed), NEVER, threads=(1,))
 
 
+def test_no_property_is_triggered_if_every_candidate_is_rejected_or_fails() -> None:
+    check = random_check(107457465)
+    assert search.native(check, SearchOptions()).stats.distinct == 0
+    compare(check, NEVER, threads=(1,))
+
+
 def test_new_random_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         compare(random_check(seed), NEVER, threads=(1,))
