@@ -62,8 +62,12 @@ def weak_properties(bench: Bench, targets: Sequence[Target]) -> list[Diagnostic]
     Cost: at most one search of each target, which ends when all stronger properties are violated.
     """
     claimed = frozenset[str]().union(*(each.claims for each in targets))
-    candidates = _candidates(bench.file, claimed)
-    holding = [each for each in candidates if _is_well_typed(bench.file, each)]
+    holding = []
+    for candidate in _candidates(bench.file, claimed):
+        if bench.is_over():  # each candidate resolves the file again, and there may be thousands
+            return []
+        if _is_well_typed(bench.file, candidate):
+            holding.append(candidate)
     for target in sorted(targets, key=lambda each: each.stored):
         if tried := [each for each in holding if each.original in target.claims]:
             needed = _not_shown_to_hold(bench, target, tried)

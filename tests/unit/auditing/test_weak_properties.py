@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.auditing import weak_properties
+
 from .models import audited
 
 JOB = """\
@@ -72,6 +74,14 @@ def test_an_alternative_is_not_reported_if_another_check_needs_it():
     text = JOB.format(property=FINISHES) + WITH_CRASH
     assert reported(text, "weak-property") == []
     assert reported(text, "weak-property", "small") == []
+
+
+def test_no_alternative_is_tried_after_the_audit_is_stopped(monkeypatch):
+    tried = []
+    monkeypatch.setattr(weak_properties, "_is_well_typed", lambda *given: tried.append(given))
+    text = JOB.format(property=FINISHES) + WITH_CRASH
+    audit = audited(text, progress=lambda at: at.stage == "stronger properties")
+    assert (tried, audit.verdict) == ([], "undecided")
 
 
 def test_a_comment_accepts_an_alternative():
