@@ -80,6 +80,7 @@ typedef struct {
   u64 restarts;
   Initial *initial;
   u64 tries;        /* after this many rejected candidates, a run takes one from `starts` */
+  u64 repairs;      /* if not 0, it makes up to this many changes to the last candidate instead */
   u64 *starts;      /* the numbers of the candidates that are initial states */
   i64 starts_count; /* -1 until Python has made that list */
 } Walk;
@@ -193,18 +194,48 @@ u64 starts(Walk *w, u64 first, u64 count, u64 *out) {
   return found;
 }
 
-/* Draws an initial state.  Returns DONE, EVENT, or NEED_STARTS if all tries were rejected and
-   `starts` is missing or empty. */
-static u64 draw_initial_state(Walk *w) {
-  const Initial *all = w->initial;
-  for (u64 tried = 0; tried < w->tries; tried++) {
-    copy(w->source, all->base, WORDS);
-    for (u64 i = 0; i < all->count; i++) {
-      choose(w->source, all->choices[i], random_below(&w->random, all->choices[i]->count));
+static void draw_choice(Walk *w, const Choice *choice) {
+  choose(w->source, choice, random_below(&w->random, choice->count));
+}
+
+static void draw_candidate(Walk *w) {
+  copy(w->source, w->initial->base, WORDS);
+  for (u64 i = 0; i < w->initial->count; i++) {
+    draw_choice(w, w->initial->choices[i]);
+  }
+}
+
+/* Turns a rejected candidate into an initial state, by drawing the first choice that `init` rejects
+   again and again.  Returns DONE, EVENT, or NEED_STARTS if it does not succeed. */
+static u64 repair_candidate(Walk *w) {
+  u64 last_prefix = 0;
+  u64 repeats = 0;
+  for (u64 tried = 0; tried < w->repairs; tried++) {
+    u64 prefix = rejected_prefix(w->source);
+    if (prefix == 0) break; /* no choice makes a difference */
+    const Choice *choice = w->initial->choices[prefix - 1];
+    repeats = prefix == last_prefix ? repeats + 1 : 0;
+    last_prefix = prefix;
+    if (repeats < 16 + 4 * choice->count) {
+      draw_choice(w, choice);
+    } else { /* probably no value fits the earlier choices */
+      draw_candidate(w);
+      last_prefix = 0;
     }
     if (accept(w->source, w->hits)) return DONE;
     if (has_new_event(w->hits, w->known)) return EVENT;
   }
+  return NEED_STARTS;
+}
+
+/* Draws an initial state.  Returns DONE, EVENT, or NEED_STARTS if it finds none. */
+static u64 draw_initial_state(Walk *w) {
+  for (u64 tried = 0; tried < w->tries; tried++) {
+    draw_candidate(w);
+    if (accept(w->source, w->hits)) return DONE;
+    if (has_new_event(w->hits, w->known)) return EVENT;
+  }
+  if (w->repairs) return repair_candidate(w);
   if (w->starts_count <= 0) return NEED_STARTS;
   combine(w, w->starts[random_below(&w->random, w->starts_count)]);
   accept(w->source, w->hits); /* known to succeed, but it also solves the equations of `init` */

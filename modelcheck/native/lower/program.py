@@ -191,7 +191,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     _inside_function(c)
     _accept_function(c)
     choices = _first(c)
-    if not (c.detailed or c.fair):
+    if c.walks or not (c.detailed or c.fair):
         rejected_prefix_function(c, choices)
     return Program(
         c.model,

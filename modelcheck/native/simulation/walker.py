@@ -24,6 +24,9 @@ TRIES = 1 << 16
 MOST_LISTED = 1 << 24
 """The largest number of candidates that are enumerated to list the initial states."""
 
+TRIES_BEFORE_REPAIR = 1 << 10
+"""With more candidates, a run draws this many, and then repairs the last in up to TRIES steps."""
+
 LIGHTEST, HEAVIEST = 0.01, 100
 """The range of an action's weight, apart from 0. The kernel counts in units of the lightest."""
 
@@ -105,7 +108,11 @@ class Walker:
         self.most_steps = most_steps
         self.c = c = struct("Walk", seed=seed, starts_count=-1)
         c.initial = walks.tables.c.address
-        c.tries = TRIES if walks.combinations.choices else 1
+        if walks.total > MOST_LISTED:
+            c.tries = TRIES_BEFORE_REPAIR
+            c.repairs = TRIES
+        else:
+            c.tries = TRIES if walks.combinations.choices else 1
         self.known = as_bytes(c.allocate("known", shape.hit_words))
         self.hits, self._counts = shape.allocate_reports(c)
         for state in ("source", "previous", "chosen", "free", "outside"):
