@@ -124,6 +124,17 @@ class ThreadPool:
         self._pool.shutdown()
 
 
+def in_cancellable_thread(work: Callable[[], R]) -> R:
+    """Call `work` in a thread that this thread's `poll` or Ctrl-C cancels. Raises OutOfTime.
+
+    Wrap work that makes many `stoppable` calls in this, so that they need no threads of their own.
+    """
+    if current_cancellation() is not None:
+        return work()
+    with closing(ThreadPool(1, tick=poll)) as pool:
+        return pool.results([work])[0]
+
+
 def stoppable(function: NativeFunction, *, polls: bool = False) -> NativeFunction:
     """Wrap a native function that runs a model's code, so that it raises OutOfTime if cancelled.
 
@@ -140,7 +151,6 @@ def stoppable(function: NativeFunction, *, polls: bool = False) -> NativeFunctio
         poll()
         if not polls:
             return function(*arguments)
-        with closing(ThreadPool(1, tick=poll)) as pool:
-            return pool.results([partial(call, *arguments)])[0]
+        return in_cancellable_thread(partial(call, *arguments))
 
     return call

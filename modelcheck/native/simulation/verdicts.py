@@ -30,6 +30,7 @@ from modelcheck.native.simulation.replay import NO_EVENT
 from modelcheck.native.simulation.run_trace import RunTrace, TraceBuilder
 from modelcheck.native.simulation.shorten import Shortener
 from modelcheck.native.simulation.simulate import Occurrence, Simulation
+from modelcheck.native.threads import in_cancellable_thread
 from modelcheck.results.expectations import check_expectations, is_listed, matters
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import (
@@ -260,7 +261,7 @@ class Verdicts:
             if not simulation.interrupted:
                 # Shortening stops first, which leaves time to build a trace from its result.
                 with stopping_when(simulation.is_over, NOTE_GRACE_SECONDS):
-                    shortener.shorten()
+                    in_cancellable_thread(shortener.shorten)
         except OutOfTime:
             self._out_of_time = True
         except KeyboardInterrupt:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import Mock
+
 import pytest
 from attrs import evolve
 
@@ -9,6 +11,7 @@ from modelcheck import load
 from modelcheck.api import simulate
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Check
+from modelcheck.native import threads
 from modelcheck.native.simulation.simulate import Settings
 from modelcheck.reference import engine
 from modelcheck.reference.replay import replay
@@ -215,11 +218,60 @@ def test_a_listed_initial_state_is_as_likely_as_the_others(
 
 def test_runs_without_an_initial_state_are_no_runs(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.native.simulation.walker.TRIES", 3)
-    monkeypatch.setattr("modelcheck.native.simulation.simulate.MOST_LISTED", 1000)
-    sampled = simulate(texts.check_of(texts.RARE), Settings(20))
+    sampled = simulate(texts.check_of(texts.RARE, Node="20"), Settings(20))
     assert (sampled.runs, sampled.lost) == (0, 20)
     assert sampled.outcome.as_expected is None
     assert "20 runs found no combination" in sampled.outcome.warnings[0].headline
+
+
+PLACES = """\
+protocol Places
+
+sort Node
+
+state
+  each Node
+    place: 1..size(Node) in 1..size(Node)
+    active: bool = true
+
+init
+  forall a in Node, b in Node: a.place == b.place implies a == b
+
+fair action rest(n in Node)
+  when n.active
+  n.active := false
+
+stops when true
+
+invariant Placed
+  forall k in 1..size(Node): exists n in Node: n.place == k
+
+liveness Rests
+  eventually forall n in Node: not n.active
+
+check c
+  Node = 8
+  expect holds
+"""
+
+
+@pytest.mark.parametrize("nodes", ["8", "9", "64"])  # 8^8 is the most that is listed
+def test_a_rejected_candidate_is_repaired_if_there_are_too_many_to_list(nodes: str) -> None:
+    check = texts.check_of(PLACES, Node=nodes)
+    one, other = (simulate(check, Settings(20, steps=2, threads=n)) for n in (1, 3))
+    assert same(one, other)
+    assert (one.runs, one.lost, one.outcome.verdict) == (20, 0, "unfinished")
+
+
+def test_a_repair_starts_again_if_no_value_fits_the_earlier_ones() -> None:
+    in_order = "a.place == b.place implies a == b\n  exists n in Node: n.place == 40"
+    text = PLACES.replace("a.place == b.place implies a == b", in_order)
+    text = text.replace("1..size(Node) in 1..size(Node)", "1..40 in 1..40")
+    sampled = simulate(texts.check_of(text, Node="30"), Settings(20, steps=0, keep_going=True))
+    assert (sampled.runs, sampled.lost) == (20, 0)
+    trace = sampled.outcome["Placed"].trace
+    assert trace is not None
+    assert len(set(trace.states[0][0])) == 30 and 40 in trace.states[0][0]
 
 
 def test_no_initial_state_is_noticed() -> None:
@@ -311,3 +363,12 @@ check c
     failure = sampled.outcome["range"].failure
     assert failure is not None
     assert failure.reason == "`v.x` would become 4, outside 0..3"
+
+
+def test_shortening_a_trace_starts_no_thread_for_each_state(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(threads, "start_threads", started := Mock(wraps=threads.start_threads))
+    check = load("consensus/paxos").instance("forgets", [("Acceptor", "5"), ("BALLOTS", "4")])
+    assert simulate(check, Settings(steps=250)).outcome["Agreement"].trace is not None
+    assert 0 < started.call_count < 1000  # the search for shortcuts expands over 10,000 states
