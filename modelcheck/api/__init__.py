@@ -16,7 +16,8 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
+from functools import partial
 from math import prod
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -539,7 +540,7 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     from modelcheck.diagnose.removed_rules import with_removed_rules
     from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
     from modelcheck.driver.engines import search
-    from modelcheck.driver.hunt import Hunt, with_sampled
+    from modelcheck.driver.hunt import Hunt
 
     def annotate(outcome: Outcome) -> Outcome:
         return with_edge(with_loop_fairness(outcome))
@@ -551,9 +552,8 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     if options.hunt is None or options.engine != "native":
         outcome = search(check, options, progress, annotate)
     else:
-        with closing(Hunt(check, options, options.hunt, progress)) as hunt:
-            outcome = search(check, options, hunt.progress, annotate)
-        outcome = with_edge_of_runs(with_sampled(outcome, hunt.found))
+        hunt = Hunt(check, options, options.hunt, progress)
+        outcome = with_edge_of_runs(hunt.beside(partial(search, check, options, annotate=annotate)))
     nothing = nothing_to_check(outcome)
     if nothing is not None:
         raise SpecError([nothing])

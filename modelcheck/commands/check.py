@@ -256,9 +256,10 @@ class Checking:
                 self.out.say("\n".join(summary.measured(outcome)))
             command = partial(self.options.command_for, shipped.called(file.path), outcome)
             unexpected = unexpected_violations(outcome)
-            for each in outcome.results:
-                if each.origin and each not in unexpected:  # `trace` would not find it
-                    self.out.say(f"{INDENT}reproduce: {command(each.name)}")
+            # `trace` would not find what a random run found. One command may repeat several runs.
+            sampled = (each for each in outcome.results if each.origin and each not in unexpected)
+            for again in dict.fromkeys(command(each.name) for each in sampled):
+                self.out.say(f"{INDENT}reproduce: {again}")
             self.out.show_findings(outcome, unexpected, command, simulation.origin)
 
     def _cross_check(self, file: api.File, outcome: Outcome) -> Outcome:

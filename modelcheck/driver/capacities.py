@@ -35,6 +35,14 @@ Probe: TypeAlias = Callable[[Check, int | None], Outcome]
 """Searches all runs of up to this many steps, or all runs for None, whatever it finds violated."""
 
 
+class KeepsGrowing(SpecError):
+    """The largest inferred bounds are too small. `so_far` has the verdicts that hold regardless."""
+
+    def __init__(self, error: Diagnostic, so_far: Outcome) -> None:
+        super().__init__([error])
+        self.so_far = so_far
+
+
 def with_enough_capacity(
     check: Check,
     search: Search,
@@ -50,7 +58,7 @@ def with_enough_capacity(
     remember  called whenever bounds are raised, before the search with them
 
     Costs a search each time that a bound is raised, and a probe as well if the protocol has a
-    `range` or `capacity` error of its own. Raises SpecError if the largest bounds are too small.
+    `range` or `capacity` error of its own. Raises KeepsGrowing, and SpecError for other errors.
     """
     if check.resized is None or not check.model.inferred:
         return search(check)
@@ -105,7 +113,7 @@ class _Sizing:
             elif so_far.verdict == "violated":
                 return self._finished(so_far, still_small=True)
             else:
-                raise SpecError([enlarged])
+                raise KeepsGrowing(enlarged, self._finished(so_far, still_small=True))
 
     def _enlarged(self, small: list[Inferred], error: PropertyResult) -> Model | Diagnostic:
         """Raise the bounds in `small` and return the new model, or else the `keeps-growing` error.

@@ -10,13 +10,14 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from threading import Event, Thread
 from typing import TYPE_CHECKING
 
 from attrs import evolve
 
 from modelcheck.diagnostics import SpecError
+from modelcheck.driver.capacities import KeepsGrowing
 from modelcheck.histories.numbering import tracker_of, with_new_history
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.model import Check
@@ -45,7 +46,7 @@ _log = logging.getLogger("modelcheck")
 
 
 class Hunt:
-    """The random runs beside one search. Give `progress` to the search, and `close` it afterwards.
+    """The random runs beside one search: see `beside`.
 
     progress  the caller's own callback. Its reports list the hunt's violations as `sampled`
     found     the violations so far, all confirmed by the reference engine
@@ -70,7 +71,23 @@ class Hunt:
 
     # --- in the thread of the search ---
 
-    def progress(self, so_far: Snapshot) -> bool:
+    def beside(self, search: Callable[[Progress], Outcome]) -> Outcome:
+        """Call `search` with a progress callback. If it is stopped, add the runs' violations.
+
+        Raises what `search` raises, and NotConfirmed.
+        """
+        try:
+            with closing(self):
+                outcome = search(self._on_progress)
+        except KeepsGrowing as unbounded:
+            outcome = _with_sampled(unbounded.so_far, self.found)
+            if outcome.verdict != "violated":
+                raise
+            return outcome
+        sampled = _with_sampled(outcome, self.found)
+        return sampled if outcome.stop_reasons else outcome
+
+    def _on_progress(self, so_far: Snapshot) -> bool:
         """Pass on a report of the search, and start the hunt if it is due; true ends the search."""
         self._so_far = so_far
         if self._thread is None and so_far.seconds >= self._hunting.after and self._may_run(0.0):
@@ -202,15 +219,15 @@ def run_length(depth: int, limit: int | None) -> int:
     return steps if limit is None else min(steps, limit)
 
 
-def with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
-    """Add a hunt's violations to the outcome of a search that was stopped before it met them."""
+def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
+    """Add a hunt's violations to the outcome of a search that ended before it met them."""
     added = {}
     for each in found:
         searched = outcome[each.name]
         assert searched.verdict is not Verdict.HOLDS, f"a run violates `{each.name}`, which holds"
         if searched.verdict is Verdict.UNDECIDED and searched.reason is not Undecided.NO_VALUE:
             added[each.name] = each
-    if not (added and outcome.stop_reasons):
+    if not added:
         return outcome
     results = tuple(added.get(each.name, each) for each in outcome.results)
     as_expected, unmet = check_expectations(

@@ -14,9 +14,11 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
+from modelcheck.diagnostics import SpecError
 from modelcheck.driver import hunt, simulate
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.native import options
+from modelcheck.native.cluster.exchange import InProcess
 from modelcheck.native.options import Hunting, SearchOptions
 from modelcheck.reference import confirm
 from modelcheck.results.estimate import Estimate
@@ -185,6 +187,29 @@ def test_a_run_that_outgrows_an_inferred_bound_is_no_violation() -> None:
     assert hunted(texts.HEALTHY_LOG).verdict == "unfinished"
 
 
+@pytest.mark.slow
+def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
+    grows = "action grow\n  when box.x == 0\n  box.drops := 1000 * box.drops + 1"
+    text = deep("Low fails", grows, drops=0).replace("box.drops < 3", "box.drops >= 0")
+    with pytest.raises(SpecError, match="keeps growing"):
+        api.check(texts.check_of(text))
+    outcome = hunted(text, Limits())
+    assert (outcome.verdict, outcome["Low"].steps, outcome.as_expected) == ("violated", 20, True)
+    assert "keeps-growing" in [each.id for each in outcome.warnings]
+    with pytest.raises(SpecError, match="keeps growing"):
+        hunted(text.replace("box.x < 20", "box.x < 31"), Limits())
+
+
+@pytest.mark.slow
+def test_a_search_on_a_cluster_has_the_violations_of_the_runs() -> None:
+    on_cluster = SearchOptions(cluster=InProcess(2), hand_over=1, hunt=AT_ONCE)
+    check = texts.check_of(deep())
+    stopped = api.check_with(check, evolve(on_cluster, limits=Limits(states=10)))
+    assert stopped.stats.measured is not None and stopped.stats.measured.machines is not None
+    assert (stopped.verdict, stopped["Low"].shortest) == ("violated", False)
+    assert api.check_with(check, on_cluster)["Low"].shortest
+
+
 def test_a_violation_that_the_reference_engine_rejects_is_a_bug(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -285,6 +310,11 @@ def test_a_stopped_search_shows_how_to_reproduce_the_run(
     assert ran.code == code and "a shorter trace may exist" in ran.out
     (again,) = re.findall(r"reproduce: modelcheck (simulate .*)", ran.out)
     assert "after 20 steps" in command.run(*shlex.split(again), cwd=tmp_path).out
+
+
+def test_one_command_that_repeats_two_violations_is_shown_once(check) -> None:
+    ran = check(deep("Low fails, Steady fails", drops=3), "--states", "3")
+    assert (ran.code, ran.out.count("reproduce:")) == (0, 1)
 
 
 def test_reports_show_a_run_that_needs_larger_bounds_than_the_search(check, tmp_path: Path) -> None:
