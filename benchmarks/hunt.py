@@ -5,9 +5,10 @@
     python -m benchmarks.hunt cost -n 5            # only the searches that hold
 
 Each bug is searched twice for the same time: breadth first alone (`--hunt off`), and with plain
-`check`. A command is interrupted as soon as it reports the bug. Every command starts with an empty
-cache, so compiling counts. The exit code is 1 if fewer than 60 % of the bugs are found by random
-runs only, or if a search that holds is more than 12 % slower. Use an idle machine.
+`check`. A command is interrupted as soon as it reports the bug, or when the time is over. Every
+command starts with an empty cache, so compiling counts. The exit code is 1 if fewer than 60 % of
+the bugs are found by random runs only, or if a search that holds is more than 12 % slower. Use an
+idle machine.
 """
 
 from __future__ import annotations
@@ -26,6 +27,7 @@ import time
 import tomllib
 from collections.abc import Sequence
 from pathlib import Path
+from threading import Timer
 from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -51,8 +53,10 @@ class Run(NamedTuple):
     reported: float | None
 
 
-def run(arguments: Sequence[str], *, hunt: bool, wanted: str | None = None) -> Run:
-    """Run `modelcheck check` with an empty cache, until it ends or reports a wanted violation."""
+def run(
+    arguments: Sequence[str], *, hunt: bool, wanted: str | None = None, seconds: float = 3600
+) -> Run:
+    """Run `modelcheck check` with an empty cache: to its end, a wanted violation, or `seconds`."""
     command = [sys.executable, "-m", "modelcheck", "check", *arguments, "--format", "json"]
     with tempfile.TemporaryDirectory() as cache, tempfile.TemporaryFile("w+") as output:
         environment = os.environ | {"XDG_CACHE_HOME": cache, "MODELCHECK_BACKGROUND_COMPILE": "off"}
@@ -65,12 +69,18 @@ def run(arguments: Sequence[str], *, hunt: bool, wanted: str | None = None) -> R
             stderr=subprocess.PIPE,
             text=True,
         ) as process:
+            # Not `--seconds`, after which `check` goes on with smaller instances and with advice.
+            timer = Timer(seconds, process.send_signal, [signal.SIGINT])
+            timer.daemon = True
+            timer.start()
             assert process.stderr is not None
             for line in process.stderr:
                 errors += line
                 if wanted and not reported and re.match(rf"note: \S+: {re.escape(wanted)} ", line):
                     reported = time.monotonic() - began
+                    timer.cancel()
                     process.send_signal(signal.SIGINT)
+            timer.cancel()
         wall = time.monotonic() - began
         output.seek(0)
         text = output.read()
@@ -93,10 +103,11 @@ def arguments_of(bug: dict[str, Any]) -> list[str]:
     return [*words, "--faults", bug["faults"]] if "faults" in bug else words
 
 
-def finding(done: Run, name: str) -> str | None:
-    """Describe when and how a command found the violation of a property; None if it did not."""
+def finding(arguments: Sequence[str], name: str, seconds: float, *, hunt: bool) -> str | None:
+    """Describe when and how `check` finds the violation of a property; None if not in time."""
+    done = run(arguments, hunt=hunt, wanted=name, seconds=seconds)
     (result,) = (each for each in done.check["properties"] if each["name"] == name)
-    if result["verdict"] in ("holds", "undecided"):
+    if result["verdict"] in ("holds", "undecided") or (done.reported or done.wall) > seconds:
         return None
     how = f"run {result['found_in']['run']:,}" if "found_in" in result else "search"
     return f"{done.reported or done.wall:.1f} s, {result['steps']} steps, {how}"
@@ -108,8 +119,8 @@ def measure_bugs(path: Path, seconds: float, options: Sequence[str]) -> bool:
     print("| protocol | check | property | breadth first | `check` |\n|---|---|---|---|---|")
     by_search = by_check = by_runs = 0
     for bug in bugs:
-        name, arguments = bug["property"], [*arguments_of(bug), "--seconds", str(seconds), *options]
-        alone, plain = (finding(run(arguments, hunt=h, wanted=name), name) for h in (False, True))
+        name, arguments = bug["property"], [*arguments_of(bug), *options]
+        alone, plain = (finding(arguments, name, seconds, hunt=h) for h in (False, True))
         by_search += alone is not None
         by_check += plain is not None
         by_runs += plain is not None and alone is None
@@ -149,6 +160,8 @@ def main() -> int:
     parser.add_argument("-n", type=int, default=3, help="repetitions of each search that holds")
     parser.add_argument("-j", help="the number of threads; default: one per processor")
     given = parser.parse_args()
+    # A shell's background job ignores interrupts, and the commands would inherit that.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     options = [] if given.j is None else ["-j", given.j]
     finds_enough = given.part == "cost" or measure_bugs(given.bugs, given.seconds, options)
     is_cheap = given.part == "bugs" or measure_cost(given.n, options)
