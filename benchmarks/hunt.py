@@ -35,8 +35,8 @@ LEAST_FOUND, MOST_SLOWDOWN = 0.6, 1.12
 
 HOLDING = (
     "benchmarks/models/twophase.model n10 --symmetry off",
-    "benchmarks/models/paxos.model a3b4v2 -D Acceptor=4",
-    "benchmarks/models/kafka.model p2r2e4t2l3 -D EPOCHS=5",
+    "benchmarks/models/paxos.model a3b4v2 -D BALLOTS=5",
+    "benchmarks/models/kafka.model p2r2e4t2l3 -D EPOCHS=7",
 )
 """The arguments of searches that hold, and that are long enough for random runs to start."""
 
