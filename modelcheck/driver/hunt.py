@@ -185,7 +185,8 @@ class Hunt:
         cost = simulation.walks.optimiser_seconds
         if simulation.may_optimise and simulation.processor_seconds > cost / 2:
             self._wait_for_turn(reserve=cost)  # the optimiser's process cannot sleep
-            simulation.optimise()
+            if not self._deadline.has_expired:  # otherwise a finished search would wait for it
+                simulation.optimise()
 
     def _collect(self, sampler: Sampler) -> None:
         """Add the simulation's new violations to `found`, with shortened and confirmed traces."""
