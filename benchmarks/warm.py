@@ -94,7 +94,8 @@ def extract(commit: str, folder: Path) -> None:
 def with_this_package(earlier: Path, folder: Path) -> None:
     """Create `folder` with the package of this version and the model files in `earlier`."""
     shutil.copytree(ROOT / "modelcheck", folder / "modelcheck")
-    for name in ("protocols", "specs"):  # each package finds names and imports next to itself
+    # Each package finds names and imports next to itself.
+    for name in ("protocols", "specs", "benchmarks/models"):
         shutil.copytree(earlier / name, folder / name)
 
 
