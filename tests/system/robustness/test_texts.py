@@ -219,7 +219,8 @@ DIGITS = "".join(f"\n    w{i}: 0..9 in 0..9" for i in range(12))
 CROWDED = {
     "of many variables": model(state=DIGITS),
     "of a large group": model(key="0..59", state="\n  each Key\n    w: bool in bool"),
-    "that init refuses": model(state=DIGITS, more="\ninit\n  store.w0 > 9\n"),
+    # A condition on an earlier variable would rule out all candidates at once.
+    "that init refuses": model(state=DIGITS, more="\ninit\n  store.w11 > 9\n"),
     "of wide variables": model(
         state="".join(f"\n    w{i}: 0..99999 in 0..99999" for i in range(3))
     ),

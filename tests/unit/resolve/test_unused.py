@@ -218,4 +218,6 @@ def test_no_file_of_ours_has_a_warning() -> None:
             continue
         if warnings:
             warned[path.relative_to(ROOT).as_posix()] = [each.headline for each in warnings]
-    assert warned == {}
+    # An unread ghost is the subject of this case.
+    unread = "tests/cases/ghost_for_the_reader_costs_no_states.model"
+    assert warned == {unread: ["`bus.last` is never read"]}
