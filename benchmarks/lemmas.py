@@ -16,7 +16,7 @@ from pathlib import Path
 
 from modelcheck import api
 from modelcheck.results.proof import ProofResult, ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 PROTOCOLS = Path(__file__).resolve().parents[1] / "protocols"
 
@@ -39,7 +39,7 @@ def lemmas(text: str) -> list[str]:
     return list(dict.fromkeys(re.findall(r"[\w.]+", " ".join(_USING.findall(text)))))
 
 
-def proved(text: str, settings: Settings) -> ProofResult:
+def proved(text: str, settings: ProofOptions) -> ProofResult:
     """What comes of the only proof of a file."""
     with tempfile.TemporaryDirectory() as scratch:
         path = Path(scratch) / "protocol.model"
@@ -58,7 +58,7 @@ def without(text: str, gone: Container[str], method: str = "induction") -> str:
     return _USING.sub(rest, text)
 
 
-def suggestions(text: str, settings: Settings) -> int | None:
+def suggestions(text: str, settings: ProofOptions) -> int | None:
     """How many must be accepted for the proof to go through; None if the first few do not do."""
     for accepted in range(MOST_SUGGESTIONS + 1):
         result = proved(text, settings)
@@ -93,7 +93,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
         for name, text in proofs(path):
             names = [each for each in lemmas(text) if each not in options.keep]
             for gone in [names] if options.what == "found" else [[each] for each in names]:
-                began, settings = time.monotonic(), Settings().within(options.limit)
+                began, settings = time.monotonic(), ProofOptions().within(options.limit)
                 if options.what == "found":
                     standing = proved(without(text, gone, "pdr"), settings).status
                     result, mended = standing.value, standing is ProofStatus.PROVED

@@ -277,8 +277,8 @@ class CheckItem(_Item):
         if wanted in (None, "off"):
             return
         from modelcheck.api.readable import describe
-        from modelcheck.diagnose.vacuity import file_warnings
         from modelcheck.diagnostics import Severity, SpecError
+        from modelcheck.lint.vacuity import file_warnings
 
         found = file_warnings([outcome], error=wanted == "error")
         errors = [each for each in found if each.severity is Severity.ERROR]

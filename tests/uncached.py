@@ -17,7 +17,7 @@ from modelcheck import cache
 def _with_answer(is_code_current: Callable[..., bool]) -> Iterator[None]:
     with (
         patch("modelcheck.native.lower.stored.is_code_current", is_code_current),
-        patch("modelcheck.driver.remembered_capacities.is_code_current", is_code_current),
+        patch("modelcheck.checking.remembered_capacities.is_code_current", is_code_current),
     ):
         yield
 

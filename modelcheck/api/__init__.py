@@ -38,7 +38,7 @@ from modelcheck.source import Source, Span
 if TYPE_CHECKING:
     from modelcheck.model.capacities import Inferred
     from modelcheck.native.cluster.exchange import Exchange
-    from modelcheck.native.simulation.simulate import Settings
+    from modelcheck.native.simulation.simulate import SimulationOptions
     from modelcheck.parse import tree
     from modelcheck.resolve.file import CheckInfo, ProofInfo, Read, ResolvedFile
     from modelcheck.resolve.symbols.uses import Uses
@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from modelcheck.results.progress import Progress
     from modelcheck.results.proof import ProofResult
     from modelcheck.results.sample import SimulationResult
-    from modelcheck.solver.queries import Settings as ProofSettings
+    from modelcheck.solver.queries import ProofOptions
 
 ENGINES = ("native", "reference")
 """The names of the search engines; the first is the default."""
@@ -332,7 +332,7 @@ class File:
     def prove(
         self,
         name: str | None = None,
-        settings: ProofSettings | None = None,
+        settings: ProofOptions | None = None,
         replaced: Sequence[tuple[str, str]] = (),
     ) -> tuple[ProofResult, ...]:
         """Run the proof `name`, or all proofs, and return their results. Raises SpecError.
@@ -533,14 +533,14 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
         raise ValueError(f"no engine {options.engine!r}; the engines are {', '.join(ENGINES)}")
     if options.engine == "reference" and (options.checkpoint or options.cluster):
         raise ValueError("checkpoints and clusters require the native engine")
+    from modelcheck.checking.engines import search
+    from modelcheck.checking.hunt import Hunt
     from modelcheck.diagnose.after_error import with_possible_causes
     from modelcheck.diagnose.empty_check import nothing_to_check
     from modelcheck.diagnose.fair_loop import with_loop_fairness
     from modelcheck.diagnose.limit_notes import with_edge, with_edge_of_runs
     from modelcheck.diagnose.removed_rules import with_removed_rules
     from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
-    from modelcheck.driver.engines import search
-    from modelcheck.driver.hunt import Hunt
 
     def annotate(outcome: Outcome) -> Outcome:
         return with_edge(with_loop_fairness(outcome))
@@ -582,7 +582,7 @@ def advise(
     >>> advice.states, advice.dead
     (1080, ())
     """
-    from modelcheck.driver.advice.advise import advise
+    from modelcheck.checking.advice.advise import advise
 
     def resized(sizes: dict[str, int]) -> Check:
         return file.instance(name, *with_sizes(settings, faults, sizes))
@@ -593,7 +593,7 @@ def advise(
 @_rejecting_long_chains()
 def simulate(
     check: Check,
-    settings: Settings | None = None,
+    settings: SimulationOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> SimulationResult:
     """Simulate random runs of a check, which can find violations only. Raises SpecError.
@@ -604,14 +604,14 @@ def simulate(
     >>> sampled.outcome["NoLostUpdate"].verdict.value
     'fails'
     """
+    from modelcheck.checking.search import rejecting_uncompiled
+    from modelcheck.checking.simulate import simulate
     from modelcheck.diagnose.limit_notes import with_edge_of_runs
     from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
     from modelcheck.diagnose.why_not import unknown_action
-    from modelcheck.driver.search import rejecting_uncompiled
-    from modelcheck.driver.simulate import simulate
-    from modelcheck.native.simulation.simulate import Settings
+    from modelcheck.native.simulation.simulate import SimulationOptions
 
-    settings = settings or Settings()
+    settings = settings or SimulationOptions()
     actions = check.model.actions
     if unknown := dict(settings.weights).keys() - {each.name for each in actions}:
         raise SpecError(unknown_action(name, actions) for name in sorted(unknown))
@@ -627,7 +627,7 @@ def simulate(
 def prove(
     file: File,
     name: str | None = None,
-    settings: ProofSettings | None = None,
+    settings: ProofOptions | None = None,
     progress: Callable[[str], None] | None = None,
     replaced: Sequence[tuple[str, str]] = (),
     early: Callable[[ProofResult], None] | None = None,
@@ -639,10 +639,10 @@ def prove(
     progress  called with what is being done, in a few words
     early     called with counterexamples to induction, before lemmas are looked for
     """
-    from modelcheck.driver.prove import prove
+    from modelcheck.proving.prove import prove
     from modelcheck.report.usage_errors import no_proofs
     from modelcheck.resolve.proof import check_scopes, instances, open_proof
-    from modelcheck.solver.queries import Settings as ProofSettings
+    from modelcheck.solver.queries import ProofOptions
 
     others = _settings(replaced)
     names = [each.name for each in file.proofs]
@@ -658,7 +658,7 @@ def prove(
         prove(
             proof,
             instances(file.resolved, proof.name, others),
-            settings or ProofSettings(),
+            settings or ProofOptions(),
             progress,
             early,
             check_scopes(file.resolved, proof),
@@ -671,7 +671,7 @@ def prove(
 def bounded(
     check: Check,
     steps: int,
-    settings: ProofSettings | None = None,
+    settings: ProofOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> Outcome:
     """Run bounded model checking to depth `steps` with the solver. Raises SpecError.
@@ -679,9 +679,9 @@ def bounded(
     Finding no violation proves nothing, so the outcome is never complete. Every run that the solver
     finds is replayed by the reference engine.
     """
+    from modelcheck.checking.capacities import with_enough_capacity
     from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
-    from modelcheck.driver import bounded
-    from modelcheck.driver.capacities import with_enough_capacity
+    from modelcheck.proving import bounded
 
     def search(sized: Check, most: int | None = None) -> Outcome:
         return bounded.check(sized, steps if most is None else most, settings, progress)
@@ -702,7 +702,7 @@ def cross_check(
     >>> type(cross_check(outcome)).__name__
     'Agreement'
     """
-    from modelcheck.driver.cross_check import cross_check
+    from modelcheck.proving.cross_check import cross_check
 
     return cross_check(outcome, proof_results)
 
@@ -739,7 +739,7 @@ def processors() -> int:
 
 def emit_ir(check: Check) -> str:
     """Return the unoptimised LLVM IR for a check's search. Raises SpecError."""
-    from modelcheck.driver.search import rejecting_uncompiled
+    from modelcheck.checking.search import rejecting_uncompiled
     from modelcheck.native.search.prepare import text_of
 
     with rejecting_uncompiled():
@@ -748,7 +748,7 @@ def emit_ir(check: Check) -> str:
 
 def emit_layout(check: Check) -> str:
     """Return a table of the memory layout of a check's packed states. Raises SpecError."""
-    from modelcheck.driver.search import rejecting_uncompiled
+    from modelcheck.checking.search import rejecting_uncompiled
     from modelcheck.native.layout import layout_of
 
     with rejecting_uncompiled():

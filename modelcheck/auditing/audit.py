@@ -20,8 +20,8 @@ from modelcheck.auditing.rewriting import separated
 from modelcheck.auditing.tolerance import tolerance_of
 from modelcheck.auditing.weak_properties import weak_properties
 from modelcheck.auditing.workers import Monitor, Workers
+from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.driver.fairness_needed import with_fairness_needed
 from modelcheck.model.model import ExpectProperty, Invariant
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.options import SearchOptions
@@ -227,10 +227,10 @@ class _Stages:
     def _proofs(self) -> tuple[ProofResult, ...]:
         if not self.file.proofs or self.monitor.is_over():
             return ()
-        from modelcheck.solver.queries import Settings
+        from modelcheck.solver.queries import ProofOptions
 
         self.monitor.so_far = AuditProgress("proofs", 0, None)
-        settings = Settings(
+        settings = ProofOptions(
             suggest=False, deadline=self.monitor.deadline, threads=self.settings.processes
         )
         try:

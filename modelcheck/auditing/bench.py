@@ -16,10 +16,10 @@ from modelcheck.auditing.mutants import Mutant, Mutation
 from modelcheck.auditing.result import Sizes, Violation
 from modelcheck.auditing.rewriting import Separated
 from modelcheck.auditing.switch import Switched, with_switch
+from modelcheck.checking.engines import search
 from modelcheck.diagnose.empty_check import nothing_to_check
 from modelcheck.diagnose.scenarios import run_scenarios
 from modelcheck.diagnostics import SpecError
-from modelcheck.driver.engines import search
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.limits import Limits

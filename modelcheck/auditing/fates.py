@@ -11,9 +11,9 @@ from modelcheck.auditing.mutants import Mutation
 from modelcheck.auditing.result import Fate, MutantResult, Violation
 from modelcheck.auditing.switch import can_be_switched
 from modelcheck.auditing.workers import Workers
-from modelcheck.diagnose.accepted import acceptance_of
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
+from modelcheck.lint.accepted import acceptance_of
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.results.expectations import is_listed
 from modelcheck.results.outcome import VIOLATED, Outcome

@@ -15,10 +15,10 @@ from modelcheck.auditing.never_lost import never_lost
 from modelcheck.auditing.result import Audit, Fate, Finding, LargerInstance, MutantResult, Violation
 from modelcheck.auditing.single_members import single_members
 from modelcheck.auditing.words import sizes_text, trace_command, violation_text
-from modelcheck.diagnose.accepted import Acceptance, acceptance_of, acceptances
-from modelcheck.diagnose.hollow import hollow_warnings, idle_rule
-from modelcheck.diagnose.vacuity import file_warnings
 from modelcheck.diagnostics import Diagnostic, Label, Severity
+from modelcheck.lint.accepted import Acceptance, acceptance_of, acceptances
+from modelcheck.lint.hollow import hollow_warnings, idle_rule
+from modelcheck.lint.vacuity import file_warnings
 from modelcheck.model.settings import left_out
 from modelcheck.parse import tree
 from modelcheck.results.outcome import VIOLATED, Outcome

@@ -15,6 +15,8 @@ from typing import TYPE_CHECKING
 from attrs import Factory, evolve
 
 from modelcheck import api, shipped
+from modelcheck.checking.grow import grow
+from modelcheck.checking.smaller_instances import at_any_size, is_too_large, largest_that_fits
 from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -29,14 +31,12 @@ from modelcheck.commands.terminal import (
     report_bug,
     worst,
 )
-from modelcheck.diagnose import vacuity
-from modelcheck.diagnose.accepted import acceptance_of
-from modelcheck.diagnose.hollow import hollow_warnings
-from modelcheck.diagnose.lint import no_fairness
 from modelcheck.diagnostics import Severity
-from modelcheck.driver.grow import grow
-from modelcheck.driver.shrink import at_any_size, is_too_large, shrink
 from modelcheck.lazy_attrs import define
+from modelcheck.lint import vacuity
+from modelcheck.lint.accepted import acceptance_of
+from modelcheck.lint.hollow import hollow_warnings
+from modelcheck.lint.lint import no_fairness
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds, ExpectScenario
@@ -144,13 +144,13 @@ class Checking:
             command = ["modelcheck", "check", shipped.called(file.path), name, *options.words]
             return Proposal(sizes, command_line(command), outcome)
 
-        smaller = shrink(first, self.options.limits, attempt)
+        smaller = largest_that_fits(first, self.options.limits, attempt)
         self.out.say("\n".join(smaller_instances_lines(first, smaller)))
         return evolve(first, smaller_instances=smaller)
 
     def _advise(self, file: api.File, first: Outcome) -> Outcome:
         """Analyse the state space. Unless the user has asked, print only what was found."""
-        from modelcheck.driver.advice.advise import advise
+        from modelcheck.checking.advice.advise import advise
 
         def resized(sizes: dict[str, int]) -> Check:
             options = self.options.with_sizes(sizes)
@@ -283,10 +283,10 @@ class Checking:
     def _proofs(self, file: api.File) -> tuple[ProofResult, ...]:
         """Return the results of the file's proofs, which are run only once."""
         if file.path not in self._carried_out:
-            from modelcheck.solver.queries import Settings
+            from modelcheck.solver.queries import ProofOptions
 
             deadline = interruption.deadline.within(self.options.limits.seconds)
-            settings = Settings(suggest=False, deadline=deadline)
+            settings = ProofOptions(suggest=False, deadline=deadline)
             with asking("proofs") as advance:
                 proof_results = api.prove(file, None, settings, advance) if file.proofs else ()
             self._carried_out[file.path] = proof_results

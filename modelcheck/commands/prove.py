@@ -23,9 +23,9 @@ from modelcheck.commands.terminal import (
     report_bug,
     terminal_width,
 )
-from modelcheck.driver.solver_trace import Disagreement
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
+from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.report.status import Status
@@ -33,7 +33,7 @@ from modelcheck.report.usage_errors import no_checks, no_proofs
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.proof import Interrupted, ProofResult, ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.text import command_line
 
 
@@ -48,10 +48,10 @@ class Proving:
     out: Console
     given: dict[str, Any]
 
-    def _settings(self) -> Settings:
+    def _settings(self) -> ProofOptions:
         """Return the solver settings for a proof or bounded search that starts now."""
         threads = self.options.search.threads
-        settings, seconds = Settings(threads=threads, **self.given), self.options.limits.seconds
+        settings, seconds = ProofOptions(threads=threads, **self.given), self.options.limits.seconds
         if seconds is not None:
             settings = evolve(settings, pdr_seconds=seconds)
         # The solver does not hear the alarm of `--total-seconds`, so it gets that deadline too.

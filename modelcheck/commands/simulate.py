@@ -17,7 +17,7 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
-from modelcheck.native.simulation.simulate import Settings
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report import simulation
 from modelcheck.report.status import Status
 from modelcheck.report.words import relevant_results
@@ -31,7 +31,7 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
     given  runs, seed, steps and weights
     """
     given |= {"seconds": options.limits.seconds, "keep_going": options.search.keep_going}
-    how = Settings(threads=options.search.threads, **given)
+    how = SimulationOptions(threads=options.search.threads, **given)
     if (check := instance(options, out, file, name)) is None:
         return
     with out.guarded(f"simulation of {name} of {file.path}"):

@@ -6,6 +6,7 @@ from collections import Counter
 from typing import Any
 
 from modelcheck import api
+from modelcheck.checking.nearest_enabled import Enabling, first_taken, nearest_from
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -30,7 +31,6 @@ from modelcheck.diagnose.why_not import (
     wanted_arguments,
 )
 from modelcheck.diagnostics import SpecError
-from modelcheck.driver.nearest_enabled import Enabling, first_taken, nearest_from
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.arguments import Wanted
 from modelcheck.model.model import Action, Check

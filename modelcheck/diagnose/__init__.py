@@ -1,1 +1,1 @@
-"""Explains results: why a predicate is false, an action is disabled, or a property is vacuous."""
+"""Explains one result: why a predicate is false, an action is disabled, or a loop is fair."""

@@ -23,9 +23,9 @@ from attrs import evolve
 
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnose.disabled import Attempt, GuardFalse, NoValue, attempts, furthest
-from modelcheck.histories.numbering import with_new_history
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed
+from modelcheck.linearizability.numbering import with_new_history
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.failure import Failure

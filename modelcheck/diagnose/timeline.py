@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.histories.numbering import BEGIN, Tracker, tracker_of
 from modelcheck.lazy_attrs import frozen
+from modelcheck.linearizability.numbering import BEGIN, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
 from modelcheck.model.model import Claim, Model, Operation
 from modelcheck.model.types import Type

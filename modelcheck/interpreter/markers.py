@@ -28,8 +28,8 @@ Marker: TypeAlias = CallOperation | ReturnOperation | AbandonOperation
 class Tracker(Protocol):
     """The interface through which markers update the history of operation calls and returns.
 
-    `histories/numbering.py` implements it, and cannot be imported here because it runs statements
-    itself.
+    `linearizability/numbering.py` implements it, and cannot be imported here because it runs
+    statements itself.
     """
 
     claims: tuple[Claim, ...]

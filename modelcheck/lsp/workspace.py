@@ -12,9 +12,9 @@ from pathlib import Path
 from attrs import Factory
 
 from modelcheck import api, shipped
-from modelcheck.diagnose.lint import no_fairness
 from modelcheck.diagnostics import Collector, Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
+from modelcheck.lint.lint import no_fairness
 from modelcheck.lsp.index import Index, index_of
 from modelcheck.model.model import Model
 from modelcheck.parse import tree

@@ -20,8 +20,8 @@ from functools import partial
 from typing import Any, TypeAlias
 from weakref import WeakKeyDictionary
 
-from modelcheck.histories.numbering import BITS, HistoryQuery, Renaming, Tracker, tracker_of
 from modelcheck.lazy_attrs import frozen
+from modelcheck.linearizability.numbering import BITS, HistoryQuery, Renaming, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import ERROR_KINDS, History

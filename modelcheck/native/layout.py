@@ -24,8 +24,8 @@ from typing import Any, assert_never
 
 from attrs import field
 
-from modelcheck.histories.numbering import BITS
 from modelcheck.lazy_attrs import frozen
+from modelcheck.linearizability.numbering import BITS
 from modelcheck.model.model import Model
 from modelcheck.model.types import (
     Bag,

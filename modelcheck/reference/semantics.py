@@ -20,12 +20,12 @@ from attrs import evolve
 
 from modelcheck.analysis.collective import is_collective
 from modelcheck.analysis.equations import least_value
-from modelcheck.histories.numbering import BEGIN, tracker_of
 from modelcheck.interpreter.choices import Selector, acceptance, domain_values, selected_values
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.memo import MemoizingEvaluators
 from modelcheck.interpreter.next_state import Written, reset, write_all
 from modelcheck.interpreter.statements import Statements, guard_evaluator
+from modelcheck.linearizability.numbering import BEGIN, tracker_of
 from modelcheck.model.events import Event
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Initial, Model

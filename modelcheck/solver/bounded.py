@@ -49,7 +49,7 @@ from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
-from modelcheck.solver.queries import TIME_UP, Settings, set_timeout, words
+from modelcheck.solver.queries import TIME_UP, ProofOptions, set_timeout, words
 
 CHECKED_KINDS = (Invariant, Reachable, StepProperty)
 """The kinds of property that bounded model checking supports."""
@@ -91,7 +91,7 @@ class Bounded:
 def search(
     check: Check,
     most: int,
-    settings: Settings,
+    settings: ProofOptions,
     progress: Callable[[int, int], None] | None = None,
     seconds: float | None = None,
 ) -> Bounded:
@@ -292,7 +292,7 @@ class _Unrolling:
     """
 
     formulas: Formulas
-    settings: Settings
+    settings: ProofOptions
     deadline: Deadline
     open: set[str] = Factory(lambda self: set(checked_names(self.formulas.model)), takes_self=True)
     met: dict[str, Witness] = Factory(dict)

@@ -40,7 +40,7 @@ from modelcheck.solver.instances import (
     weight,
     with_capacities,
 )
-from modelcheck.solver.queries import Incremental, Query, Settings
+from modelcheck.solver.queries import Incremental, ProofOptions, Query
 
 SMALL = 2
 """The size up to which instances take negligible time."""
@@ -153,7 +153,7 @@ def example(
     induction: Induction,
     query: Query,
     instances: Instances,
-    settings: Settings,
+    settings: ProofOptions,
     seconds: float | None = None,
 ) -> Example | None:
     """Find the smallest counterexample to an induction query in small instances, or None.
@@ -191,7 +191,7 @@ def example(
     return None
 
 
-def solvers_sizes(proof: Proof, query: Query, settings: Settings) -> dict[str, int] | None:
+def solvers_sizes(proof: Proof, query: Query, settings: ProofOptions) -> dict[str, int] | None:
     """Return small sizes at which the solver can satisfy a query about any size, or None."""
     if not sizable(proof):
         return None
@@ -199,7 +199,7 @@ def solvers_sizes(proof: Proof, query: Query, settings: Settings) -> dict[str, i
 
 
 def _smaller(
-    found: Example, induction: Induction, query: Query, instances: Instances, settings: Settings
+    found: Example, induction: Induction, query: Query, instances: Instances, settings: ProofOptions
 ) -> Example:
     """Shrink a counterexample by lowering each of its sizes in turn."""
     for name, size in found.sizes:
@@ -243,7 +243,7 @@ def _in_instance(
     instance: Proof,
     general: Induction,
     query: Query,
-    settings: Settings,
+    settings: ProofOptions,
 ) -> Example | None:
     known = tuple(_invariant(instance, each.name) for each in general.known)
     induction = Induction(instance, in_instance(general.argument, instance), known, strict=True)
@@ -283,7 +283,7 @@ def _decoded(
     return found
 
 
-def smallest(situation: Situation, settings: Settings) -> z3.ModelRef | None:
+def smallest(situation: Situation, settings: ProofOptions) -> z3.ModelRef | None:
     """Find a solver model of the query with few elements and small numbers, or None."""
     solver = Incremental(settings)
     solver.add(*situation.query.assertions)

@@ -31,8 +31,8 @@ from modelcheck.solver.instances import allowed_state, with_capacities
 from modelcheck.solver.queries import (
     TIME_UP,
     Answer,
+    ProofOptions,
     Query,
-    Settings,
     ask,
     ask_all,
     ask_briefly,
@@ -76,7 +76,7 @@ def prove_by_induction(
     argument: Argument,
     known: tuple[Invariant, ...],
     instances: Instances,
-    settings: Settings,
+    settings: ProofOptions,
     certificate: Certificate | None = None,
     on_progress: Callable[[str], None] | None = None,
     on_undecided: Callable[[], None] = lambda: None,
@@ -103,7 +103,7 @@ def prove_by_induction(
         if certificate is not None:
             certificate.add(query, "unsat")
 
-    def derive(name: str, how: Settings) -> None:
+    def derive(name: str, how: ProofOptions) -> None:
         """Try to derive an undecided invariant from the others, which settles all its queries."""
         if (name, how.seconds) in tried:
             return
@@ -121,7 +121,7 @@ def prove_by_induction(
         for query in [each for each in open_ if each.name in derived]:
             del open_[query]
 
-    def refuted(queries: Iterable[Query], how: Settings) -> Example | None:
+    def refuted(queries: Iterable[Query], how: ProofOptions) -> Example | None:
         """Run the queries and return the first counterexample. Undecided ones go to `open_`."""
         with closing(ask_all(queries, how)) as answers:
             for query, answer in answers:
@@ -172,7 +172,7 @@ def prove_by_induction(
     )
 
 
-def _consequences(induction: Induction, settings: Settings) -> Iterator[tuple[Query, Answer]]:
+def _consequences(induction: Induction, settings: ProofOptions) -> Iterator[tuple[Query, Answer]]:
     """Ask whether each line of the goals and lemmas follows from the invariants proved earlier.
 
     A lemma after `using` seldom does, and the solver can seldom show that it does not. Trying every
@@ -187,7 +187,7 @@ def _consequences(induction: Induction, settings: Settings) -> Iterator[tuple[Qu
 
 
 def prove_initial_values(
-    proof: Proof, instances: Instances, settings: Settings, certificate: Certificate | None
+    proof: Proof, instances: Instances, settings: ProofOptions, certificate: Certificate | None
 ) -> InductionResult:
     """Prove that the constant initial values fit their types; see `solver.initial_values`."""
     result = InductionResult(proof.runtime_errors, ())
@@ -211,7 +211,7 @@ def _misfit(
     query: Query,
     answer: Answer,
     instances: Instances,
-    settings: Settings,
+    settings: ProofOptions,
 ) -> InductionResult:
     """The result for an initial value that was not proved to fit."""
     assert isinstance(query.about, InitialValue)
@@ -241,7 +241,7 @@ def _why(query: Query, answer: Answer) -> str:
 def alive(
     proof: Proof,
     instances: Instances,
-    settings: Settings,
+    settings: ProofOptions,
     certificate: Certificate | None = None,
 ) -> dict[str, int] | None:
     """Show that a proof is not vacuous: find an instance in which a first step can be taken.
@@ -269,7 +269,7 @@ def alive(
     return None
 
 
-def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: Settings) -> bool:
+def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: ProofOptions) -> bool:
     """Return true if the encoding for any size rules out an initial state at these sizes.
 
     If that instance has one, the encoding is unsound: it would prove every base case. Finding a

@@ -33,7 +33,7 @@ from modelcheck.solver.formulas.symbols import (
 )
 from modelcheck.solver.formulas.system import System
 from modelcheck.solver.formulas.unknowns import typed
-from modelcheck.solver.queries import Incremental, Settings
+from modelcheck.solver.queries import Incremental, ProofOptions
 
 _MOST_COMBINATIONS = 4096
 """The most combinations of values of open sets and maps that a search may enumerate."""
@@ -58,11 +58,11 @@ def sizes_for_axioms(proof: Proof, wanted: Mapping[str, int]) -> Mapping[str, in
         if wanted[name] > 1:
             assertions.append(z3.Distinct(*_members(name, wanted[name])))
     assertions += [z3.Bool(name) == bool(wanted[name]) for name in proof.truths]
-    return nearest_sizes(proof, assertions, wanted, Settings()) or wanted
+    return nearest_sizes(proof, assertions, wanted, ProofOptions()) or wanted
 
 
 def nearest_sizes(
-    proof: Proof, assertions: Sequence[Expr], wanted: Mapping[str, int], settings: Settings
+    proof: Proof, assertions: Sequence[Expr], wanted: Mapping[str, int], settings: ProofOptions
 ) -> dict[str, int] | None:
     """Find sizes and values near `wanted` that satisfy the assertions; None if none is found.
 
@@ -166,7 +166,7 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     """Sample near-random values of the open sets and maps that occur in initial states."""
     system = System(instance.model)
     state, assertions = _axioms(system, instance)
-    solver = Incremental(Settings(_SECONDS))
+    solver = Incremental(ProofOptions(_SECONDS))
     solver.add(*map(formula, (*assertions, system.initial(state)[0])))
     scalars = list(leaves([state[position] for position in instance.fixed]))
     random = Random(0)

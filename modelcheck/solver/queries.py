@@ -42,7 +42,7 @@ _shared(z3.main_ctx())
 
 
 @frozen
-class Settings:
+class ProofOptions:
     """The options of the prover: time limits, threads, random seed and optional stages.
 
     seconds      the time limit of each query; None for no limit
@@ -66,11 +66,11 @@ class Settings:
     pdr_seconds: float = 120.0
     self_check: bool = True
 
-    def within(self, seconds: float | None) -> Settings:
+    def within(self, seconds: float | None) -> ProofOptions:
         """Return a copy whose overall deadline is at most `seconds` from now."""
         return evolve(self, deadline=self.deadline.within(seconds))
 
-    def each_within(self, seconds: float) -> Settings:
+    def each_within(self, seconds: float) -> ProofOptions:
         """Return a copy whose time limit per query is at most `seconds`."""
         return evolve(self, seconds=seconds if self.seconds is None else min(self.seconds, seconds))
 
@@ -199,7 +199,7 @@ class Incremental:
     makes them independent of the other terms that this process has created.
     """
 
-    def __init__(self, settings: Settings, simple: bool = False) -> None:
+    def __init__(self, settings: ProofOptions, simple: bool = False) -> None:
         self._context = _shared(z3.Context())
         make = z3.SimpleSolver if simple else z3.Solver
         self._solver = make(ctx=self._context)
@@ -252,7 +252,7 @@ _COPYING = Lock()
 """Guards copying from the main Z3 context, which is not thread-safe."""
 
 
-def ask(query: Query, settings: Settings, dropped: Event | None = None) -> Answer:
+def ask(query: Query, settings: ProofOptions, dropped: Event | None = None) -> Answer:
     """Solve a query, trying several solver strategies in turn.
 
     The answer is "unknown" when the time is up, or soon after `dropped` is set.
@@ -262,18 +262,18 @@ def ask(query: Query, settings: Settings, dropped: Event | None = None) -> Answe
     return _ask(query, settings, strategies, dropped)
 
 
-def ask_briefly(query: Query, settings: Settings) -> Answer:
+def ask_briefly(query: Query, settings: ProofOptions) -> Answer:
     """Try to solve a query in one short attempt, bounded by Z3's resource limit."""
     return _ask(query, settings, _STRATEGIES[:1], None)
 
 
-def ask_cheaply(query: Query, settings: Settings) -> Answer:
+def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
     """Try to solve a query in two short attempts, with and without Z3's preprocessing."""
     return _ask(query, settings, _STRATEGIES[:2], None)
 
 
 def _ask(
-    query: Query, settings: Settings, strategies: Sequence[_Strategy], dropped: Event | None
+    query: Query, settings: ProofOptions, strategies: Sequence[_Strategy], dropped: Event | None
 ) -> Answer:
     started = time.monotonic()
     reason = "no solver strategy was tried"
@@ -336,7 +336,7 @@ def words(reason: str) -> str:
 
 
 def ask_all(
-    queries: Iterable[Query], settings: Settings
+    queries: Iterable[Query], settings: ProofOptions
 ) -> Generator[tuple[Query, Answer], None, None]:
     """Solve queries in parallel, and yield each with its answer in the original order.
 

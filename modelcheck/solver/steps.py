@@ -19,7 +19,7 @@ from modelcheck.solver.formulas.algebra import Expr, both, formula, implied, neg
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Entries, Members, Sym, same
 from modelcheck.solver.formulas.system import System, Transition, runtime_error
-from modelcheck.solver.queries import Incremental, Settings
+from modelcheck.solver.queries import Incremental, ProofOptions
 
 _FEW = (2, 4, 6, 9, 13)
 """Limits, tried in turn, on the records in a state's sets. Small states give simpler lemmas."""
@@ -44,7 +44,7 @@ class Steps:
         proof: Proof,
         given: Sequence[Invariant],
         known: Sequence[Invariant],
-        settings: Settings,
+        settings: ProofOptions,
         *,
         errors: bool = False,
     ) -> None:

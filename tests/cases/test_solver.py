@@ -9,7 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.results.proof import ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))
 FILES += sorted(Path(__file__).parent.glob("field_*.model"))
@@ -27,5 +27,5 @@ def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     check = file[next(iter(file))]
     searched = api.check(check, engine="reference", keep_going=True)
     assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
-    for proved in file.prove(settings=Settings(suggest=False)) if file.proofs else ():
+    for proved in file.prove(settings=ProofOptions(suggest=False)) if file.proofs else ():
         assert (proved.status is ProofStatus.PROVED) == (not violations(searched))

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 def verdicts(path: Path) -> dict[str, Any]:
     """For each check and each proof of the file, by name, what is decided."""
     from modelcheck import SpecError, api
-    from modelcheck.solver.queries import Settings
+    from modelcheck.solver.queries import ProofOptions
 
     file = api.load_file(path)
     decided: dict[str, Any] = {}
@@ -31,7 +31,7 @@ def verdicts(path: Path) -> dict[str, Any]:
             decided[f"check {name}"] = [each.id for each in refused.diagnostics]
     for proof in file.proofs:
         try:
-            (proved,) = api.prove(file, proof.name, Settings(suggest=False))
+            (proved,) = api.prove(file, proof.name, ProofOptions(suggest=False))
             lines = [each.status.name for each in proved.goal_results]
             decided[f"proof {proof.name}"] = [proved.status.name, *lines]
         except SpecError as refused:
@@ -41,7 +41,7 @@ def verdicts(path: Path) -> dict[str, Any]:
 
 def _of_check(check: Check) -> dict[str, Any]:
     from modelcheck import Limits, api
-    from modelcheck.driver.shrink import is_too_large
+    from modelcheck.checking.smaller_instances import is_too_large
 
     limited = api.check(check, Limits(states=2), engine="reference")
     return {

@@ -14,7 +14,7 @@ from modelcheck import api
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.proof import ProofResult
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
 
@@ -67,7 +67,7 @@ def loaded(text: str) -> api.File:
 
 
 def proved(text: str) -> ProofResult:
-    (result,) = loaded(text).prove(None, Settings(suggest=False))
+    (result,) = loaded(text).prove(None, ProofOptions(suggest=False))
     return result
 
 
@@ -82,7 +82,9 @@ def judged(seed: int) -> bool | None:
     file = loaded(drawn(seed))
     proof = open_proof(file.resolved, "Any")
     (ranking,) = proof.arguments[0].rankings
-    prover = Prover(proof, ranking, (), instances(file.resolved, "Any"), Settings(), lambda _: None)
+    prover = Prover(
+        proof, ranking, (), instances(file.resolved, "Any"), ProofOptions(), lambda _: None
+    )
     return holds(file, "Live") if prover.failed_condition() is None else None
 
 

@@ -12,7 +12,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectHolds
 from modelcheck.native.options import Hunting, SearchOptions
-from modelcheck.native.simulation.simulate import Settings
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.reference.replay import replay
 from modelcheck.results.outcome import VIOLATED, Verdict
 from modelcheck.results.reasons import Undecided
@@ -28,7 +28,7 @@ def compare(seed: int) -> Counter[str]:
         right = api.check(check, FEW_STATES, "reference", keep_going=True)
     except SpecError:  # it has no initial state, or grows for ever
         return Counter()
-    sampled = api.simulate(check, Settings(100, seed, 30, keep_going=True)).outcome
+    sampled = api.simulate(check, SimulationOptions(100, seed, 30, keep_going=True)).outcome
     simulated, seen = sampled.check.model, Counter[str]()
     for ours in sampled.results:
         if ours.verdict is Verdict.UNDECIDED or ours.kind == "scenario":

@@ -13,7 +13,7 @@ from modelcheck.model.model import Invariant
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofStatus
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Settings, ask
+from modelcheck.solver.queries import ProofOptions, ask
 from modelcheck.source import Source
 
 from .mechanisms import PROTOCOLS
@@ -43,7 +43,7 @@ proof WithoutWitness
 def test_no_loss_follows_from_an_existential_lemma() -> None:
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
     file = api.load_source(Source("millwheel.model", text))
-    (result,) = api.prove(file, "WithoutWitness", Settings(suggest=False))
+    (result,) = api.prove(file, "WithoutWitness", ProofOptions(suggest=False))
     assert result.status is ProofStatus.PROVED, result
 
 
@@ -57,4 +57,4 @@ def test_a_false_existential_lemma_is_not_proved_without_the_facts_about_sizes()
     assert isinstance(counting, Invariant)
     queries = Induction(proof, proof.arguments[2], (counting,)).queries()
     (query,) = (each for each in queries if str(each.about) == "commit")
-    assert ask(query, Settings(seconds=1.0)).status != "unsat"
+    assert ask(query, ProofOptions(seconds=1.0)).status != "unsat"

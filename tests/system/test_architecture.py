@@ -265,6 +265,6 @@ def test_a_stale_pointer_is_caught() -> None:
 
 
 def test_lemma_search_is_used_only_through_its_package() -> None:
-    outside = (each for each in all_imports() if not each.module.startswith("lemmas"))
-    used = {each.imported.partition("modelcheck.lemmas.")[2] for each in outside}
+    outside = (each for each in all_imports() if not each.module.startswith("proving.lemmas"))
+    used = {each.imported.partition("modelcheck.proving.lemmas.")[2] for each in outside}
     assert used == {"", "prove_by_pdr", "suggest_lemma"}

@@ -17,8 +17,8 @@ from modelcheck.conformance.histories.search import Search
 from modelcheck.conformance.json_lines import JsonLines
 from modelcheck.conformance.patterns import SystemNames, ValuePatterns
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
-from modelcheck.histories.sequential import Effects
 from modelcheck.interpreter.frame import Failed
+from modelcheck.linearizability.sequential import Effects
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.events import Answer
 from modelcheck.model.failure import Failure

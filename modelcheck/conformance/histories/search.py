@@ -15,8 +15,8 @@ Three reductions keep the search small, and none loses a linearization:
 2. Of the equal operations that never return, only one unused one is tried.
 3. A node is skipped if an earlier one differed only by having used fewer of these operations.
 
-The model checker follows all orders at once (`histories/linearizable.py`), which is much slower on
-long histories.
+The model checker follows all orders at once (`linearizability/linearizable.py`), which is much
+slower on long histories.
 """
 
 from __future__ import annotations
@@ -26,8 +26,8 @@ from heapq import heappop, heappush
 from typing import NamedTuple
 
 from modelcheck.conformance.histories.operations import Event, Operation
-from modelcheck.histories.sequential import Effect, Effects
 from modelcheck.interpreter.frame import Failed
+from modelcheck.linearizability.sequential import Effect, Effects
 from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll
 from modelcheck.model.values import State

@@ -21,8 +21,8 @@ from typing import Any, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.histories.numbering import with_new_history
 from modelcheck.lazy_attrs import frozen
+from modelcheck.linearizability.numbering import with_new_history
 from modelcheck.model.model import Refinement
 from modelcheck.model.stopping import poll
 from modelcheck.native.cluster.exchange import NoCluster, Place

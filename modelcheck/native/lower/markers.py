@@ -11,7 +11,7 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck.histories.numbering import BITS
+from modelcheck.linearizability.numbering import BITS
 from modelcheck.model.error_text import RETURNS_TWICE
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import ERROR_KINDS

@@ -66,7 +66,7 @@ _MOST_STARTS = 64
 
 
 @frozen
-class Settings:
+class SimulationOptions:
     """The options of a random simulation.
 
     runs      the number of runs; None for as many as `seconds` allows, or RUNS without a time limit
@@ -147,7 +147,7 @@ class Simulation:
         check: Check,
         walks: Walks,
         sizes: Sizes,
-        settings: Settings,
+        settings: SimulationOptions,
         deadline: Deadline,
         progress: Progress | None = None,
     ) -> None:

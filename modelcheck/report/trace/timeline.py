@@ -15,7 +15,7 @@ from __future__ import annotations
 from typing import Any, Literal
 
 from modelcheck.diagnose.timeline import Interval, Timeline
-from modelcheck.histories.numbering import show_caller
+from modelcheck.linearizability.numbering import show_caller
 from modelcheck.model.events import Caller
 from modelcheck.model.values import State, show
 from modelcheck.text import visible

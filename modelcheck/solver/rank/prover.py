@@ -24,7 +24,7 @@ from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Situation
 from modelcheck.solver.instances import with_capacities
-from modelcheck.solver.queries import Answer, Query, Settings, ask
+from modelcheck.solver.queries import Answer, ProofOptions, Query, ask
 from modelcheck.solver.rank.conditions import Conditions
 
 STUCK = Condition("stuck")
@@ -62,7 +62,7 @@ class Prover:
     ranking: Ranking
     assumed: Sequence[Invariant]
     instances: Instances
-    settings: Settings
+    settings: ProofOptions
     on_progress: Callable[[str], None]
     reliable: Reliable = ()
     answers: dict[Condition, tuple[Query, Answer]] = Factory(dict)

@@ -9,7 +9,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.parse.formatter import format_text
 from modelcheck.report.violation import report
 from modelcheck.results.proof import ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 
 from .small import refused
@@ -223,7 +223,9 @@ proof Any
     [("replay(s.log) == s.total", True), ("replay(s.log) == s.total and s.total < 6", False)],
 )
 def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool) -> None:
-    (result,) = load(JOURNAL.format(capacity=3, goal=goal)).prove(settings=Settings(suggest=False))
+    (result,) = load(JOURNAL.format(capacity=3, goal=goal)).prove(
+        settings=ProofOptions(suggest=False)
+    )
     assert (result.status is ProofStatus.PROVED) == is_proved
 
 

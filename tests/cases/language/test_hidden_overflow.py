@@ -9,7 +9,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import Check, Limits, Outcome, Verdict, api
-from modelcheck.driver.capacities import with_enough_capacity
+from modelcheck.checking.capacities import with_enough_capacity
 from modelcheck.reference import engine as reference
 from modelcheck.results.agreement import Agreement
 from modelcheck.results.reasons import NotWithinSteps, Undecided

@@ -7,8 +7,8 @@ from pathlib import Path
 from click.testing import CliRunner
 
 from modelcheck import api
+from modelcheck.checking.grow import grow
 from modelcheck.cli import program
-from modelcheck.driver.grow import grow
 from modelcheck.results.outcome import Outcome
 
 from .written import comes_out, load

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.driver.fairness_needed import with_fairness_needed
+from modelcheck.checking.fairness_needed import with_fairness_needed
 
 from .written import comes_out, load, refusal
 

@@ -11,7 +11,7 @@ from modelcheck.model.visit import walk
 from modelcheck.native.lower.program import lower
 from modelcheck.report.violation import report
 from modelcheck.results.proof import ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 from .written import comes_out, load
 
@@ -77,7 +77,7 @@ def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None
     ("name", "is_proved"), [("numbers", True), ("violated", False), ("undefined", False)]
 )
 def test_the_prover_gets_through_thirty_levels(name: str, is_proved: bool) -> None:
-    (result,) = load(CHAINS[name]).prove(settings=Settings(suggest=False))
+    (result,) = load(CHAINS[name]).prove(settings=ProofOptions(suggest=False))
     assert (result.status is ProofStatus.PROVED) == is_proved
 
 

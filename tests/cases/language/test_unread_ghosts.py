@@ -49,7 +49,7 @@ def check_of(updates: str, more: str = "") -> Check:
 
 def storing_all(check: Check, limits: Limits | None = None) -> Outcome:
     none = lambda model: UnreadGhosts(frozenset(), model.actions)  # noqa: E731
-    with patch("modelcheck.driver.engines.unread_ghosts", none):
+    with patch("modelcheck.checking.engines.unread_ghosts", none):
         return api.check(check, limits, "reference", keep_going=True)
 
 

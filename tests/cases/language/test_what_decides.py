@@ -8,7 +8,7 @@ from collections.abc import Iterable
 import pytest
 
 from modelcheck import api
-from modelcheck.native.simulation.simulate import Settings
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report import summary
 from modelcheck.results.outcome import VIOLATED, Outcome
 
@@ -118,7 +118,7 @@ def test_a_check_comes_out_as_the_table_says(
 def test_what_sees_a_part_never_says_the_opposite(flaws: str, column: dict[str, bool]) -> None:
     file = counter(flaws, column)
     for (expected, answer), name in zip(column.items(), file, strict=True):
-        sampled = api.simulate(file[name], Settings(runs=3, steps=10, threads=1))
+        sampled = api.simulate(file[name], SimulationOptions(runs=3, steps=10, threads=1))
         for outcome in (sampled.outcome, api.bounded(file[name], 5)):
             assert_sound(outcome)
             assert outcome.verdict != "holds"

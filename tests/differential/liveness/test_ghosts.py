@@ -19,7 +19,7 @@ from modelcheck.model.model import AlwaysPossible, Check, ExpectHolds, Initial, 
 from modelcheck.model.terms import If, Term
 from modelcheck.model.types import Range
 from modelcheck.model.variables import Owner, Variable
-from modelcheck.native.simulation.simulate import Settings
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report import recorded
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
@@ -152,7 +152,7 @@ def waiting(name: str) -> Check:
 @pytest.mark.parametrize(("name", "deadlocks"), [("watched", True), ("progress", False)])
 def test_bounded_search_and_simulation_see_the_deadlock(name: str, deadlocks: bool) -> None:
     bounded = api.bounded(waiting(name), 3)
-    sampled = api.simulate(waiting(name), Settings(runs=5)).outcome
+    sampled = api.simulate(waiting(name), SimulationOptions(runs=5)).outcome
     assert (bounded["deadlock"].verdict is Verdict.FAILS) == deadlocks
     assert (sampled["deadlock"].verdict is Verdict.FAILS) == deadlocks
 

@@ -10,7 +10,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.driver.search import native
+from modelcheck.checking.search import native
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.graph import pending, stored_graph

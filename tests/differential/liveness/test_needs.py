@@ -8,8 +8,8 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck import api
+from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.cli import program
-from modelcheck.driver.fairness_needed import with_fairness_needed
 from modelcheck.model.limits import Limits
 from modelcheck.report.fairness import needs
 from modelcheck.results.outcome import Verdict

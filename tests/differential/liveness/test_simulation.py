@@ -13,7 +13,7 @@ from modelcheck.model.model import Check
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Or
 from modelcheck.native.simulation import verdicts
-from modelcheck.native.simulation.simulate import Settings
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from tests.unit.native.simulation import texts
 from tests.unit.reference.build import eq, read
@@ -55,7 +55,7 @@ def compare(seed: int) -> Counter[str]:
     """Require that every violation of a simulation is real; count those found and missed."""
     graph, _, check = random_case(seed, FORMULAS)
     check = restricted(check, graph.size, seed)
-    sampled = api.simulate(check, Settings(300, seed, 40, keep_going=True)).outcome
+    sampled = api.simulate(check, SimulationOptions(300, seed, 40, keep_going=True)).outcome
     # A search decides no liveness under a constraint, so it searches the whole model.
     whole = evolve(check, model=evolve(check.model, constraint=None))
     right = api.check(whole, engine="reference", keep_going=True)
@@ -94,7 +94,7 @@ def test_the_same_on_many_more_graphs() -> None:
 
 
 def outcome_of(text: str, runs: int = 200) -> Outcome:
-    return api.simulate(texts.check_of(text), Settings(runs, steps=300)).outcome
+    return api.simulate(texts.check_of(text), SimulationOptions(runs, steps=300)).outcome
 
 
 def test_a_run_that_ends_with_a_pending_goal_is_a_violation() -> None:
@@ -187,7 +187,7 @@ def test_a_violation_at_a_limit_is_marked_as_a_possible_false_alarm() -> None:
 
 def test_an_action_with_weight_zero_is_still_fair() -> None:
     check = texts.check_of(texts.COUNTDOWN)
-    outcome = api.simulate(check, Settings(5, weights=(("down", 0),))).outcome
+    outcome = api.simulate(check, SimulationOptions(5, weights=(("down", 0),))).outcome
     assert outcome.verdict == "unfinished"
 
 

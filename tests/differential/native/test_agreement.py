@@ -22,7 +22,7 @@ OTHER_FILES = sorted(
         "specs/*.model",
         "tests/differential/calibration/*.model",
         "benchmarks/models/*.model",
-        "tests/unit/histories/*.model",
+        "tests/unit/linearizability/*.model",
     )
     for path in ROOT.glob(pattern)
 )

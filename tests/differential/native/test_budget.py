@@ -9,7 +9,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.analysis import shared_calls
-from modelcheck.driver.nearest_enabled import first_taken
+from modelcheck.checking.nearest_enabled import first_taken
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check

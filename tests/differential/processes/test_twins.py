@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.results.outcome import Outcome
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[2]
@@ -58,5 +58,5 @@ def test_a_proof_about_a_process_has_the_result_of_its_twin(
     name: str, proof: str, is_proved: bool
 ) -> None:
     file = api.load_file(HERE / f"{name}.model")
-    (result,) = api.prove(file, proof, Settings(suggest=False))
+    (result,) = api.prove(file, proof, ProofOptions(suggest=False))
     assert (result.status.name == "PROVED") == is_proved

@@ -13,16 +13,16 @@ import pytest
 
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
-from modelcheck.driver import bounded as bounding
-from modelcheck.driver import cross_check
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
+from modelcheck.proving import bounded as bounding
+from modelcheck.proving import cross_check
 from modelcheck.reference.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.solver import bounded
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 from tests.fuzz.generate.drawn import draft
 from tests.seeds import NewSeeds
@@ -200,7 +200,7 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
 
 @pytest.mark.always_in("ci")
 def test_the_time_may_be_up() -> None:
-    found = bounded.search(counter("long"), 5, Settings(), seconds=0.0)
+    found = bounded.search(counter("long"), 5, ProofOptions(), seconds=0.0)
     assert stop_texts(found.limits) == ("seconds: 0",)
     assert found.steps == -1
 
@@ -210,7 +210,7 @@ def test_the_time_counts_for_building_the_formulas_too() -> None:
     check = opened(SLOW.format(top=5, method="induction") + "check c\n  N = 5\n  expect holds\n")[
         "c"
     ]
-    assert bounded.search(check, 5, Settings(), seconds=0.2).steps == -1
+    assert bounded.search(check, 5, ProofOptions(), seconds=0.2).steps == -1
 
 
 def test_a_history_has_no_formula() -> None:
@@ -222,7 +222,7 @@ def test_a_history_has_no_formula() -> None:
 
 def test_a_run_that_the_referee_does_not_know_is_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.solver.formulas.next_state._put", lambda old, *rest: old)
-    found = bounded.search(counter("full"), 3, Settings())
+    found = bounded.search(counter("full"), 3, ProofOptions())
     assert found.met["deadlock"].steps == 0
     with pytest.raises(bounding.NotARun):
         bounding.outcome(counter("full"), found)

@@ -8,7 +8,7 @@ from random import Random
 import pytest
 from attrs import evolve
 
-from modelcheck.driver import search
+from modelcheck.checking import search
 from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check

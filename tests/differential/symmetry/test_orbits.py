@@ -10,7 +10,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.analysis.members import renamed, sorts_in
-from modelcheck.driver import search
+from modelcheck.checking import search
 from modelcheck.model.model import Check
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.options import SearchOptions

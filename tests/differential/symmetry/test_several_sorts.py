@@ -7,7 +7,7 @@ import re
 import pytest
 
 from modelcheck import api
-from modelcheck.driver import search
+from modelcheck.checking import search
 from modelcheck.model.model import Check
 from modelcheck.native.lower.program import lower
 from modelcheck.native.options import SearchOptions

@@ -21,7 +21,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.proof import ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
 from tests.outcomes import NEVER, compare
@@ -163,7 +163,7 @@ def proved_claims(seed: int) -> int:
     walked(file["only"].model, 6).compare()
     if program.removes:
         return 0  # the proof is about the model with all its named rules
-    results = api.prove(file, "All", Settings(suggest=False))[0].goal_results
+    results = api.prove(file, "All", ProofOptions(suggest=False))[0].goal_results
     proved = [
         name
         for name, each in zip(violations, results, strict=False)

@@ -7,10 +7,10 @@ from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
 from modelcheck import api
-from modelcheck.driver import prove, rank
+from modelcheck.proving import prove, rank
 from modelcheck.results.proof import ProofResult
 from modelcheck.solver import engine, queries
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank import prover
 
 from .protocols import PROOF, Drawn
@@ -25,7 +25,7 @@ _STRATEGIES = (
 
 def whole_pipeline(file: api.File, drawn: Drawn) -> ProofResult:
     """As `modelcheck prove` does it, with counterexamples and searches, for a few seconds."""
-    settings = Settings(0.5, suggest=False, self_check=False, pdr_seconds=1.0)
+    settings = ProofOptions(0.5, suggest=False, self_check=False, pdr_seconds=1.0)
     return _prove(file, drawn, settings.within(3.0))
 
 
@@ -35,10 +35,12 @@ def verdicts_only(file: api.File, drawn: Drawn) -> ProofResult:
     A line that does not go through is `unknown`, and so is the proof as a whole.
     """
     with _without_instances():
-        return _prove(file, drawn, Settings(2.0, suggest=False, self_check=False, pdr_seconds=0.5))
+        return _prove(
+            file, drawn, ProofOptions(2.0, suggest=False, self_check=False, pdr_seconds=0.5)
+        )
 
 
-def _prove(file: api.File, drawn: Drawn, settings: Settings) -> ProofResult:
+def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
     without = [(each, "without") for each in drawn.without]
     (proved,) = api.prove(file, PROOF, settings, replaced=without)
     return proved

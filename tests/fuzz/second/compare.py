@@ -10,7 +10,7 @@ from unittest.mock import patch
 from attrs import field, frozen
 
 from modelcheck import api
-from modelcheck.driver import search as engines
+from modelcheck.checking import search as engines
 from modelcheck.model.model import Check
 from modelcheck.native.engine import Run
 from modelcheck.native.lower.program import lower

@@ -11,8 +11,8 @@ from click.testing import CliRunner, Result
 from modelcheck import api
 from modelcheck.browse.comparing import compared
 from modelcheck.browse.stepping import ManualStepper
+from modelcheck.checking.nearest_enabled import nearest_from
 from modelcheck.cli import program
-from modelcheck.driver.nearest_enabled import nearest_from
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 

@@ -228,7 +228,9 @@ def test_a_document_that_is_being_written_is_finished(here: Path) -> None:
 
 
 def test_a_question_is_answered_as_far_as_the_search_went(here: Path) -> None:
-    out = at(here, "SIGINT", "driver.nearest_enabled.Run", "why-not", "long.model", "all", "never")
+    out = at(
+        here, "SIGINT", "checking.nearest_enabled.Run", "why-not", "long.model", "all", "never"
+    )
     assert (
         "never cannot be taken in any visited state: a limit stopped the search (an interr" in out
     )

@@ -11,8 +11,8 @@ from attrs import evolve
 from click.testing import CliRunner
 
 from modelcheck import api
+from modelcheck.checking import smaller_instances
 from modelcheck.cli import program
-from modelcheck.driver import shrink
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.results.outcome import Outcome, Proposal
 
@@ -125,7 +125,7 @@ def test_a_large_search_has_an_estimate() -> None:
 
 
 def test_sizes_fall_evenly_to_two_members_and_one_fault() -> None:
-    row = list(shrink.candidates({"Node": 3, "MAX": 4, "crash": 2, "Key": 1}))
+    row = list(smaller_instances.candidates({"Node": 3, "MAX": 4, "crash": 2, "Key": 1}))
     assert row[:2] == [{"MAX": 3}, {"MAX": 2}]
     assert row[-2:] == [{"MAX": 2, "crash": 1}, {"Node": 2, "MAX": 2, "crash": 1}]
 
@@ -137,8 +137,8 @@ def stopped() -> Outcome:
 
 
 def test_an_interruption_is_no_reason_to_shrink(stopped: Outcome) -> None:
-    assert shrink.is_too_large(stopped)
-    assert not shrink.is_too_large(evolve(stopped, limits=(INTERRUPTION,)))
+    assert smaller_instances.is_too_large(stopped)
+    assert not smaller_instances.is_too_large(evolve(stopped, limits=(INTERRUPTION,)))
 
 
 @pytest.mark.parametrize(
@@ -155,5 +155,8 @@ def test_the_extra_time_is_bounded(stopped: Outcome, limits: Limits, took: int, 
         return Proposal(sizes, "", stopped)
 
     first = evolve(stopped, stats=evolve(stopped.stats, seconds=took))
-    assert shrink.shrink(first, limits, search, clock=lambda: sum(spent)).fits is None
+    assert (
+        smaller_instances.largest_that_fits(first, limits, search, clock=lambda: sum(spent)).fits
+        is None
+    )
     assert most / 2 < sum(spent) <= most + 0.01

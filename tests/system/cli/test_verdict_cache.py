@@ -10,7 +10,7 @@ import pytest
 
 from modelcheck import api, cache
 from modelcheck.analysis.fingerprint import Content
-from modelcheck.driver import search, verdict_cache
+from modelcheck.checking import search, verdict_cache
 from modelcheck.model.limits import Limits
 from modelcheck.reference.replay import replay
 from modelcheck.report import json_output, violation

@@ -31,7 +31,7 @@ from modelcheck.native.cluster import driver
 from modelcheck.native.cluster.exchange import InProcess
 from modelcheck.native.lower import polls
 from modelcheck.native.lower.program import lower
-from modelcheck.native.simulation.simulate import Settings
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.reference import engine as reference_engine
 from modelcheck.report import violation
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
@@ -182,7 +182,7 @@ def test_a_search_after_a_stopped_one_is_not_disturbed() -> None:
 
 @pytest.mark.parametrize("text", IN_STATES.values(), ids=IN_STATES)
 def test_the_time_limit_ends_a_simulation_within_a_state(text: str) -> None:
-    sampled = api.simulate(check_of(text), Settings(seconds=0.1, threads=2))
+    sampled = api.simulate(check_of(text), SimulationOptions(seconds=0.1, threads=2))
     assert_unfinished(sampled.outcome)
     assert (sampled.runs, sampled.empty) == (0, False)
 

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from modelcheck.diagnose.tautology import is_tautology
+from modelcheck.lint.tautology import is_tautology
 from tests.command import run
 
 from .models import TANK, UNCOVERED, audited, findings, loaded

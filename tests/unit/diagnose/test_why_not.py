@@ -9,9 +9,9 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck import api
+from modelcheck.checking.nearest_enabled import first_taken, nearest_from
 from modelcheck.cli import program
 from modelcheck.diagnose.disabled import attempts
-from modelcheck.driver.nearest_enabled import first_taken, nearest_from
 from modelcheck.interpreter.frame import Frame
 from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.constant import constant

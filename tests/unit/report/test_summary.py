@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.diagnose.vacuity import file_warnings
+from modelcheck.lint.vacuity import file_warnings
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     Action,

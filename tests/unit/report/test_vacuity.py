@@ -15,7 +15,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
-from modelcheck.diagnose.vacuity import file_warnings
+from modelcheck.lint.vacuity import file_warnings
 from modelcheck.results.outcome import Outcome, Vacuity
 from modelcheck.source import Source
 

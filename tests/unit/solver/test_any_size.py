@@ -15,7 +15,7 @@ from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.order import ordered
-from modelcheck.solver.queries import Query, Settings, ask
+from modelcheck.solver.queries import ProofOptions, Query, ask
 from tests.fuzz.test_drawn_any_size import is_refuted
 
 from .tokens import opened
@@ -131,7 +131,7 @@ def questions(proof: Proof) -> list[Query]:
 
 
 def answers(proof: Proof) -> set[str]:
-    return {ask(each, Settings()).status for each in questions(proof)}
+    return {ask(each, ProofOptions()).status for each in questions(proof)}
 
 
 @pytest.mark.parametrize("line", CLAIMS, ids=IDS)

@@ -17,7 +17,7 @@ from benchmarks.proofs import FILES
 from modelcheck import api
 from modelcheck.results.proof import ProofStatus
 from modelcheck.solver.certificate import INDEX
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 from .test_shipped_proofs import SAFE, loaded, proofs
 
@@ -58,7 +58,7 @@ def entries(directory: Path) -> list[dict[str, Any]]:
 def certified(
     path: Path, name: str, directory: Path, replaced: tuple[tuple[str, str], ...] = ()
 ) -> list[dict[str, Any]]:
-    settings = Settings(certificate=directory)
+    settings = ProofOptions(certificate=directory)
     (proved,) = api.prove(loaded(path), name, settings, replaced=replaced)
     assert proved.status is ProofStatus.PROVED
     found = entries(directory / name)

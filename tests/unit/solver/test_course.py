@@ -19,7 +19,7 @@ from modelcheck.results.proof import Interrupted, ProofStatus
 from modelcheck.results.query_subject import BaseCase
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Query, Settings, ask_all, build_query
+from modelcheck.solver.queries import ProofOptions, Query, ask_all, build_query
 
 from .test_instances import LATE
 from .tokens import PROOF, TOKENS, fencing, tokens
@@ -32,7 +32,7 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """A proof that goes through and one that lacks a lemma; no lemma is found."""
     monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + KEPT + PROOF, "utf-8")
-    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", lambda *_: None)
+    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: None)
 
 
 def prove(*arguments: str) -> tuple[int, str]:
@@ -50,7 +50,7 @@ def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
     def look(*_: Any) -> None:
         print("LOOKING")
 
-    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", look)
+    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", look)
     before, after = prove("tokens.model")[1].split("LOOKING")
     assert "is not preserved by write(n1)" in before and "lemma" not in before
     assert "a lemma seems to be missing" in after and "not inductive" not in after
@@ -86,7 +86,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
 
 @pytest.mark.always_in("ci")
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", interrupt)
+    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
     assert code == 130 and shown.startswith("PASS  Kept  proved")
     assert shown.count("is not preserved by write(n1)") == 1
@@ -97,7 +97,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.always_in("ci")
-@pytest.mark.parametrize("place", ["driver.prove.suggest_lemma", "commands.prove.api.prove"])
+@pytest.mark.parametrize("place", ["proving.prove.suggest_lemma", "commands.prove.api.prove"])
 def test_an_interruption_of_a_native_call_is_no_bug(
     place: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -107,7 +107,7 @@ def test_an_interruption_of_a_native_call_is_no_bug(
     call = ctypes.CFUNCTYPE(None, ctypes.c_int)(print)
     monkeypatch.setattr(f"modelcheck.{place}", lambda *_: call(Argument()))
     code, shown = prove("tokens.model")
-    assert code == 130 and ("it was interrupted" in shown) == place.startswith("driver")
+    assert code == 130 and ("it was interrupted" in shown) == place.startswith("proving")
 
 
 def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
@@ -155,7 +155,7 @@ def test_an_answer_does_not_wait_for_all_questions(threads: int) -> None:
         while True:
             yield build_query("a step", "Line", next(made), [True])
 
-    answers = ask_all(endless(), Settings(threads=threads))
+    answers = ask_all(endless(), ProofOptions(threads=threads))
     assert [next(answers)[0].line for _ in range(3)] == [0, 1, 2]
     answers.close()
     assert next(made) < 20

@@ -14,9 +14,9 @@ from attrs import evolve
 
 from modelcheck import api, cli
 from modelcheck.commands.bug_report import save
-from modelcheck.driver import cross_check
 from modelcheck.model.limits import Limits
 from modelcheck.model.proof import Argument
+from modelcheck.proving import cross_check
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.proof import GoalResult, ProofResult, ProofStatus

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.results.proof import ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
 
@@ -34,5 +34,5 @@ proof Any
 @pytest.mark.parametrize("method", ["induction", "pdr"])
 def test_two_billion_subformulas_are_not_built(top: str, method: str) -> None:
     file = opened(FILE.format(top=top, method=method))
-    (result,) = file.prove(None, Settings().within(1.0))
+    (result,) = file.prove(None, ProofOptions().within(1.0))
     assert result.status in (ProofStatus.UNKNOWN, ProofStatus.VIOLATED)

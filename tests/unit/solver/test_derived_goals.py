@@ -9,7 +9,7 @@ import pytest
 from modelcheck.results.proof import GoalResult, ProofStatus
 from modelcheck.results.query_subject import Consequence, InductiveStep
 from modelcheck.solver import queries
-from modelcheck.solver.queries import Answer, Query, Settings
+from modelcheck.solver.queries import Answer, ProofOptions, Query
 
 from .tokens import opened
 
@@ -46,7 +46,7 @@ def line(monkeypatch: pytest.MonkeyPatch, text: str, *undecided: str) -> GoalRes
         return ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
-    (result,) = opened(text).prove(None, Settings(suggest=False, self_check=False))
+    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
     return result.goal_results[0]
 
 
@@ -76,7 +76,7 @@ def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     ask = queries._ask
     limited: dict[str, bool] = {}
 
-    def recording(query: Query, settings: Settings, strategies: Any, dropped: Any) -> Answer:
+    def recording(query: Query, settings: ProofOptions, strategies: Any, dropped: Any) -> Answer:
         if query.about == Consequence():
             limited[query.name] = all("rlimit" in each.options for each in strategies)
         return ask(query, settings, strategies, dropped)
@@ -84,7 +84,7 @@ def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     monkeypatch.setattr(queries, "_ask", recording)
     text = FILE.format(goal="v.x <= max(N, 0)", first="v.x > -2", using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
-    (result,) = opened(text).prove(None, Settings(suggest=False, self_check=False))
+    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
     assert result.status is ProofStatus.PROVED
     assert limited == {"Goal": False, "First": True}
     of_lemma = [each.about for each in result.goal_results[1].queries if each.name == "First"]
@@ -101,6 +101,6 @@ def test_a_lemma_that_does_not_follow_must_be_inductive(
     monkeypatch.setattr(queries, "_STRATEGIES", strategies)
     text = FILE.format(goal="v.x > -1", first=lemma, using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
-    (result,) = opened(text).prove(None, Settings(suggest=False, self_check=False))
+    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
     assert result.goal_results[0].status is ProofStatus.PROVED
     assert (result.status is ProofStatus.PROVED) == is_true

@@ -10,7 +10,7 @@ from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Settings, ask
+from modelcheck.solver.queries import ProofOptions, ask
 from tests.fuzz.test_drawn_any_size import is_refuted
 
 from .tokens import opened
@@ -173,7 +173,7 @@ def test_a_goal_that_an_instance_breaks_is_not_proved(body: str) -> None:
     sizes = {"N": 2, "Int": 1} if "sort Int" in body else {"N": 2}
     file = opened(FILE.format(body=body, open=", ".join(sizes))).resolved
     finite = induction(proof_instance(file, "Any", sizes)).queries()
-    assert any(ask(each, Settings()).status == "sat" for each in finite)
+    assert any(ask(each, ProofOptions()).status == "sat" for each in finite)
     questions = induction(open_proof(file, "Any")).queries()
     with suppress(Unsupported):  # the verdict is `unknown` then
         assert not all(is_refuted(each.assertions) for each in questions)

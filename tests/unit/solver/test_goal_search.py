@@ -12,7 +12,7 @@ from modelcheck.report import proof, proof_json
 from modelcheck.resolve.proof import check_scopes, open_proof
 from modelcheck.results.proof import ProofResult, ProofStatus
 from modelcheck.solver import engine
-from modelcheck.solver.queries import Answer, Query, Settings
+from modelcheck.solver.queries import Answer, ProofOptions, Query
 from modelcheck.source import Source
 
 # Without `checks_limit`, the level exceeds LIMIT after one glitch if LIMIT is at least 6.
@@ -65,12 +65,12 @@ BROKEN = TANK.replace("STRICT: bool = true", "STRICT: bool = false")
 
 @pytest.fixture(autouse=True)
 def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.driver.prove.suggest_lemma", lambda *_: None)
+    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: None)
 
 
 def prove(text: str, replaced: Iterable[tuple[str, str]] = (), **settings: Any) -> ProofResult:
     file = api.load_source(Source("tank.model", text))
-    (result,) = api.prove(file, None, Settings(**settings), replaced=list(replaced))
+    (result,) = api.prove(file, None, ProofOptions(**settings), replaced=list(replaced))
     return result
 
 
@@ -129,12 +129,12 @@ def test_a_failed_lemma_leads_to_the_false_goal_of_a_later_line() -> None:
 
 
 def test_an_undecided_query_leads_to_the_false_goal(monkeypatch: pytest.MonkeyPatch) -> None:
-    def undecided(queries: Iterable[Query], _: Settings) -> Iterator[tuple[Query, Answer]]:
+    def undecided(queries: Iterable[Query], _: ProofOptions) -> Iterator[tuple[Query, Answer]]:
         yield from ((each, Answer("unknown", 0.0, "timeout")) for each in queries)
 
     monkeypatch.setattr(engine, "ask_all", undecided)
     monkeypatch.setattr(engine, "example", lambda *_: pytest.fail("the solver continued"))
-    monkeypatch.setattr("modelcheck.driver.prove._SECONDS_IN_DOUBT", None)
+    monkeypatch.setattr("modelcheck.proving.prove._SECONDS_IN_DOUBT", None)
     assert prove(BROKEN).goal_results[1].status is ProofStatus.VIOLATED
 
 

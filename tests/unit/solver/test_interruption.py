@@ -11,11 +11,11 @@ import pytest
 
 HARD = """
 import z3
-from modelcheck.solver.queries import Incremental, Settings, ask, build_query
+from modelcheck.solver.queries import Incremental, ProofOptions, ask, build_query
 left, right = z3.BitVecs("left right", 96)
 small = [z3.And(z3.ULT(1, each), z3.ULT(each, 1 << 50)) for each in (left, right)]
 factors = z3.And(left * right == 0xFEDCBA9876543210ABCDEF12345, *small)
-solver = Incremental(Settings(seconds=300))
+solver = Incremental(ProofOptions(seconds=300))
 solver.add(factors)
 print("ready", flush=True)
 """
@@ -25,7 +25,10 @@ print("ready", flush=True)
 @pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them")
 @pytest.mark.parametrize(
     "asks",
-    ["solver.check()", "ask(build_query('a step', 'Small', 1, [factors]), Settings(seconds=300))"],
+    [
+        "solver.check()",
+        "ask(build_query('a step', 'Small', 1, [factors]), ProofOptions(seconds=300))",
+    ],
     ids=["incremental", "whole"],
 )
 def test_an_interruption_of_the_solver_is_one_of_the_program(

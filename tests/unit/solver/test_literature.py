@@ -29,12 +29,12 @@ from modelcheck.results.outcome import Verdict
 from modelcheck.results.proof import ProofStatus
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Settings, ask
+from modelcheck.solver.queries import ProofOptions, ask
 
 from .test_shipped_proofs import SAFE
 
 PROOF = "AnySize"
-SETTINGS = Settings(suggest=False)
+SETTINGS = ProofOptions(suggest=False)
 LIMITS = Limits(states=20_000)
 SAMPLE = ("decentralized_lock", "ring_election", "toy_consensus_epr")
 FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment", "stateful_set")

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.resolve.proof import open_proof
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Query, Settings, ask
+from modelcheck.solver.queries import ProofOptions, Query, ask
 
 from .tokens import opened
 
@@ -58,7 +58,7 @@ NOT_EMPTY = "forall n in Node, s in Slot: not empty(n.logs[s])"
     ],
 )
 def test_an_assumed_line_is_defined_only_where_it_must_be(line: str, follows: bool) -> None:
-    status = ask(consequence(line, NOT_EMPTY), Settings()).status
+    status = ask(consequence(line, NOT_EMPTY), ProofOptions()).status
     assert status == ("unsat" if follows else "sat")
 
 

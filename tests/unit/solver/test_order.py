@@ -14,7 +14,7 @@ from modelcheck.results.proof import ProofStatus
 from modelcheck.solver import queries
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, applied, exists, for_all
 from modelcheck.solver.order import ordered
-from modelcheck.solver.queries import Settings, ask, build_query
+from modelcheck.solver.queries import ProofOptions, ask, build_query
 
 X, Y, TOP = z3.Ints("x y TOP")
 EFFORT = 200_000
@@ -59,7 +59,7 @@ def test_an_example_that_lacks_numbers_is_no_answer(monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(
         queries, "_STRATEGIES", sorted(queries._STRATEGIES, key=lambda strategy: not strategy.order)
     )
-    assert ask(build_query("", "", 0, holes), Settings()).status == "unsat"
+    assert ask(build_query("", "", 0, holes), ProofOptions()).status == "unsat"
 
 
 def test_a_quantifier_said_twice_is_one_term_and_is_printed_rightly() -> None:

@@ -15,7 +15,7 @@ import modelcheck
 from modelcheck.cli import program
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.results.proof import ProofResult
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 from .tokens import (
     PROOF,
@@ -33,11 +33,11 @@ class Solver:
     """Answers as it is told to, and keeps what it was asked."""
 
     answers: ProofResult = field(factory=everything_proved)
-    asked: list[tuple[str, Settings]] = field(factory=list)
+    asked: list[tuple[str, ProofOptions]] = field(factory=list)
     general: list[tuple[str, tuple[str, ...]]] = field(factory=list)
 
     def prove(
-        self, proof: Proof, instances: Instances, settings: Settings, *callbacks: Any
+        self, proof: Proof, instances: Instances, settings: ProofOptions, *callbacks: Any
     ) -> ProofResult:
         assert instances({"Node": 1, "MAX": 1}) is not None
         self.general.append((proof.name, proof.general))
@@ -51,7 +51,7 @@ def solver(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Solver:
     monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + PROOF, "utf-8")
     played = Solver()
-    monkeypatch.setattr("modelcheck.driver.prove.prove", played.prove)
+    monkeypatch.setattr("modelcheck.proving.prove.prove", played.prove)
     return played
 
 
@@ -106,7 +106,7 @@ def test_a_certificate_that_cannot_be_written_is_told(
     def fail(*_: Any) -> ProofResult:
         raise PermissionError("no room in out")
 
-    monkeypatch.setattr("modelcheck.driver.prove.prove", fail)
+    monkeypatch.setattr("modelcheck.proving.prove.prove", fail)
     result = prove("tokens.model", "--certificate", "out")
     assert result.return_value == 2
     assert "cannot write the certificate: no room in out" in result.output

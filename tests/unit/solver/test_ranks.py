@@ -21,7 +21,7 @@ from modelcheck.report.ci import cases
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.proof import ProofResult, ProofStatus, Reach
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
 from tests.fuzz.ranked import drawn, holds, judged, loaded, proved
@@ -350,7 +350,7 @@ def test_strong_fairness_forces_a_step_only_among_finitely_many_arguments(
     file = loaded(text)
     proof_ = open_proof(file.resolved, "Any")
     (ranking,) = proof_.arguments[0].rankings
-    prover = Prover(proof_, ranking, (), lambda _: None, Settings(), lambda _: None)
+    prover = Prover(proof_, ranking, (), lambda _: None, ProofOptions(), lambda _: None)
     assert (prover.failed_condition() is None) == is_proved
 
 
@@ -498,7 +498,7 @@ def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> N
             continue
         if not holds(file, goal):
             false += 1
-            (result,) = file.prove(file.proofs[0].name, Settings(suggest=False))
+            (result,) = file.prove(file.proofs[0].name, ProofOptions(suggest=False))
             assert came(result) != "proved", text
     assert false >= 4
 
@@ -520,7 +520,7 @@ def test_no_new_drawn_rank_proves_what_the_search_refutes(new_seeds: NewSeeds) -
 
 @pytest.mark.full
 def test_the_referee_confirms_why_a_drawn_rank_fails(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.driver.rank._violated", lambda *_: None)
+    monkeypatch.setattr("modelcheck.proving.rank._violated", lambda *_: None)
     verdicts = {seed: came(proved(drawn(seed))) for seed in range(60)}
     assert {"proved", "raised", "stuck", "dropped"} <= set(verdicts.values())
     assert "unknown" not in verdicts.values()

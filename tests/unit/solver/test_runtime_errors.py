@@ -13,7 +13,7 @@ import pytest
 from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.results.proof import ProofResult, ProofStatus
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
 
@@ -49,7 +49,7 @@ def file(variables: str, actions: str, declarations: str = "", method: str = "in
 
 
 def proved(text: str, **settings: bool) -> ProofResult:
-    (result,) = opened(text).prove(None, Settings(**{"suggest": False, **settings}))
+    (result,) = opened(text).prove(None, ProofOptions(**{"suggest": False, **settings}))
     assert proof.report(result) and json.dumps(proof_json.record(result))
     return result
 

@@ -9,13 +9,13 @@ import pytest
 from click.testing import CliRunner
 
 from modelcheck.cli import program
-from modelcheck.driver.solver_trace import Disagreement
+from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.results.proof import ProofStatus
 from modelcheck.solver import induction
 from modelcheck.solver.formulas import next_state, system
 from modelcheck.solver.formulas.algebra import at_most
 from modelcheck.solver.formulas.scalars import value_of
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
 
 from .tokens import opened
@@ -42,7 +42,7 @@ FALSE_FOR_TWO = "invariant Goal\n  forall n in Node, m in Node: n.x == m.x"
 
 
 def standing(text: str, *, self_check: bool) -> ProofStatus:
-    (result,) = opened(text).prove(None, Settings(suggest=False, self_check=self_check))
+    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=self_check))
     return result.status
 
 

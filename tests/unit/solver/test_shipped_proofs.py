@@ -17,10 +17,10 @@ import pytest
 from attrs import evolve, frozen
 
 from modelcheck import api
-from modelcheck.driver import prove
-from modelcheck.driver.cross_check import _happens_no_more_often
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectProperty, Invariant
+from modelcheck.proving import prove
+from modelcheck.proving.cross_check import _happens_no_more_often
 from modelcheck.reference.replay import replay
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
@@ -28,7 +28,7 @@ from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.proof import Counterexample, ProofResult, ProofStatus, Reach
 from modelcheck.solver import engine
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 from tests import corpus, declared
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -38,7 +38,7 @@ FILES = sorted(
     if declared.proofs(path)
 )
 SAFE = [path for path in FILES if not path.stem.endswith("_unsafe")]
-SETTINGS = Settings(seconds=20.0, suggest=False)
+SETTINGS = ProofOptions(seconds=20.0, suggest=False)
 LONG = (
     "flink_barrier",
     "kafka_streams",

@@ -13,7 +13,7 @@ import pytest
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofStatus
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Settings, ask
+from modelcheck.solver.queries import ProofOptions, ask
 
 from .tokens import opened
 
@@ -161,7 +161,7 @@ def variant(name: str, is_true: bool) -> str:
 
 @pytest.mark.parametrize("name", CASES)
 def test_the_true_variant_is_proved(name: str) -> None:
-    settings = Settings(suggest=False, self_check=False)
+    settings = ProofOptions(suggest=False, self_check=False)
     (result,) = opened(variant(name, True)).prove(None, settings)
     assert result.status is ProofStatus.PROVED
 
@@ -169,7 +169,7 @@ def test_the_true_variant_is_proved(name: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_false_variant_is_violated(name: str) -> None:
-    (result,) = opened(variant(name, False)).prove(None, Settings(0.5, suggest=False))
+    (result,) = opened(variant(name, False)).prove(None, ProofOptions(0.5, suggest=False))
     assert result.status is ProofStatus.VIOLATED
 
 
@@ -183,7 +183,7 @@ def test_the_facts_about_sums_and_order_are_consistent(kept: str) -> None:
     )
     proof = open_proof(opened(text).resolved, "Any")
     (query,) = Induction(proof, proof.arguments[0]).base_queries(0)
-    assert ask(query, Settings(0.5)).status != "unsat"
+    assert ask(query, ProofOptions(0.5)).status != "unsat"
 
 
 def test_a_variant_that_a_value_cannot_have_does_not_make_a_set_infinite() -> None:
@@ -197,4 +197,4 @@ def test_a_variant_that_a_value_cannot_have_does_not_make_a_set_infinite() -> No
     ).replace("state", "type Message = Ping | Pong | Data(x: int)\nstate")
     proof = open_proof(opened(text).resolved, "Any")
     queries = Induction(proof, proof.arguments[0]).queries()
-    assert any(ask(each, Settings(1)).status != "unsat" for each in queries)
+    assert any(ask(each, ProofOptions(1)).status != "unsat" for each in queries)

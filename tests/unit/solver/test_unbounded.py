@@ -10,7 +10,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.results.proof import ProofResult, ProofStatus, Reach
-from modelcheck.solver.queries import Settings
+from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
 
@@ -42,7 +42,7 @@ def file(
 
 
 def proved(text: str) -> ProofResult:
-    (result,) = opened(text).prove(None, Settings(suggest=False))
+    (result,) = opened(text).prove(None, ProofOptions(suggest=False))
     return result
 
 

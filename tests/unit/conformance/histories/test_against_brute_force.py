@@ -1,6 +1,6 @@
 """The verdict for a random history equals that of trying every order of its operations.
 
-The oracle shares no code with the tool: its objects are the Python ones of `unit/histories`.
+The oracle shares no code with the tool: its objects are the Python ones of `unit/linearizability`.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import pytest
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.model.limits import Limits
-from tests.unit.histories.objects import OBJECTS, Object
+from tests.unit.linearizability.objects import OBJECTS, Object
 
 STYLES = ("lines", "ties", "intervals")
 """How the order is recorded: by line numbers, by coarse timestamps, or by intervals."""

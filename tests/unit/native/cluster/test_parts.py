@@ -14,9 +14,9 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
+from modelcheck.checking.search import native
 from modelcheck.commands import terminal
 from modelcheck.diagnostics import SpecError
-from modelcheck.driver.search import native
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.cluster import driver, owners, part

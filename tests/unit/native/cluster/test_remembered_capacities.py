@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api, cache
-from modelcheck.driver import search
-from modelcheck.driver.remembered_capacities import RememberedCapacities
+from modelcheck.checking import search
+from modelcheck.checking.remembered_capacities import RememberedCapacities
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.cluster.exchange import InProcess

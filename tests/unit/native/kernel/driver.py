@@ -83,7 +83,7 @@ def run(name: str, checks: int) -> None:
     """A file's first checks: searched by one thread and by two, the last also in parts, from a
     checkpoint, and simulated."""
     from modelcheck.native.cluster.exchange import InProcess
-    from modelcheck.native.simulation.simulate import Settings
+    from modelcheck.native.simulation.simulate import SimulationOptions
 
     file = api.load(name)
     for check in map(file.instance, list(file)[:checks]):
@@ -97,7 +97,7 @@ def run(name: str, checks: int) -> None:
                 check, Limits(states=_STATES), checkpoint=folder, cluster=parts, hand_over=10
             )
             assert other.stats == one.stats, check.name
-    api.simulate(check, Settings(runs=200, threads=2))
+    api.simulate(check, SimulationOptions(runs=200, threads=2))
 
 
 def main() -> None:

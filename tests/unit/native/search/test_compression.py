@@ -9,7 +9,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.driver import search
+from modelcheck.checking import search
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.cluster.exchange import InProcess

@@ -9,7 +9,7 @@ import pytest
 from attrs import evolve
 
 import modelcheck
-from modelcheck.driver import search
+from modelcheck.checking import search
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, Liveness, Reachable, Refinement
 from modelcheck.native.budget import OutOfMemory, OutOfTime

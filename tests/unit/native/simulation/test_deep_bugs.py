@@ -8,10 +8,10 @@ from unittest.mock import Mock
 import pytest
 
 from modelcheck.api import simulate
-from modelcheck.driver.simulate import Sampler
+from modelcheck.checking.simulate import Sampler
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import OutOfTime
-from modelcheck.native.simulation.simulate import Settings
+from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.reference import confirm
 from modelcheck.reference.replay import replay
 from modelcheck.results.outcome import Verdict
@@ -30,7 +30,7 @@ def steps_of(sampled: SimulationResult, name: str) -> int:
 
 @pytest.mark.parametrize("seed", range(3))
 def test_a_wide_action_and_an_unbounded_fault_do_not_hide_a_narrow_action(seed: int) -> None:
-    sampled = simulate(texts.check_of(texts.WIDE_ACTION), Settings(100, seed))
+    sampled = simulate(texts.check_of(texts.WIDE_ACTION), SimulationOptions(100, seed))
     assert steps_of(sampled, "Low") == 12
     assert sum(times for _, times in sampled.taken) == sampled.steps
 
@@ -39,7 +39,7 @@ def test_a_weight_changes_how_often_an_action_is_taken() -> None:
     check = texts.check_of(texts.WIDE_ACTION)
 
     def resets(weight: float) -> int:
-        settings = Settings(200, steps=50, keep_going=True, weights=(("reset", weight),))
+        settings = SimulationOptions(200, steps=50, keep_going=True, weights=(("reset", weight),))
         return dict(simulate(check, settings).taken)["reset"]
 
     assert 0 == resets(0) < resets(0.01) < resets(1) < resets(100)
@@ -55,13 +55,13 @@ def test_restarts_open_a_lock_that_single_runs_cannot() -> None:
 
 
 def test_a_run_takes_another_step_than_one_that_leaves_the_constraint() -> None:
-    sampled = simulate(texts.check_of(texts.CONSTRAINED), Settings(1))
+    sampled = simulate(texts.check_of(texts.CONSTRAINED), SimulationOptions(1))
     assert steps_of(sampled, "Low") == 40
 
 
 def test_a_state_outside_the_constraint_ends_a_trace() -> None:
     text = texts.CONSTRAINED.replace("box.x < 40", "box.x != -7")
-    assert steps_of(simulate(texts.check_of(text), Settings(1)), "Low") == 8
+    assert steps_of(simulate(texts.check_of(text), SimulationOptions(1)), "Low") == 8
 
 
 def test_a_bug_in_a_growing_log_is_found() -> None:
@@ -70,7 +70,7 @@ def test_a_bug_in_a_growing_log_is_found() -> None:
 
 @pytest.mark.parametrize(("steps", "outgrown"), [(255, 0), (256, 1)])
 def test_a_run_that_outgrows_the_largest_capacity_ends_there(steps: int, outgrown: int) -> None:
-    sampled = simulate(texts.check_of(texts.HEALTHY_LOG), Settings(1, steps=steps))
+    sampled = simulate(texts.check_of(texts.HEALTHY_LOG), SimulationOptions(1, steps=steps))
     assert (sampled.longest, sampled.outgrown) == (255, outgrown)
     assert all(each.verdict is Verdict.UNDECIDED for each in sampled.outcome.results)
     notes = [each.headline for each in sampled.outcome.warnings]
@@ -79,7 +79,7 @@ def test_a_run_that_outgrows_the_largest_capacity_ends_there(steps: int, outgrow
 
 
 def test_the_other_runs_continue_after_one_has_outgrown_its_capacity() -> None:
-    sampled = simulate(texts.check_of(texts.HEALTHY_LOG), Settings(50))
+    sampled = simulate(texts.check_of(texts.HEALTHY_LOG), SimulationOptions(50))
     assert sampled.runs == 50 and sampled.outgrown > 1
 
 
@@ -108,7 +108,7 @@ def test_a_clock_in_milliseconds_is_no_range_error_and_hides_none(
     ticks: int, verdict: Verdict
 ) -> None:
     check = texts.check_of(CLOCK.format(late=60000 * ticks))
-    sampled = simulate(check, Settings(1, steps=100))
+    sampled = simulate(check, SimulationOptions(1, steps=100))
     result = sampled.outcome["range"]
     assert (result.verdict, sampled.outgrown) == (verdict, 0)
     assert result.failure is None or "clock.spare" in result.failure.reason
@@ -144,8 +144,8 @@ def test_a_written_capacity_is_told_from_an_inferred_one_of_the_same_size(bound:
 @pytest.mark.parametrize("threads", [1, 3])
 def test_pauses_and_threads_do_not_change_the_result(threads: int) -> None:
     check = texts.check_of(texts.GROWING_LOG)
-    whole = simulate(check, Settings(5000, steps=260, keep_going=True))
-    sampler = Sampler(check, Settings(5000, 0, 260, None, threads, True), Deadline())
+    whole = simulate(check, SimulationOptions(5000, steps=260, keep_going=True))
+    sampler = Sampler(check, SimulationOptions(5000, 0, 260, None, threads, True), Deadline())
     pauses = count()
     while not sampler.is_finished:
         sampler.advance(0)
@@ -160,7 +160,7 @@ def test_pauses_and_threads_do_not_change_the_result(threads: int) -> None:
 def test_no_violation_is_reported_unless_the_reference_engine_confirms_it(
     text: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    check, settings = texts.check_of(text), Settings(20)
+    check, settings = texts.check_of(text), SimulationOptions(20)
     assert simulate(check, settings).outcome.verdict == "violated"
     monkeypatch.setattr(confirm, "replay", Mock(side_effect=OutOfTime))
     assert simulate(check, settings).outcome.verdict == "unfinished"

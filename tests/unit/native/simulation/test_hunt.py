@@ -14,8 +14,8 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
+from modelcheck.checking import hunt, simulate
 from modelcheck.diagnostics import SpecError
-from modelcheck.driver import hunt, simulate
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.native import options
 from modelcheck.native.cluster.exchange import InProcess
@@ -339,7 +339,7 @@ def test_reports_show_a_run_that_needs_larger_bounds_than_the_search(check, tmp_
 @pytest.mark.slow
 def test_a_run_has_its_own_histories(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(options, "Hunting", lambda: AT_ONCE)
-    path = Path(__file__).parents[2] / "histories" / "single_copy.model"
+    path = Path(__file__).parents[2] / "linearizability" / "single_copy.model"
     arguments = str(path), "two_servers", "--states", "2", "--format", "json"
     (entry,) = json.loads(command.run("check", *arguments).out)["files"][0]["checks"]
     (result,) = (each for each in entry["properties"] if "found_in" in each)

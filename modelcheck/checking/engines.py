@@ -1,0 +1,114 @@
+"""Runs a search with the chosen engine, with capacity inference and the verdict cache."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable
+from contextlib import suppress
+
+from attrs import evolve
+
+from modelcheck.analysis.unread_ghosts import unread_ghosts
+from modelcheck.checking.capacities import with_enough_capacity
+from modelcheck.checking.ghosts import without_storing
+from modelcheck.checking.remembered_capacities import Raised, RememberedCapacities
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.model import Check, Model
+from modelcheck.model.stopping import NOTE_GRACE_SECONDS, OutOfTime, stopping_when
+from modelcheck.native.options import SearchOptions
+from modelcheck.results.conclude import broken_off
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.progress import NOTHING, LatestProgress, Progress
+
+
+def search(
+    check: Check,
+    options: SearchOptions,
+    progress: Progress | None = None,
+    annotate: Callable[[Outcome], Outcome] = lambda outcome: outcome,
+) -> Outcome:
+    """Search a check, again with larger inferred bounds where needed. Raises SpecError.
+
+    annotate  adds explanations to the outcome; they are left out if the time limit ends it
+    """
+    on_progress = None if progress is None else LatestProgress(progress)
+    deadline = Deadline(options.limits.seconds).interrupted_by(
+        lambda: on_progress is not None and on_progress(on_progress.last)
+    )
+
+    @functools.cache
+    def engine_deadline() -> Deadline:
+        """The one deadline of all tries. It starts with the first, once the engine is imported."""
+        return Deadline(options.limits.seconds)
+
+    capacities = RememberedCapacities(check, options)
+    searched: list[Model] = []
+
+    def remember(raised: Raised) -> None:
+        capacities.remember(raised)
+        if options.checkpoint is not None:  # no search will read the levels with smaller bounds
+            from modelcheck.native.engine import discard_checkpoints
+
+            for model in searched:
+                discard_checkpoints(options.checkpoint, model)
+        searched.clear()
+
+    def by_engine(sized: Check, options: SearchOptions, on_progress: Progress | None) -> Outcome:
+        if options.engine == "reference":
+            from modelcheck.reference import engine as reference
+
+            return reference.check(
+                sized,
+                options.limits,
+                options.keep_going,
+                on_progress,
+                options.until,
+                engine_deadline(),
+            )
+        from modelcheck.checking.search import native
+
+        return native(sized, options, on_progress, engine_deadline())
+
+    def reduced(
+        sized: Check, options: SearchOptions = options, on_progress: Progress | None = on_progress
+    ) -> Outcome:
+        if options.shared is None:
+            ghosts = unread_ghosts(sized.model)
+        else:  # shared code is found by the identity of the actions
+            ghosts = options.shared.compiled(sized.model, "ghosts", unread_ghosts)
+        return without_storing(ghosts, sized, lambda each: look_up(each, options, on_progress))
+
+    def look_up(sized: Check, options: SearchOptions, on_progress: Progress | None) -> Outcome:
+        searched.append(sized.model)
+        if options.cache is None:
+            return by_engine(sized, options, on_progress)
+        from modelcheck.checking.verdict_cache import cached_search
+
+        key = options.cache_key()
+        return cached_search(
+            options.cache, sized, key, lambda: by_engine(sized, options, on_progress)
+        )
+
+    def probe(sized: Check, depth: int | None) -> Outcome:
+        limits = options.limits if depth is None else evolve(options.limits, depth=depth)
+        # A probe reports errors under other kinds, so the user is not shown what it finds.
+        counts = (
+            None if on_progress is None else lambda so_far: on_progress(evolve(so_far, violated=()))
+        )
+        return reduced(sized, evolve(options, limits=limits, keep_going=True, until=()), counts)
+
+    try:
+        # The engines stop by themselves. This covers what is evaluated before and between them.
+        with stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
+            outcome = with_enough_capacity(check, reduced, probe, capacities.recall, remember)
+    except OutOfTime:
+        return broken_off(
+            check, NOTHING if on_progress is None else on_progress.last, deadline.reason
+        )
+    except KeyboardInterrupt:
+        if on_progress is None or not on_progress(on_progress.last):
+            raise
+        return broken_off(check, on_progress.last)
+    with suppress(OutOfTime), stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
+        outcome = annotate(outcome)
+    return outcome

@@ -1,0 +1,252 @@
+"""Hunts for violations with random runs while a long search is running.
+
+The hunt is a simulation in a thread of its own. It follows the search through the progress reports,
+and sleeps whenever it has used its share of the processor time, even in the middle of compiling.
+It shares nothing with the search, so it cannot change the outcome of a search that finishes.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Sequence
+from contextlib import closing, suppress
+from threading import Event, Thread
+from typing import TYPE_CHECKING
+
+from attrs import evolve
+
+from modelcheck.checking.capacities import KeepsGrowing
+from modelcheck.diagnostics import SpecError
+from modelcheck.linearizability.numbering import tracker_of, with_new_history
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.model import Check
+from modelcheck.model.stopping import OutOfTime
+from modelcheck.native.options import Hunting, SearchOptions
+from modelcheck.results.expectations import check_expectations, matters
+from modelcheck.results.notes import note
+from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.results.progress import NOTHING, Progress, Snapshot
+from modelcheck.results.reasons import Undecided
+
+if TYPE_CHECKING:
+    from modelcheck.checking.simulate import Sampler
+
+_SLICE_SECONDS = 0.1
+"""The time for which runs are made, or the hunt sleeps, before it looks at its budget again."""
+
+_NEAR_FACTOR = 1.5
+"""The end of a search is near if its estimated size is less than this times its size so far."""
+
+_LEAST_STEPS, _STEPS_PER_LEVEL, _MOST_STEPS = 250, 4, 100_000
+_LEAST_FREE_BYTES = 1 << 28
+_MOST_HISTORY_BYTES = 1 << 27
+
+_log = logging.getLogger("modelcheck")
+
+
+class Hunt:
+    """The random runs beside one search: see `beside`.
+
+    progress  the caller's own callback. Its reports list the hunt's violations as `sampled`
+    found     the violations so far, all confirmed by the reference engine
+    """
+
+    def __init__(
+        self, check: Check, options: SearchOptions, hunting: Hunting, progress: Progress | None
+    ) -> None:
+        self.found: tuple[PropertyResult, ...] = ()
+        self._check = check
+        self._options = options
+        self._hunting = hunting
+        self._progress = progress
+        self._so_far = NOTHING
+        self._began = time.process_time()
+        self._deadline = Deadline(options.limits.seconds).interrupted_by(self._wait_for_turn)
+        self._closed = Event()
+        self._thread: Thread | None = None
+        self._spent: Callable[[], float] = time.thread_time
+        self._is_urgent = hunting.runs is not None
+        self._disagreement: Exception | None = None
+
+    # --- in the thread of the search ---
+
+    def beside(self, search: Callable[[Progress], Outcome]) -> Outcome:
+        """Call `search` with a progress callback. If it is stopped, add the runs' violations.
+
+        Raises what `search` raises, and NotConfirmed.
+        """
+        try:
+            with closing(self):
+                outcome = search(self._on_progress)
+        except KeepsGrowing as unbounded:
+            outcome = _with_sampled(unbounded.so_far, self.found)
+            if outcome.verdict != "violated":
+                raise
+            return outcome
+        sampled = _with_sampled(outcome, self.found)
+        return sampled if outcome.stop_reasons else outcome
+
+    def _on_progress(self, so_far: Snapshot) -> bool:
+        """Pass on a report of the search, and start the hunt if it is due; true ends the search."""
+        self._so_far = so_far
+        if self._thread is None and so_far.seconds >= self._hunting.after and self._may_run(0.0):
+            self._thread = Thread(target=self._hunt, name="hunt")
+            with suppress(RuntimeError):  # the system has no thread left
+                self._thread.start()
+            if self._hunting.runs is not None:
+                self._join()
+        if self._progress is not None and self._progress(evolve(so_far, sampled=self.found)):
+            self._deadline.cancel()
+            return True
+        return False
+
+    def close(self) -> None:
+        """End the hunt. A violation that it has just met gets a second for its trace.
+
+        Raises NotConfirmed.
+        """
+        self._deadline.cancel()
+        self._closed.set()
+        self._join()
+        if self._disagreement is not None:
+            raise self._disagreement
+
+    def _join(self) -> None:
+        if self._thread is not None and self._thread.is_alive():
+            self._thread.join()
+
+    # --- the budget ---
+
+    def _may_run(self, spent: float) -> bool:
+        """Return true if the hunt is useful now, and may have used `spent` processor seconds."""
+        if self._is_urgent:
+            return True
+        total = time.process_time() - self._began
+        return is_useful(self._so_far) and self._hunting.allows(spent, total)
+
+    def _wait_for_turn(self, reserve: float = 0.0) -> bool:
+        """Sleep until the budget has `reserve` seconds left, or the hunt must end; return false."""
+        while not (self._may_run(self._spent() + reserve) or self._deadline.has_expired):
+            self._closed.wait(_SLICE_SECONDS)
+        return False
+
+    # --- in the thread of the hunt ---
+
+    def _hunt(self) -> None:
+        from modelcheck.native.budget import OutOfMemory
+        from modelcheck.native.layout import Unsupported
+        from modelcheck.reference.confirm import NotConfirmed
+
+        try:
+            self._simulate()
+        except (OutOfTime, OutOfMemory, MemoryError, SpecError, Unsupported):
+            pass  # the search does not need the hunt
+        except NotConfirmed as disagreement:  # the code of the search may have the same bug
+            self._disagreement = disagreement
+        except Exception as error:  # a long search is worth more than the hunt
+            _log.warning(f"a bug in modelcheck has ended the random runs: {error!r}")
+
+    def _simulate(self) -> None:
+        from modelcheck.checking.simulate import Sampler
+        from modelcheck.native.budget import Budget
+        from modelcheck.native.memory import available_memory
+        from modelcheck.native.simulation.simulate import ENDLESS, SimulationOptions
+
+        if available_memory() < _LEAST_FREE_BYTES:
+            return
+        depth, model = self._options.limits.depth, self._check.model
+        settings = SimulationOptions(
+            runs=self._hunting.runs or ENDLESS,
+            steps=run_length(self._so_far.depth, depth),
+            threads=max(1, int(self._options.threads * min(1, self._hunting.share))),
+            # A search decides no liveness property within a constraint or a depth limit.
+            liveness=model.constraint is None and depth is None,
+        )
+        # The numbers of the search's own histories are part of its checkpoints.
+        check = evolve(self._check, model=with_new_history(model))
+        compiling = Budget()
+        with compiling.applied():
+            self._spent = lambda: time.thread_time() + compiling.subprocess_seconds
+            sampler = Sampler(check, settings, self._deadline)
+            self._spent = lambda: (
+                time.thread_time() + compiling.subprocess_seconds + sampler.processor_seconds
+            )
+            while not (sampler.is_finished or self._deadline.is_over()):
+                if available_memory() < _LEAST_FREE_BYTES or _has_many_histories(sampler):
+                    return
+                self._optimise_if_due(sampler)
+                sampler.advance(_SLICE_SECONDS)
+                self._collect(sampler)
+
+    def _optimise_if_due(self, sampler: Sampler) -> None:
+        """Switch to optimised code once the runs have taken half as long as the optimiser will."""
+        simulation = sampler.simulation
+        cost = simulation.walks.optimiser_seconds
+        if simulation.may_optimise and simulation.processor_seconds > cost / 2:
+            self._wait_for_turn(reserve=cost)  # the optimiser's process cannot sleep
+            if not self._deadline.has_expired:  # otherwise a finished search would wait for it
+                simulation.optimise()
+
+    def _collect(self, sampler: Sampler) -> None:
+        """Add the simulation's new violations to `found`, with shortened and confirmed traces."""
+        verdicts = sampler.verdicts()
+        known = {*self._so_far.seen, *(each.name for each in self.found)}
+        for name in verdicts.violated:
+            if name not in known and matters(self._check, name):
+                # The budget is for searches that hold, and this one does not.
+                was_urgent, self._is_urgent = self._is_urgent, True
+                result = verdicts.of(name)
+                self._is_urgent = was_urgent
+                if result.verdict is Verdict.FAILS:
+                    self.found += (result,)
+
+
+def is_useful(so_far: Snapshot) -> bool:
+    """Return true if a search has not failed yet, and its end does not seem near."""
+    guess = so_far.estimate
+    is_near = guess is not None and not guess.early and guess.factor < _NEAR_FACTOR
+    return not (is_near or so_far.violated or so_far.checking is not None)
+
+
+def run_length(depth: int, limit: int | None) -> int:
+    """Return the length of the random runs beside a search that has reached `depth`.
+
+    limit  the search's limit on the depth, beyond which nothing may be reported
+    """
+    steps = _LEAST_STEPS
+    while steps < min(_STEPS_PER_LEVEL * depth, _MOST_STEPS):
+        steps *= 2  # few different lengths, so that most hunts of a check make the same runs
+    return steps if limit is None else min(steps, limit)
+
+
+def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
+    """Add a hunt's violations to the outcome of a search that ended before it met them."""
+    added = {}
+    for each in found:
+        searched = outcome[each.name]
+        assert searched.verdict is not Verdict.HOLDS, f"a run violates `{each.name}`, which holds"
+        if searched.verdict is Verdict.UNDECIDED and searched.reason is not Undecided.NO_VALUE:
+            added[each.name] = each
+    if not added:
+        return outcome
+    results = tuple(added.get(each.name, each) for each in outcome.results)
+    as_expected, unmet = check_expectations(
+        outcome.check, results, outcome.stats, complete=outcome.complete
+    )
+    notes = (
+        note("maybe-not-shortest", f"a random run found `{name}`; a shorter trace may exist")
+        for name in added
+    )
+    return evolve(
+        outcome,
+        results=results,
+        as_expected=as_expected,
+        unmet_expectations=unmet,
+        warnings=(*outcome.warnings, *notes),
+    )
+
+
+def _has_many_histories(sampler: Sampler) -> bool:
+    history = sampler.simulation.check.model.history
+    return history is not None and tracker_of(history).bytes > _MOST_HISTORY_BYTES

@@ -1,0 +1,139 @@
+"""Finds the nearest reachable state in which an action is enabled.
+
+The search uses a step property that every step of the action violates. The ordinary engine then
+finds a shortest path, and handles budgets, `where` and guards as it always does.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import islice
+
+from attrs import evolve
+
+from modelcheck.checking.search import rejecting_uncompiled
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.arguments import Wanted, fits
+from modelcheck.model.constant import constant
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Action, Check, Event, ExpectProperty, StepProperty
+from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
+from modelcheck.model.types import Type
+from modelcheck.model.values import State, Value
+from modelcheck.native.engine import NotCompiled, Run
+from modelcheck.native.options import SearchOptions
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.conclude import why_open
+from modelcheck.results.progress import Progress
+from modelcheck.results.reasons import Reason
+from modelcheck.results.trace import Step, Trace
+
+_NAME = "taken"
+
+
+@frozen(eq=False)
+class Enabling:
+    """The result of searching for a state in which an action is enabled.
+
+    trace     a shortest run that ends with a step of the action; None if none was found
+    why_open  the reason why the search was incomplete; None if it visited every reachable state
+    levels    the visited states, by depth
+    """
+
+    trace: Trace | None
+    why_open: Reason | None
+    levels: Sequence[Iterator[State]]
+
+    def states(self, most: int) -> tuple[list[State], bool]:
+        """Return the first visited states, up to `most`, and whether these are all."""
+        collected: list[State] = []
+        for level in self.levels:
+            states = list(islice(level, most - len(collected) + 1))
+            if len(collected) + len(states) > most:
+                return collected or states[:most], False
+            collected += states
+        return collected, True
+
+
+def first_taken(
+    check: Check,
+    action: Action,
+    wanted: Wanted,
+    limits: Limits,
+    threads: int = 1,
+    progress: Progress | None = None,
+) -> Enabling:
+    """Search for the shortest run that ends with a step of the action. Raises SpecError."""
+    step_check = _check_for_step(check, action, wanted)
+    options = SearchOptions(limits=limits, threads=threads, symmetry=False)
+    try:
+        with rejecting_uncompiled():
+            run = Run(step_check, options, progress)
+    except NotCompiled as stopped:
+        return Enabling(None, why_open(False, (stopped.limit,)), ())
+    (result,) = run.property_results()
+    depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
+    levels = [map(run.unpack, run.codes(depth)) for depth in depths]
+    # Without time for its trace, a step that was found must not look like one that is never taken.
+    reason = why_open(False, run.trace_cut) if run.trace_cut else run.why_open
+    return Enabling(None if result is None else result.trace, reason, levels)
+
+
+def _check_for_step(check: Check, action: Action, wanted: Wanted) -> Check:
+    """Build a check that fails as soon as the action is taken with the wanted arguments."""
+    names = tuple(f"argument {binder.name}" for binder in action.binders)
+    given = [
+        _is(name, binder.type, value)
+        for name, binder, value in zip(names, action.binders, wanted, strict=True)
+        if value is not None
+    ]
+    other: Term = Not(And(tuple(given))) if given else Truth(False)
+    event = Event(action.name, names)
+    taken = StepProperty(_NAME, (event,), (other,))
+    model = evolve(check.model, properties=(taken,))
+    return evolve(check, model=model, expectations=(ExpectProperty(_NAME, "fails"),))
+
+
+def _is(name: str, type_: Type, value: Value) -> Term:
+    return Equal(Name(name, type=type_), constant(type_, value))
+
+
+# --- from a state on -------------------------------------------------------------------
+
+
+def nearest_from(
+    semantics: Semantics, state: State, action: Action, wanted: Wanted, most: int
+) -> tuple[Trace | None, bool]:
+    """Find a shortest run from `state` that ends with the action, using the reference engine.
+
+    Returns the run or None, and whether the answer is certain. It is uncertain if the breadth-first
+    search gave up after `most` states.
+    """
+    came: dict[State, tuple[State, Step] | None] = {state: None}
+    waiting = [state]
+    for here in waiting:
+        if not semantics.is_within_constraint(here):
+            continue
+        for each in semantics.successors(here):
+            if each.after is None:
+                continue
+            step = Step(each.action, each.arguments, each.process, each.result)
+            if each.action.name == action.name and fits(each.arguments, wanted):
+                states, steps = _path_to(came, here)
+                return Trace((*states, each.after), (*steps, step)), True
+            if each.after not in came:
+                if len(came) >= most:
+                    return None, False
+                came[each.after] = (here, step)
+                waiting.append(each.after)
+    return None, True
+
+
+def _path_to(
+    came: dict[State, tuple[State, Step] | None], end: State
+) -> tuple[list[State], list[Step]]:
+    states, steps = [end], list[Step]()
+    while (before := came[states[-1]]) is not None:
+        states.append(before[0])
+        steps.append(before[1])
+    return states[::-1], steps[::-1]

@@ -1,0 +1,188 @@
+"""Runs the native engine, and completes its findings with the interpreter.
+
+Invariants, step properties, `reachable`, deadlock and runtime errors come from
+the native search, `always possible`, `refines` and liveness from native passes
+over the states that it has found.
+"""
+
+from __future__ import annotations
+
+import gc
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.interpreter.choices import choices
+from modelcheck.interpreter.frame import Frame
+from modelcheck.linearizability.numbering import with_new_history
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refinement
+from modelcheck.model.values import Binding, State
+from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.cluster.exchange import NoCluster
+from modelcheck.native.engine import Answer, NotCompiled, OrderMatters, Run
+from modelcheck.native.graph.properties import GraphChecker, GraphFinding
+from modelcheck.native.layout import Unsupported
+from modelcheck.native.lower.claims import Names
+from modelcheck.native.options import SearchOptions
+from modelcheck.native.search.checkpoint import NoCheckpoint
+from modelcheck.native.symmetry import symmetry_of
+from modelcheck.reference.refinement import map_state, mapped_misfit
+from modelcheck.reference.replay import with_own_histories
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.conclude import broken_off, conclude
+from modelcheck.results.outcome import Outcome, PropertyResult, Stats
+from modelcheck.results.progress import Progress, Snapshot
+from modelcheck.results.reasons import NotAStep, NoTimeForTrace, NotInitial
+
+_MANY_BYTES = 1 << 25
+
+
+@contextmanager
+def rejecting_uncompiled() -> Iterator[None]:
+    """Turn the native engine's exceptions into SpecError (cannot compile) or MemoryError."""
+    try:
+        yield
+    except OutOfMemory as error:  # where no limit of the search applies: in a trace
+        raise MemoryError(str(error)) from None
+    except Unsupported as unsupported:
+        span = unsupported.span
+        diagnostic = Diagnostic(
+            "not-native",
+            f"the native engine does not support {unsupported.what}",
+            None if span is None else Label(span),
+            help=("use `modelcheck check --engine reference`, which is much slower",),
+        )
+        raise SpecError([diagnostic]) from None
+
+
+@rejecting_uncompiled()
+def native(
+    check: Check,
+    options: SearchOptions,
+    progress: Progress | None = None,
+    deadline: Deadline | None = None,
+) -> Outcome:
+    """Search a check with the native engine, and return the outcome. Raises SpecError.
+
+    deadline  replaces `options.limits.seconds`, if the time began to run before this search
+    """
+    deadline = deadline or Deadline(options.limits.seconds)
+    try:
+        return _freed(_search(check, options, progress, deadline))
+    except (OrderMatters, Unsupported):  # perhaps only symmetry reduction is unsupported
+        if not (options.symmetry and symmetry_of(check.model)):
+            raise
+    gc.collect()
+    plain = evolve(options, symmetry=False)
+    return _freed(_search(check, plain, progress, deadline))
+
+
+def _freed(outcome: Outcome) -> Outcome:
+    """Collect garbage after a large search, whose states are held by reference cycles."""
+    if outcome.stats.measured is not None and outcome.stats.measured.bytes > _MANY_BYTES:
+        gc.collect()
+    return outcome
+
+
+def _search(
+    check: Check,
+    options: SearchOptions,
+    progress: Progress | None,
+    deadline: Deadline,
+) -> Outcome:
+    if check.model.history is None or not (options.checkpoint or options.cluster):
+        return _run(check, options, progress, deadline)
+    # Histories get the numbers that other processes have for them.
+    outcome = _run(evolve(check, model=with_new_history(check.model)), options, progress, deadline)
+    return with_own_histories(evolve(outcome, check=check))
+
+
+def _run(
+    check: Check,
+    options: SearchOptions,
+    progress: Progress | None,
+    deadline: Deadline,
+) -> Outcome:
+    try:
+        with closing(Run(check, options, progress, deadline)) as run:
+            return _outcome(run)
+    except NotCompiled as stopped:
+        return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
+    except NoCheckpoint as error:
+        help = ("try again, give `--checkpoint` another directory, or omit the option",)
+        raise SpecError([Diagnostic("no-checkpoint", str(error), help=help)]) from None
+    except NoCluster as error:
+        raise SpecError([Diagnostic("no-cluster", error.reason, help=error.help)]) from None
+
+
+def _outcome(run: Run) -> Outcome:
+    answers = run.property_results()
+    checker = GraphChecker(run, liveness_choices) if None in answers else None
+    results = tuple(_all_results(run, answers, checker))
+    explored = run.explored
+    return conclude(
+        run.check,
+        results,
+        run.stats if checker is None else _with_checking_time(run.stats, checker.seconds),
+        complete=explored.complete,
+        limits=explored.limits or run.trace_cut,
+        outside=explored.counts.outside,
+    )
+
+
+def _with_checking_time(stats: Stats, seconds: float) -> Stats:
+    assert stats.measured is not None
+    return evolve(stats, measured=evolve(stats.measured, checking=seconds))
+
+
+def _all_results(
+    run: Run, answers: Sequence[Answer], checker: GraphChecker | None
+) -> Iterator[PropertyResult]:
+    """Yield the result of every property, then of deadlock, then of each runtime error."""
+    for each, answer in zip(run.model.properties, answers, strict=True):
+        if answer is not None:
+            yield answer
+        else:
+            assert checker is not None
+            late = checker.results[each.name]
+            if isinstance(each, Refinement):
+                yield _with_abstract_states(run, each, late)
+            else:
+                yield late.result
+    yield run.deadlock()
+    for kind in ERROR_KINDS:
+        yield run.error(kind) if checker is None else checker.error(kind)
+
+
+def liveness_choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, Names]]:
+    """Yield each combination of values for the `forall` variables of a liveness obligation."""
+    nowhere = Frame((), {})
+    types = {b.name: b.type for b in each.binders}
+    types |= {name: term.type for b in each.binders for name, term in b.lets}
+    for _ in choices(each.binders, Semantics(model).evaluators.of)(nowhere):
+        names = {name: (type_, nowhere.names[name]) for name, type_ in types.items()}
+        yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
+
+
+def _with_abstract_states(run: Run, each: Refinement, late: GraphFinding) -> PropertyResult:
+    """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
+    result, name = late.result, each.abstract.name
+    if result.trace is None:
+        return result
+    states = result.trace.states
+
+    def map_states() -> tuple[State, ...]:
+        semantics = Semantics(run.model)
+        return tuple(map_state(semantics, each, state) for state in states)
+
+    if (mapped := run.in_time(map_states)) is None:
+        return evolve(result, trace=None, reason=NoTimeForTrace())
+    result = evolve(result, trace=evolve(result.trace, mapped=mapped))
+    if late.last is None:
+        return result
+    if late.last == "state":
+        return evolve(result, reason=mapped_misfit(each.abstract, mapped[-1]) or NotInitial(name))
+    return evolve(result, reason=NotAStep(name))

@@ -1,0 +1,162 @@
+"""Runs a simulation, and starts it again with larger inferred bounds where a run needs them.
+
+Unlike a search, a simulation claims nothing about the runs that it has not made. So a model without
+an end is no error: a run that outgrows the largest bound just ends there.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from functools import partial
+from math import inf
+
+from attrs import evolve
+
+from modelcheck.checking.search import liveness_choices
+from modelcheck.diagnostics import SpecError
+from modelcheck.model.capacities import AMPLE, SIZES, Inferred
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.model import Check
+from modelcheck.model.stopping import OutOfTime, stopping_when
+from modelcheck.native.layout import Unsupported
+from modelcheck.native.simulation.simulate import (
+    LEAST_SECONDS,
+    Progress,
+    Simulation,
+    SimulationOptions,
+    Sizes,
+)
+from modelcheck.native.simulation.verdicts import Verdicts
+from modelcheck.native.simulation.walks import compile_walks, liveness_claims
+from modelcheck.reference.confirm import confirmed
+from modelcheck.results.conclude import broken_off
+from modelcheck.results.expectations import matters
+from modelcheck.results.progress import NOTHING
+from modelcheck.results.sample import SimulationResult
+
+_LEAPS = {"capacity": 2, "range": 4}
+"""By how many of `SIZES` a bound is raised at once. Compiling costs more than a wider state."""
+
+
+def simulate(
+    check: Check, settings: SimulationOptions, deadline: Deadline, progress: Progress | None = None
+) -> SimulationResult:
+    """Check a model on random runs. Raises SpecError, Unsupported, OutOfMemory.
+
+    An interruption ends the simulation, and the result then covers the runs made so far.
+    """
+    try:
+        sampler = Sampler(check, settings, deadline, progress)
+    except OutOfTime:
+        outcome = broken_off(check, NOTHING, deadline.reason)
+        return SimulationResult(outcome, settings.seed, settings.wanted, settings.steps)
+    while not sampler.is_finished:
+        sampler.advance()
+    return sampler.verdicts().result()
+
+
+class Sampler:
+    """A simulation together with the sizes of its model's inferred bounds.
+
+    The constructor compiles the model. It raises SpecError, Unsupported, OutOfMemory, OutOfTime.
+
+    simulation         the simulation with the current sizes
+    processor_seconds  the processor time of the threads that have made runs, with any sizes
+    """
+
+    def __init__(
+        self,
+        check: Check,
+        settings: SimulationOptions,
+        deadline: Deadline,
+        progress: Progress | None = None,
+    ) -> None:
+        self.simulation: Simulation
+        self._check = check
+        self._settings = settings
+        self._deadline = deadline
+        self._progress = progress
+        self.processor_seconds = 0.0
+        inferred = check.model.inferred if check.resized else ()
+        self._largest: frozenset[Inferred] = frozenset()
+        try:
+            self._start({each: AMPLE[each.kind] for each in inferred})
+        except (SpecError, Unsupported):
+            if not inferred:
+                raise
+            self._start({each: SIZES[each.kind][0] for each in inferred})
+
+    @property
+    def is_finished(self) -> bool:
+        """True if `advance` has nothing left to do."""
+        simulation = self.simulation
+        if simulation.interrupted or simulation.out_of_time:
+            return True
+        return simulation.is_finished and not simulation.too_small
+
+    def verdicts(self) -> Verdicts:
+        """Return the verdicts so far. The reference engine confirms each violation among them."""
+        return Verdicts(self.simulation, confirmed)
+
+    def advance(self, seconds: float = inf) -> None:
+        """Make runs for up to `seconds`, or compile the model with larger bounds if that is due."""
+        simulation = self.simulation
+        if not simulation.is_finished:
+            before = simulation.processor_seconds
+            simulation.run(seconds)
+            self.processor_seconds += simulation.processor_seconds - before
+            return
+        try:
+            if self._deadline.is_over():
+                raise OutOfTime
+            self._enlarge(simulation.too_small)
+        except OutOfTime:
+            simulation.out_of_time = True
+        except KeyboardInterrupt:
+            simulation.interrupted = True
+
+    def _enlarge(self, small: Collection[Inferred]) -> None:
+        """Start again with these bounds raised or, if that is not possible, marked as largest."""
+        sizes = self._sizes
+        for leap in (True, False):
+            larger = {each: _raised(each, sizes[each], leap=leap) for each in small}
+            if any(size > sizes[each] for each, size in larger.items()):
+                try:
+                    return self._start(sizes | larger)
+                except (SpecError, Unsupported):  # too wide for the arithmetic, or for a state
+                    continue
+        self._largest |= frozenset(small)
+        old = self.simulation
+        limited = Sizes(sizes, self._largest)
+        self.simulation = Simulation(
+            old.check, old.walks, limited, self._settings, self._deadline, self._progress
+        )
+        return None
+
+    def _start(self, sizes: dict[Inferred, int]) -> None:
+        """Compile the model with these sizes, and begin a new simulation of it."""
+        check = self._check
+        grace = 0.0 if self._settings.seconds is None else LEAST_SECONDS
+        with stopping_when(self._deadline.is_over, grace):
+            model = check.resized(sizes) if sizes and check.resized else check.model
+            check = evolve(check, model=evolve(model, inferred=()))
+            is_wanted = partial(matters, check) if self._settings.liveness else lambda _: False
+            claims = liveness_claims(check.model, liveness_choices, is_wanted)
+            walks = compile_walks(check.model, claims)
+        self._sizes = sizes
+        self._largest |= {each for each, size in sizes.items() if each.after(size) is None}
+        self.simulation = Simulation(
+            check,
+            walks,
+            Sizes(sizes, self._largest),
+            self._settings,
+            self._deadline,
+            self._progress,
+        )
+
+
+def _raised(bound: Inferred, size: int, *, leap: bool) -> int:
+    """Return a larger size for a bound, or the same size if it is the largest."""
+    for _ in range(_LEAPS[bound.kind] if leap else 1):
+        size = bound.after(size) or size
+    return size

@@ -1,0 +1,151 @@
+"""Looks for a smaller instance of a check that a limit has left unfinished.
+
+The candidates form a row, each with one size lower than the next. Bisection finds the largest that
+finishes in a few searches, which matters: each is compiled anew.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from math import inf
+from time import monotonic
+
+from attrs import evolve
+
+from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
+from modelcheck.diagnostics import SpecError
+from modelcheck.model.deadline import Clock, Deadline
+from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.model.model import Check, ExpectCount, ExpectProperty, ExpectScenario
+from modelcheck.results.expectations import is_listed, matters
+from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
+
+_MOST_TRIES = 5
+_LEAST_SECONDS, _SHARE_OF_TIME, _MOST_SECONDS = 10, 0.25, 60
+"""The time for all attempts together: a share of the first search's time, within these bounds."""
+_MOST_STORED = 2_000_000
+"""The limit on stored states for each attempt, when the result must not depend on timing."""
+
+
+def is_too_large(outcome: Outcome) -> bool:
+    """Return true if a check is undecided only because of a state, time or memory limit."""
+    if outcome.verdict != "unfinished" or outcome.as_expected is not None:
+        return False
+    reasons = outcome.stop_reasons
+    if reasons & {StopReason.INTERRUPTED, StopReason.DEPTH}:
+        return False
+    return bool(reasons & {StopReason.STATES, StopReason.SECONDS, StopReason.MEMORY})
+
+
+def largest_that_fits(
+    first: Outcome,
+    limits: Limits,
+    search: Callable[[dict[str, int], Limits], Proposal],
+    clock: Clock = monotonic,
+) -> SmallerInstances:
+    """Find the largest smaller instance of an unfinished check that fits the limits.
+
+    search  called with the sizes that differ and the limits; may raise SpecError
+    """
+    plain = first.check.sizes()
+    row = list(candidates(first.check.sizes(ranges=True)))
+    limits = _allowance(first, limits)
+    instances = SmallerInstances()
+    deadline = Deadline(limits.seconds, clock=clock)
+    while row and instances.tried < _MOST_TRIES:
+        if (left := deadline.remaining()) is not None:
+            if left < LEAST_SECONDS_TO_TRY:
+                break
+            limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
+        middle = len(row) // 2
+        sizes, larger, smaller = row[middle], row[:middle], row[middle + 1 :]
+        instances = evolve(instances, tried=instances.tried + 1)
+        row = larger
+        try:
+            tried = search(sizes, limits)
+        except SpecError:
+            tried = None
+        if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
+            if instances.fits is None and sizes.keys() - plain:  # a type may need its whole range
+                row = list(candidates(plain)) or row
+        elif INTERRUPTION in tried.outcome.limits:
+            break
+        elif tried.outcome.as_expected is None:
+            row = smaller
+        elif tried.outcome.as_expected and not lacks_something(tried.outcome, first):
+            instances = evolve(instances, fits=tried)
+        elif instances.failed is None and _shows_a_flaw(tried.outcome):
+            instances = evolve(instances, failed=tried)
+    return instances
+
+
+def _allowance(first: Outcome, limits: Limits) -> Limits:
+    """The limits of each try, with the seconds for all together.
+
+    Where only `states` limits the work, no clock does: the output is then the same every time.
+    """
+    stats = first.stats
+    by_states = Stop(StopReason.STATES, limits.states) in first.limits
+    if limits.seconds is None and limits.states and by_states:
+        stored = stats.measured.stored if stats.measured else stats.distinct
+        most = stats.distinct * _MOST_STORED // max(1, stored)
+        return evolve(limits, states=min(limits.states, most))
+    seconds = min(max(_LEAST_SECONDS, _SHARE_OF_TIME * stats.seconds), _MOST_SECONDS)
+    return evolve(limits, seconds=min(seconds, inf if limits.seconds is None else limits.seconds))
+
+
+def candidates(given: Mapping[str, int]) -> Iterator[dict[str, int]]:
+    """Yield ever smaller instances, each as the sizes that differ from `given`.
+
+    The largest size is reduced first; among equal sizes, a sort is reduced last. No size goes below
+    two, since a single member interacts with nobody, but a fault budget may go down to one.
+    """
+    sizes = dict(given)
+
+    def spare(name: str) -> int:
+        return sizes[name] - (2 if name[0].isupper() else 1)
+
+    while high := [name for name in sizes if spare(name) > 0]:
+        name = max(high, key=lambda each: (spare(each), each.isupper() or each.islower()))
+        sizes[name] -= max(1, sizes[name] // 6)
+        yield {name: n for name, n in sizes.items() if n != given[name]}
+
+
+def at_any_size(check: Check) -> Check:
+    """Return a copy of a check without its scenarios, state counts and trace lengths."""
+    kept = (
+        evolve(each, steps=None) if isinstance(each, ExpectProperty) else each
+        for each in check.expectations
+        if not isinstance(each, ExpectCount | ExpectScenario)
+    )
+    return evolve(check, expectations=tuple(kept))
+
+
+def _shows_a_flaw(outcome: Outcome) -> bool:
+    """Return true if the outcome has an unexpected violation, other than an unreachable goal."""
+    check = outcome.check
+    unmet = {
+        each.name for each, _ in outcome.unmet_expectations if isinstance(each, ExpectProperty)
+    }
+    return any(
+        result.verdict in VIOLATED
+        and result.kind not in ("reachable", "always possible")
+        and matters(check, result.name)
+        and (result.name in unmet or not is_listed(check, result.name))
+        for result in outcome.results
+    )
+
+
+def lacks_something(small: Outcome, first: Outcome) -> bool:
+    """Return true if an action or property line was exercised in `first` but not in `small`."""
+    if not small.complete:  # it has found the failure that it looked for
+        return False
+    enabled = dict(small.stats.enabled)
+    if any(count and not enabled.get(name) for name, count in first.stats.enabled):
+        return True
+    return any(
+        there.triggered and not here.triggered
+        for result in first.results
+        if result.kind != "scenario"
+        for there, here in zip(result.coverage, small[result.name].coverage, strict=False)
+    )

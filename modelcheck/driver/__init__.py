@@ -1,1 +1,0 @@
-"""Orchestrates the engines: searches, proofs, and analyses that combine several of them."""

@@ -1,0 +1,116 @@
+"""Automatic lemma discovery: proofs `by pdr`, and suggestions after a failed induction."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from itertools import count, islice, takewhile
+
+from attrs import evolve
+
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Argument, Instances, Proof
+from modelcheck.model.stopping import OutOfTime
+from modelcheck.model.terms import Term
+from modelcheck.proving.lemmas.instance import Violated
+from modelcheck.proving.lemmas.search import Search
+from modelcheck.proving.lemmas.text import declaration
+from modelcheck.results.proof import Suggestion
+from modelcheck.solver.certificate import Certificate
+from modelcheck.solver.counterexample import Example
+from modelcheck.solver.engine import InductionResult, prove_by_induction
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.steps import NoAnswer
+
+__all__ = ["prove_by_pdr", "suggest_lemma"]
+
+SUGGESTION_SECONDS = 30.0
+"""The time to find lemmas that complete a proof. The fallback search gets half as much again."""
+
+
+def prove_by_pdr(
+    proof: Proof,
+    argument: Argument,
+    known: tuple[Invariant, ...],
+    instances: Instances,
+    settings: ProofOptions,
+    certificate: Certificate | None,
+    on_progress: Callable[[str], None],
+) -> InductionResult:
+    """Prove an argument `by pdr`: search for a strengthening lemma, then use it in an induction.
+
+    known        invariants that earlier arguments have proved
+    on_progress  called with a short description of the current activity
+    """
+    limited = settings.within(settings.pdr_seconds)
+    try:
+        with limited.stopping():
+            lines = Search(proof, argument, known, instances, limited, on_progress).lemmas()
+    except Violated as violated:
+        reason = "a run of a small instance violates a goal or a lemma"
+        return InductionResult(argument, (), unknown=reason, broken_in=(violated.sizes,))
+    except (NoAnswer, OutOfTime):
+        return InductionResult(
+            argument, (), unknown="no lemmas were found in time; allow more with `--seconds`"
+        )
+    except Unsupported as unsupported:
+        return InductionResult(
+            argument, (), unknown=f"the solver does not support {unsupported.what}"
+        )
+    if lines is None:
+        reason = "no lemmas were found that prove it; `by induction` shows what is missing"
+        return InductionResult(argument, (), unknown=reason)
+    before = takewhile(lambda each: each != argument, proof.arguments)
+    earlier = sum(each.method == "pdr" for each in before)
+    lemma = Invariant(_unused("Found", proof, earlier), tuple(lines), lemma=True)
+    whole = evolve(argument, lemmas=(*argument.lemmas, lemma)) if lines else argument
+    result = prove_by_induction(
+        proof, whole, known, lambda sizes: None, settings, certificate, on_progress
+    )
+    if not (lines and result.proved):
+        return evolve(result, argument=argument)
+    return evolve(result, argument=argument, lemma_text=declaration(lemma, proof), lemma=lemma)
+
+
+def suggest_lemma(
+    proof: Proof,
+    argument: Argument,
+    known: tuple[Invariant, ...],
+    example: Example,
+    instances: Instances,
+    settings: ProofOptions,
+    on_progress: Callable[[str], None],
+) -> Suggestion | None:
+    """Find a lemma that completes a failed induction, or at least excludes its counterexample.
+
+    Either is proved for any size, so no larger instance contradicts it. None if neither is found
+    in time.
+    """
+    name = _unused("Suggested", proof)
+
+    def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
+        return Suggestion(declaration(Invariant(name, tuple(lines)), proof), proves)
+
+    limited = settings.within(SUGGESTION_SECONDS)
+    whole = Search(proof, argument, known, instances, limited, on_progress)
+    with suppress(Violated, NoAnswer, OutOfTime, Unsupported):
+        with suppress(NoAnswer, OutOfTime, Unsupported), limited.stopping():
+            if lines := whole.lemmas():
+                return suggestion(lines, not argument.rankings)  # a rank is checked only later
+        limited = settings.within(SUGGESTION_SECONDS / 2)
+
+        def search(*lemmas: Invariant) -> Search:
+            alone = Argument((), lemmas, "induction")
+            return Search(proof, alone, known, instances, limited, on_progress, whole)
+
+        with limited.stopping():
+            for line in search().against(example):
+                if (more := search(Invariant(name, (line,))).lemmas()) is not None:
+                    return suggestion([line, *more], False)
+    return None
+
+
+def _unused(stem: str, proof: Proof, skipped: int = 0) -> str:
+    names = (f"{stem}{number if number > 1 else ''}" for number in count(1))
+    return next(islice((each for each in names if each not in proof.names), skipped, None))

@@ -1,0 +1,301 @@
+"""Converts a discovered clause to an expression, and prints lemmas as source text."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container, Iterator, Mapping, Sequence
+from itertools import count
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Proof
+from modelcheck.model.terms import (
+    Absent,
+    And,
+    Arithmetic,
+    At,
+    Binder,
+    Call,
+    Collect,
+    Combine,
+    Compare,
+    Equal,
+    Exists,
+    Forall,
+    Function,
+    Get,
+    Implies,
+    In,
+    Interval,
+    IsEmpty,
+    IsForm,
+    IsPresent,
+    Item,
+    Lookup,
+    Majority,
+    Make,
+    Name,
+    Not,
+    Number,
+    Or,
+    Parameter,
+    Present,
+    Read,
+    Size,
+    Subset,
+    Term,
+    Truth,
+    Typed,
+    Universe,
+    Values,
+)
+from modelcheck.model.types import END, Int, Option, Range, Sort, Type, Union
+from modelcheck.model.variables import Variable
+from modelcheck.model.visit import rebuilt, walk
+from modelcheck.proving.lemmas.separate import Clause
+from modelcheck.proving.lemmas.vocabulary import Vocabulary, conjunction, negation
+
+# Precedence levels, loosest first. An expression looser than its context gets parentheses.
+_OPEN, _IMPLIES, _OR, _AND, _NOT, _RELATION, _SUM, _PRODUCT, _ATOM = range(9)
+
+_WIDTH = 96
+
+
+def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Term:
+    """Convert a clause to a universally quantified implication, avoiding the names in `taken`."""
+    used: set[str] = set()
+
+    def named(binders: Sequence[Binder]) -> dict[str, str]:
+        names = {}
+        for each in binders:
+            names[each.name] = next(
+                n for n in _names(each.type) if n not in used and n not in taken
+            )
+            used.add(names[each.name])
+        return names
+
+    binders: list[Binder] = []
+    elements: list[list[str]] = []
+    for kind in clause.shape.kinds:
+        names = named(vocabulary.binders((0, kind)))
+        binders += _renamed(vocabulary.binders((0, kind)), names)
+        elements.append(list(names.values()))
+    premises: dict[Term, None] = {}
+    conclusions: list[tuple[Term, ...]] = []
+    for atom, block, true in clause.literals:
+        inner = [e for e in walk(atom.term, called=False) if isinstance(e, Binder)]
+        parts = _renamed(atom.parts, block.bound(elements) | named(inner))
+        if true:
+            premises.update(dict.fromkeys(parts))
+        else:
+            conclusions.append(parts)
+    if not conclusions:
+        conclusions.append((negation(premises.popitem()[0]),))
+    ends = [conjunction([p for p in each if p not in premises] or each) for each in conclusions]
+    body = ends[0] if len(ends) == 1 else Or(tuple(ends))
+    if premises:
+        body = Implies(conjunction(list(premises)), body)
+    return Forall(tuple(binders), body) if binders else body
+
+
+def _names(type_: Type) -> Iterator[str]:
+    """Yield variable names for a type: `n`, `n2`, ... for a `Node`."""
+    stem = (_type_name(type_) or "i").rpartition(".")[2][0].lower()
+    yield stem
+    yield from (f"{stem}{number}" for number in count(2))
+
+
+def _renamed(part: Any, names: Mapping[str, str]) -> Any:
+    def put(each: Any) -> Any:
+        if isinstance(each, Function | Variable | Type):
+            return each
+        each = rebuilt(each, put)
+        return evolve(each, name=names[each.name]) if isinstance(each, Name | Binder) else each
+
+    return put(part)
+
+
+def _type_name(type_: Type) -> str | None:
+    if isinstance(type_, Int | Range):
+        return None if type_.declared is None else type_.declared.name
+    return type_.name if isinstance(type_, Sort | Union) else None
+
+
+def declaration(lemma: Invariant, proof: Proof) -> str:
+    """Format a lemma whose lines come from `term_of` as source text for the proof's file."""
+    lines = [f"lemma {lemma.name}"]
+    words = _Words(proof)
+    for part in lemma.parts:
+        lines.append("  ")
+        for piece in re.split(r"(?<=:) | (?=implies |and |or )", words.line(part, lemma)):
+            if len(lines[-1]) + len(piece) >= _WIDTH and lines[-1].strip():
+                lines.append(" " * 6)
+            lines[-1] += f" {piece}" if lines[-1].strip() else piece
+    if lacking := ", ".join(f"`{name}`" for name in sorted(words.declared - proof.names)):
+        lines[0] += f"  # needs names from a module or another file: {lacking}"
+    return "\n".join(lines)
+
+
+class _Words:
+    """Prints the expressions of a lemma as source text.
+
+    items     the names that `is some(...)` has bound, for the options that are unwrapped
+    declared  the names of the types and variants that were printed
+    """
+
+    def __init__(self, proof: Proof) -> None:
+        self._names = set(proof.names)
+        self._parameters = proof.fixed
+        self._processes = [each.owner for each in proof.model.variables if each.is_process]
+        self.items: dict[Term, str] = {}
+        self.declared: set[str] = set()
+
+    def line(self, term: Term, lemma: Invariant) -> str:
+        """Format one line of the lemma."""
+        lasts = isinstance(term, And)  # what it binds is known in the lines after it
+        near = walk(lemma.parts if lasts else term, called=False)
+        self._taken = {*self._names, *(each.name for each in near if isinstance(each, Binder))}
+        self._opened = {each.option for each in walk(term, called=False) if isinstance(each, Item)}
+        words = self.at_least(_OPEN, term)
+        self._names.update(self.items.values())
+        self.items = {}
+        return words
+
+    def at_least(self, strength: int, term: Term) -> str:
+        """Format an expression, in parentheses if its precedence is below `strength`."""
+        outer = dict(self.items)
+        words, has = self._worded(term)
+        if not isinstance(term, And | IsPresent):
+            self.items = outer
+        return words if has >= strength else f"({words})"
+
+    def _worded(self, term: Term) -> tuple[str, int]:
+        match term:
+            case Present(item):
+                return self._worded(item)
+            case Arithmetic(operator, left, right) | Combine(operator, left, right):
+                own = _PRODUCT if operator in ("*", "div", "mod") else _SUM
+                return f"{self.at_least(own, left)} {operator} {self.at_least(own + 1, right)}", own
+            case IsForm(Read(variable) as state, form) if variable.is_process:
+                return self._at(state, form, positive=True)
+            case Not(IsForm(Read(variable) as state, form)) if variable.is_process:
+                return self._at(state, form, positive=False)
+            case Equal() | In() | IsForm() | IsPresent() | Compare() | Subset():
+                return self._relation(term, True), _RELATION
+            case Not(Equal() | In() | IsForm() | IsPresent() as relation):
+                return self._relation(relation, False), _RELATION
+            case Not(operand):
+                return f"not {self.at_least(_ATOM, operand)}", _NOT
+            case And(operands):
+                return " and ".join(self.at_least(_NOT, each) for each in operands), _AND
+            case Or(operands):
+                return " or ".join(self.at_least(_AND, each) for each in operands), _OR
+            case Implies(left, right):
+                premise = self.at_least(_OR, left)
+                least = _OPEN if isinstance(right, Exists) else _OR
+                return f"{premise} implies {self.at_least(least, right)}", _IMPLIES
+            case Forall(binders, body) | Exists(binders, body):
+                word = "forall" if isinstance(term, Forall) else "exists"
+                return f"{word} {self._binders(binders)}: {self.at_least(_OPEN, body)}", _OPEN
+            case _:
+                return self._atom(term), _ATOM
+
+    def _at(self, state: Read, form: int, *, positive: bool) -> tuple[str, int]:
+        """Format the test that a process is at a control point, or that it is not."""
+        assert isinstance(state.variable.type, Union)
+        forms = state.variable.type.forms
+        test = forms[form].name
+        if END in forms[form].next_actions and self._processes.count(state.variable.owner) > 1:
+            # `at end` would not say which of the member's processes is meant.
+            actions = (name for each in forms for name in each.next_actions if name != END)
+            test = f"at {{{', '.join(actions)}}}"
+            positive = not positive
+        words = f"{self._atom(state)} {test}"
+        return (words, _RELATION) if positive else (f"not {words}", _NOT)
+
+    def _atom(self, term: Term) -> str:
+        match term:
+            case Truth(value) | Number(value):
+                return str(value).lower()
+            case Absent():
+                return "none"
+            case Parameter(name) | Name(name):
+                return name
+            case Item(option):
+                return self.items[option]
+            case Read(variable, _) if variable.position in self._parameters:
+                return variable.name
+            case Read(variable, index) if variable.is_process:
+                # It occurs only before `at` or before the name of a local.
+                return variable.owner.name if index is None else self.at_least(_ATOM, index)
+            case Read(variable, None):
+                return variable.full_name
+            case Read(variable, index) if index is not None:
+                return f"{self.at_least(_ATOM, index)}.{variable.name}"
+            case Get(subject, field):
+                return f"{self.at_least(_ATOM, subject)}.{field}"
+            case Lookup(whole, key) | At(whole, key):
+                return f"{self.at_least(_ATOM, whole)}[{self.at_least(_OPEN, key)}]"
+            case Make(form, arguments, type=Union(_, forms)):
+                return self._applied(self._declared(forms[form].name), *arguments)
+            case Call(function, arguments):
+                return self._applied(function.name, *arguments)
+            case Size(Universe(of)):
+                return f"size({_type_name(of)})"
+            case IsEmpty(operand) | Size(operand) | Majority(operand):
+                word = {IsEmpty: "empty", Size: "len", Majority: "majority"}[type(term)]
+                return self._applied(word, operand)
+            case Collect(head, binders):
+                return f"{{{self.at_least(_OPEN, head)} | {self._binders(binders)}}}"
+            case _:
+                raise AssertionError(f"no vocabulary has {term}")
+
+    def _declared(self, name: str) -> str:
+        self.declared.add(name)
+        return name
+
+    def _applied(self, name: str, *arguments: Term) -> str:
+        shown = ", ".join(self.at_least(_OPEN, each) for each in arguments)
+        return f"{name}({shown})" if arguments else name
+
+    def _relation(self, term: Term, positive: bool) -> str:
+        match term:
+            case IsPresent(option) if positive and option in self._opened:
+                assert isinstance(option.type, Option)
+                subject = self.at_least(_SUM, option)
+                name = next(n for n in _names(option.type.item) if n not in self._taken)
+                self._taken.add(name)
+                self.items[option] = name
+                return f"{subject} is some({name})"
+            case IsPresent(option):
+                return f"{self.at_least(_SUM, option)} {'!=' if positive else '=='} none"
+            case IsForm(Typed(type=Union(_, forms)) as subject, form):
+                name = self._declared(forms[form].name)
+                test = "is" if positive else "is not"
+                return f"{self.at_least(_SUM, subject)} {test} {name}"
+            case Equal(left, right):
+                operator = "==" if positive else "!="
+            case In(left, right):
+                operator = "in" if positive else "not in"
+            case Subset(left, right):
+                operator = "subset"
+            case _:
+                assert isinstance(term, Compare)
+                (left,), operator, (right,) = term.left, term.operator, term.right
+        return f"{self.at_least(_SUM, left)} {operator} {self.at_least(_SUM, right)}"
+
+    def _binders(self, binders: Sequence[Binder]) -> str:
+        return ", ".join(map(self._binder, binders))
+
+    def _binder(self, binder: Binder) -> str:
+        match binder.domain:
+            case Values(term) if not isinstance(term, Universe):
+                domain = self.at_least(_SUM, term)
+            case Interval(low, high) if _type_name(binder.type) is None:
+                domain = f"{self.at_least(_SUM, low)}..{self.at_least(_SUM, high)}"
+            case _:
+                domain = self._declared(str(_type_name(binder.type)))
+        where = "" if binder.where is None else f" where {self.at_least(_OR, binder.where)}"
+        return f"{binder.name} in {domain}{where}"

@@ -1,0 +1,182 @@
+"""Proves liveness by a ranking function (`by rank`), and explains a failed proof.
+
+Where a condition is not proved, the search says whether the property is false in a small instance.
+If not, the solver gives a state that fails the condition. The reference engine confirms that, and
+looks for a reachable state that fails it too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+
+from attrs import evolve
+
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import Instances, Proof
+from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.proving.proof_search import (
+    as_counterexample,
+    first_finding,
+    search_instance,
+    searchable_liveness,
+)
+from modelcheck.reference.rank import Breach, RankChecker
+from modelcheck.reference.search import explore
+from modelcheck.reference.semantics import Semantics
+from modelcheck.reference.shortest import shortest_path, trace_of
+from modelcheck.reference.targets import Target, Targets
+from modelcheck.results.proof import Counterexample, GoalResult, ProofStatus, Reach
+from modelcheck.results.trace import Step, Trace
+from modelcheck.solver.certificate import Certificate
+from modelcheck.solver.counterexample import scopes
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.instances import searchable
+from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.rank.prover import STUCK, Example, Prover, query_result
+
+_REFERENCE_STATES = 3_000
+"""The reference engine searches this many states faster than the model can be compiled."""
+
+
+def by_rank(
+    proof: Proof,
+    lemmas: GoalResult,
+    known: Sequence[Invariant],
+    instances: Instances,
+    settings: ProofOptions,
+    certificate: Certificate | None,
+    on_progress: Callable[[str], None],
+) -> GoalResult:
+    """Prove the liveness goals of a proof line by ranking functions, given its proved lemmas.
+
+    Raises AssertionError if the reference engine does not confirm the solver's counterexample.
+    """
+    each, assumed = lemmas, tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
+    for ranking in lemmas.argument.rankings:
+        prover = Prover(proof, ranking, assumed, instances, settings, on_progress)
+        try:
+            failed: Condition | str | None = prover.failed_condition()
+        except Unsupported as unsupported:
+            failed = f"the solver does not support {unsupported.what}"
+        for posed, answer in prover.proved():
+            each = evolve(each, queries=(*each.queries, query_result(posed, answer)))
+            if certificate is not None:
+                certificate.add(posed, "unsat")
+        if failed is not None:
+            on_progress(f"{ranking.name}: searching small instances")
+            violated = _violated(proof, ranking, scopes(proof, instances), settings)
+            if violated is None and isinstance(failed, Condition):
+                # The solver's counterexample may need an instance that is not among the small ones.
+                violated = _violated(proof, ranking, _instance_of(prover.example(failed)), settings)
+            if violated is not None:
+                return evolve(each, status=ProofStatus.VIOLATED, counterexample=violated)
+            return _explained(each, prover, failed)
+    return each
+
+
+def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
+    if example is None:
+        return []
+    return [(dict(example.sizes), searchable(example.proof, example.state) or example.proof)]
+
+
+# --- a condition that fails --------------------------------------------------------------
+
+
+def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> GoalResult:
+    if isinstance(failed, str):
+        return evolve(each, status=ProofStatus.UNKNOWN, reason=failed)
+    (posed, answer), example = prover.answers[failed], prover.example(failed)
+    queried = evolve(
+        each, queries=(*each.queries, query_result(posed, answer, refuted=bool(example)))
+    )
+    if example is None:
+        reason = f"the solver could not decide {posed.about}"
+        if answer.status == "sat":
+            reason = f"no finite instance confirms the solver's answer on {posed.about}"
+        return evolve(queried, status=ProofStatus.UNKNOWN, reason=reason)
+    breach, met = _confirmed(prover.proof, example, failed, prover.reliable, prover.settings)
+    if failed == STUCK and breach.helpers:
+        # A fair step does lower the rank: what is wrong is that one cannot rely on it.
+        fair = breach.helpers[0]
+        why = prover.unreliable[fair]
+        doubted = f"the proof cannot rely on `{fair}`: {why}"
+        return _explained(each, prover, doubted if isinstance(why, str) else why)
+    return evolve(queried, status=ProofStatus.NOT_INDUCTIVE, counterexample=met)
+
+
+def _confirmed(
+    proof: Proof, example: Example, condition: Condition, reliable: Reliable, settings: ProofOptions
+) -> tuple[Breach, Counterexample]:
+    """Confirm the solver's example in the reference engine, preferring a reachable one."""
+    instance = searchable(example.proof, example.state) or example.proof
+    model, ranking = evolve(instance.model, properties=()), example.ranking
+    semantics = Semantics(model)
+    checker = RankChecker(semantics, ranking, reliable)
+    state = example.state
+    breach = checker.breach(condition, state)
+    lines = (line for each in example.assumed for line in each.parts)
+    assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
+    assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
+    run = explore(
+        semantics,
+        Limits(states=_REFERENCE_STATES, seconds=settings.deadline.remaining()),
+        lambda _: False,
+    )
+    is_exhaustive = run.complete and not instance.capacities
+    reach = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN
+    path = None
+    initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
+    for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
+        if (initial and depth > 0) or settings.deadline.has_expired:
+            reach = Reach.UNKNOWN
+            break
+        if (nearest := checker.breach(condition, reached)) is not None:
+            targets = Targets(depth, [Target(number)])
+            path = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
+            reach, breach, state = Reach.REACHABLE, nearest, reached
+            break
+    trace = _ended(Trace((state,), ()), breach)
+    return breach, Counterexample(
+        proof.shown(example.sizes),
+        instance.model,
+        trace,
+        ranking.name,
+        ranking.line,
+        False,
+        reach,
+        path and _ended(path, breach),
+        failed_condition=breach.failed_condition,
+    )
+
+
+def _ended(trace: Trace, breach: Breach) -> Trace:
+    step = breach.step
+    if step is None or step.after is None:
+        return trace
+    last = Step(step.action, step.arguments, step.process, step.result)
+    return Trace((*trace.states, step.after), (*trace.steps, last))
+
+
+# --- a property that is false ------------------------------------------------------------
+
+
+def _violated(
+    proof: Proof,
+    ranking: Ranking,
+    among: Iterable[tuple[dict[str, int], Proof]],
+    settings: ProofOptions,
+) -> Counterexample | None:
+    """Search the instances for a liveness violation, up to the first that is too large."""
+    for sizes, instance in among:
+        if settings.deadline.has_expired or not searchable_liveness(instance, ranking.name):
+            break
+        outcome = search_instance(instance, [ranking.name], settings)
+        if outcome is None:
+            break
+        if (result := first_finding(outcome, [ranking.name])) is not None:
+            return as_counterexample(proof.shown(sizes), outcome.check.model, result)
+        if not outcome.complete:
+            break
+    return None

@@ -1,0 +1,190 @@
+"""What the tests of lemma inference share: small files, and their instances."""
+
+from __future__ import annotations
+
+import tempfile
+from functools import cache
+from pathlib import Path
+
+from modelcheck import api
+from modelcheck.model.proof import Proof
+from modelcheck.model.values import State
+from modelcheck.proving.lemmas.instance import Instance
+from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.solver.counterexample import sizable
+from modelcheck.solver.queries import ProofOptions
+
+ROOT = Path(__file__).resolve().parents[4]
+
+TICKETS = """\
+## Tickets are served in turn; a ticket is drawn once.
+protocol Tickets
+
+param MAX: int
+sort Guest
+type Number = 0..MAX
+type Ticket(of: Guest, number: Number)
+type Stage = Away | Holding(number: Number) | Served(number: Number)
+
+state
+  desk
+    drawn: Number = 0
+    serving: Number = 0
+  each Guest
+    stage: Stage = Away
+  channel hall
+    calls: set of Ticket = {}
+
+action draw(g in Guest)
+  when g.stage == Away and desk.drawn < MAX
+  desk.drawn := desk.drawn + 1
+  g.stage    := Holding(desk.drawn + 1)
+
+action call_next(g in Guest)
+  when g.stage is Holding(n) and n == desk.serving + 1
+  desk.serving := n
+  hall.calls   += Ticket(g, n)
+
+action serve(c in hall.calls)
+  when c.of.stage == Holding(c.number)
+  hall.calls -= c
+  c.of.stage := Served(c.number)
+
+invariant OneAtATime
+  forall a in Guest, b in Guest:
+      a.stage is Served(m) and b.stage is Served(n) and m == n implies a == b
+
+proof AnySize
+  for any Guest, MAX
+  OneAtATime by pdr
+"""
+
+# All tickets have the same number, and it is called more than once.
+BROKEN_TICKETS = TICKETS.replace("  desk.drawn := desk.drawn + 1\n", "").replace(
+    "n == desk.serving + 1", "n >= desk.serving"
+)
+
+
+# Every kind of element, operand and atom; `n` and `s` are names that a lemma cannot bind.
+EVERYTHING = """\
+protocol Everything
+
+param MAX, SLACK: int
+param STRICT: bool
+param TRUSTED: set of Node
+sort Node
+type Round = 0..MAX
+type Colour = Red | Green
+type Stamp(round: Round, by: Node)
+type Role = Idle | Asking(round: Round, best: Stamp?) | Leading(round: Round, heard: set of Node)
+
+state
+  s
+    colour: Colour? = none
+    order: seq of Colour up to 2 = []
+    owner: map Colour to Node? = none
+  each Node
+    role: Role = Idle
+    kept: set of Stamp = {}
+    seen: map Node to Round = 0
+  channel network
+    sent: bag of Stamp up to 2 = {}
+
+let n = len(s.order)
+let first_is(c: Colour) = s.order is [x, ..] and x == c
+let knows(a: Node, b: Node) = exists m in a.kept: m.by == b
+
+action ask(a in TRUSTED, r in Round)
+  when a.role == Idle and empty(network.sent) and (STRICT implies r <= a.seen[a] + SLACK)
+  a.role       := Asking(r, none)
+  network.sent += Stamp(r, a)
+
+action hear(a in Node, m in network.sent)
+  when not knows(a, m.by) and m.round <= a.seen[m.by] + 1
+  network.sent -= m
+  a.kept       += m
+  a.seen[m.by] := m.round
+  if a.role is Asking(r, _)
+    a.role := Asking(r, m)
+
+action lead(a in Node, c in Colour)
+  when a.role is Asking(r, _) and majority({b | b in Node where knows(a, b)})
+  when n < 2 and not first_is(c)
+  a.role     := Leading(r, {m.by | m in a.kept})
+  s.order    += c
+  s.colour   := c
+  s.owner[c] := a
+
+invariant Short
+  len(s.order) <= 2
+
+proof AnySize
+  for any Node, MAX, SLACK, STRICT, TRUSTED
+  Short by induction
+"""
+
+PROCESSES = """\
+protocol Processes
+
+sort Node, Key
+
+state
+  store
+    done: set of Key = {}
+  each Node
+    tries: 0..1 = 0
+
+process writer(n in Node)
+  action pick(k in Key, peer in Node)
+    let tries = n.tries
+  either
+    action write
+      store.done += k
+      peer.tries := 1 - tries
+  or
+    action skip
+
+process reader(n in Node)
+  action look(peer in Node)
+    let seen = store.done
+  action report
+    when seen subset store.done and peer != n
+
+process cleaner
+  loop
+    action find(old in store.done)
+    action remove
+      store.done -= old
+
+invariant Few
+  forall n in Node: n.tries <= 1
+
+proof AnySize
+  for any Node, Key
+  Few by induction
+"""
+"""Two processes of one sort that both end, and locals whose names `n.x` cannot denote."""
+
+
+@cache
+def loaded(text: str) -> api.File:
+    """A file with this text."""
+    with tempfile.TemporaryDirectory() as scratch:
+        path = Path(scratch) / "file.model"
+        path.write_text(text, "utf-8")
+        return api.load_file(path)
+
+
+def text_of(path: str) -> str:
+    return (ROOT / f"{path}.model").read_text("utf-8")
+
+
+@cache
+def small(text: str, run: bool = True) -> tuple[Proof, Instance, list[State]]:
+    """A file's last proof, its instance with two of everything, and reachable states."""
+    file = loaded(text)
+    name = file.proofs[-1].name
+    proof = open_proof(file.resolved, name)
+    sizes = {each: 1 if each in proof.truths else 2 for each in sizable(proof)}
+    instance = Instance(sizes, proof_instance(file.resolved, name, sizes))
+    return proof, instance, instance.reachable((), ProofOptions()) if run else []

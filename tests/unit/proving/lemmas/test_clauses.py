@@ -1,0 +1,134 @@
+"""Clauses mean the same in columns, in rows, as terms and as text; and the shortest are found."""
+
+from __future__ import annotations
+
+from itertools import combinations, combinations_with_replacement
+from random import Random
+
+import pytest
+
+from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.model import Invariant
+from modelcheck.model.terms import Name, Term
+from modelcheck.model.values import State
+from modelcheck.model.visit import walk
+from modelcheck.proving.lemmas.columns import Columns
+from modelcheck.proving.lemmas.separate import Clause, Rows, Sample, Separator, Shape
+from modelcheck.proving.lemmas.text import declaration, term_of
+from modelcheck.proving.lemmas.vocabulary import HEAVIEST, Vocabulary
+from tests.differential.solver import corpus
+from tests.differential.solver.agreement import Specimen
+
+from .files import EVERYTHING, PROCESSES, TICKETS, small, text_of
+
+TEXTS = {
+    "everything": EVERYTHING,
+    "processes": PROCESSES,
+    "hbase_region": text_of("protocols/fencing/hbase_region"),
+    "raft_election": text_of("protocols/consensus/raft_election"),
+    "stored_results": text_of("protocols/exactly_once/stored_results"),
+    "ring": text_of("benchmarks/proofs/ring_election"),
+}
+
+
+def some_clauses(vocabulary: Vocabulary, number: int) -> list[Clause]:
+    """Of up to four literals of any weight, with any signs."""
+    random = Random(0)
+    every = [k for size in range(4) for k in combinations_with_replacement(vocabulary.kinds, size)]
+    chosen = random.sample(every, min(len(every), 12))
+    shapes = [Shape(vocabulary, kinds, min(HEAVIEST, 3 - len(kinds))) for kinds in chosen]
+    found = []
+    for shape in random.choices([each for each in shapes if each.atoms], k=number):
+        part = sum({1 << random.randrange(len(shape.atoms)) for _ in range(random.randint(1, 4))})
+        found.append(Clause(shape, part, part & random.getrandbits(len(shape.atoms))))
+    return found
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", TEXTS)
+def test_a_clause_that_is_pasted_into_the_file_says_what_its_rows_say(name: str) -> None:
+    proof, instance, states = small(TEXTS[name])
+    states = Random(0).sample(states, min(len(states), 25))
+    vocabulary = Vocabulary(proof)
+    clauses = some_clauses(vocabulary, 150)
+    lemma = Invariant("Pasted", tuple(term_of(each, vocabulary, proof.names) for each in clauses))
+    again = f"proof Again\n  for any {', '.join(proof.general)}\n  Pasted by induction\n"
+    pasted = small(f"{TEXTS[name]}\n{declaration(lemma, proof)}\n\n{again}", False)[1]
+    read = pasted.proof.model.property("Pasted")
+    assert isinstance(read, Invariant)
+    rows = [Rows(vocabulary, instance, state) for state in states]
+    sample, said = Sample(vocabulary, instance, states), set()
+    for clause, term, line in zip(clauses, lemma.parts, read.parts, strict=True):
+        right = [pasted.evaluators.of(line)(Frame(state, {})) for state in states]
+        assert [
+            instance.evaluators.of(instance.closed(term))(Frame(s, {})) for s in states
+        ] == right
+        assert [not each.excluded_by(clause) for each in rows] == right
+        assert sample.allows(clause) == all(right)
+        said.add(all(right))
+    assert said == {True, False}
+
+
+@pytest.mark.parametrize("name", ["mixed", "subsets"])
+@pytest.mark.parametrize("count", [1, 29, 30, 31, 64, 65])
+def test_columns_have_the_values_that_the_interpreter_gives(name: str, count: int) -> None:
+    specimen = corpus.specimen(name)
+    assert isinstance(specimen, Specimen)
+    states = (list(specimen.states) * count)[:count]
+    evaluators = small(TICKETS)[1].evaluators
+    columns, compared = Columns(states, evaluators), 0
+    for term in walk(specimen.model.actions, called=False):
+        if not isinstance(term, Term) or not is_closed(term):
+            continue
+        for number, state in enumerate(states):
+            try:
+                right = evaluators.of(term)(Frame(state, {}))
+            except Failed:
+                continue
+            assert columns.of(term, {}).get(right, 0) >> number & 1, term
+            compared += 1
+    assert compared > 10 * count
+
+
+def is_closed(term: Term) -> bool:
+    parts = list(walk(term, called=False))
+    bound = {getattr(each, "name", None) for each in parts if not isinstance(each, Name)}
+    return all(each.name in bound for each in parts if isinstance(each, Name))
+
+
+def strangers(states: list[State], number: int) -> list[State]:
+    """Unreachable states, made of the variables of reachable ones."""
+    random = Random(1)
+    made = (tuple(map(random.choice, zip(*states, strict=True))) for _ in range(number))
+    return [each for each in made if each not in states]
+
+
+def test_short_clauses_are_found_exactly_where_there_are_some() -> None:
+    proof, instance, states = small(TICKETS)
+    vocabulary = Vocabulary(proof)
+    separator = Separator(vocabulary, [Sample(vocabulary, instance, states)], lambda: None)
+    reachable = [Rows(vocabulary, instance, each) for each in states]
+    shapes = [Shape(vocabulary, kinds, 0) for kinds in [(), *((k,) for k in vocabulary.kinds)]]
+    costs = set()
+    for state in strangers(states, 60):
+        unwanted = Rows(vocabulary, instance, state)
+        every = (
+            Clause(shape, part, row & part)
+            for shape in shapes
+            for row in unwanted.all(shape)
+            for length in range(1, 4 - len(shape.kinds))
+            for part in (
+                sum(1 << i for i in c) for c in combinations(range(len(shape.atoms)), length)
+            )
+        )
+        right = [e.cost for e in every if not any(each.excluded_by(e) for each in reachable)]
+        found = next(
+            (c for cost in (1, 2, 3) if (c := list(separator.clauses(unwanted, cost, 0)))), []
+        )
+        for clause in found:
+            assert unwanted.excluded_by(clause)
+            assert not any(each.excluded_by(clause) for each in reachable)
+        if right:
+            assert {each.cost for each in found} == {min(right)}
+            costs.add(min(right))
+    assert costs == {1, 2, 3}

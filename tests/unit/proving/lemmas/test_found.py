@@ -1,0 +1,165 @@
+"""Lemmas that are found prove the goals when they are pasted, and nothing false is proved."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+import pytest
+
+from benchmarks import lemmas as shipped
+from benchmarks.proofs import without_lemmas
+from modelcheck.results.proof import GoalResult, ProofStatus, Suggestion
+from modelcheck.solver.queries import ProofOptions
+
+from .files import BROKEN_TICKETS, TICKETS, loaded, text_of
+
+PATIENT = ProofOptions().within(1e6)
+"""A slow machine finds them too."""
+
+
+@cache
+def line(text: str, settings: ProofOptions = PATIENT) -> GoalResult:
+    (proved,) = loaded(text).prove(settings=settings)
+    return proved.goal_results[-1]
+
+
+def is_found(text: str) -> None:
+    found = line(text)
+    assert found.status is ProofStatus.PROVED, found
+    assert found.lemma_text is not None
+    pasted = text.replace("by pdr", "by induction using Found") + f"\n{found.lemma_text}\n"
+    assert line(pasted).status is ProofStatus.PROVED
+
+
+def test_what_is_found_proves_it_and_is_always_the_same() -> None:
+    is_found(TICKETS)
+    assert line(TICKETS).lemma_text == line(TICKETS + "\n").lemma_text
+
+
+@pytest.mark.slow
+def test_no_line_that_is_found_is_spare() -> None:
+    lines = re.split(r"\n  (?! )", line(TICKETS).lemma_text or "")
+    text = TICKETS.replace("by pdr", "by induction using Found")
+    assert len(lines) > 2
+    for spare in lines[1:]:
+        rest = "\n  ".join(each for each in lines if each != spare)
+        assert (
+            line(f"{text}\n{rest}\n", ProofOptions(suggest=False)).status
+            is ProofStatus.NOT_INDUCTIVE
+        )
+
+
+def test_what_is_inductive_gets_no_lemma() -> None:
+    found = line(
+        TICKETS.replace("OneAtATime by", "Drawn by") + "invariant Drawn\n  desk.drawn >= 0\n"
+    )
+    assert (found.status, found.lemma_text) == (ProofStatus.PROVED, None)
+
+
+def test_a_broken_protocol_is_violated() -> None:
+    assert line(BROKEN_TICKETS).status is ProofStatus.VIOLATED
+
+
+def test_at_the_deadline_nothing_is_proved() -> None:
+    assert line(TICKETS, ProofOptions().within(0)).status is ProofStatus.UNKNOWN
+
+
+# It takes seven steps to ring the alarm, so every sampled instance is safe.
+ALARM = """
+protocol Alarm
+param MAX: int
+state
+  clock
+    time: 0..MAX = 0
+    alarm: bool = false
+    late: bool = false
+action tick
+  when clock.time < MAX
+  clock.time += 1
+  clock.late := clock.time >= 6
+action ring
+  when clock.late
+  clock.alarm := true
+invariant Quiet
+  not clock.alarm
+proof AnyTime
+  for any MAX
+  Quiet by pdr
+"""
+
+
+def test_what_holds_in_small_instances_only_is_not_proved() -> None:
+    found = line(ALARM)
+    assert found.status is not ProofStatus.PROVED and found.lemma_text is None
+
+
+@pytest.mark.parametrize("steps", [4, 6])
+def test_what_is_false_in_a_larger_instance_is_not_suggested(steps: int) -> None:
+    found = line(ALARM.replace("by pdr", "by induction").replace(">= 6", f">= {steps}"))
+    assert found.counterexample is not None and found.counterexample.suggestion is None
+
+
+def test_a_true_lemma_is_suggested_though_it_is_not_enough() -> None:
+    text = ALARM.replace("clock.time >= 6", "false").replace("clock.time += 1", "clock.time += 3")
+    text = text.replace("Quiet by pdr", "Quiet, Thirds by induction").replace("< MAX", "+ 3 <= MAX")
+    ring = text[text.index("action ring") : text.index("invariant Quiet")]
+    text = text.replace(ring, "").replace("action tick", f"{ring}action tick")
+    found = line(f"{text}invariant Thirds\n  clock.time != 20\n").counterexample
+    assert found is not None
+    assert found.suggestion == Suggestion("lemma Suggested\n  not clock.late", proves=False)
+
+
+UPDR = [
+    "lock_server",
+    "sharded_store",
+    "ring_election",
+    "ring_election_one_sort",
+    "toy_consensus_forall",
+    "toy_leader_consensus_forall",
+]
+"""Those that mypyvy's `updr` proves."""
+
+BEYOND = [
+    "firewall",
+    "toy_consensus_epr",
+    "consensus_epr",
+    "client_server",
+    "sharded_store_no_lost_keys",
+    "ticket_lock",
+]
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        pytest.param(each, marks=[pytest.mark.full] * (each not in ("lock_server", "firewall")))
+        for each in (*UPDR, *BEYOND)
+    ],
+)
+def test_protocols_of_the_literature_need_no_lemmas(name: str) -> None:
+    is_found(without_lemmas(text_of(f"benchmarks/proofs/{name}")))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "path",
+    [
+        "commit/two_phase",
+        "exactly_once/seq_dedup",
+        pytest.param("fencing/fenced_leader", marks=pytest.mark.full),
+        pytest.param("fencing/tas_epoch", marks=pytest.mark.full),
+    ],
+)
+def test_shipped_proofs_need_no_lemmas(path: str) -> None:
+    for _, text in shipped.proofs(path):
+        bare = shipped.without(text, shipped.lemmas(text), "pdr")
+        assert shipped.proved(bare, PATIENT).status is ProofStatus.PROVED
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("lemma", ["YesBinds", "CommitTakesEverybody"])
+def test_one_suggestion_makes_up_for_a_lemma(lemma: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.proving.lemmas.SUGGESTION_SECONDS", 1e6)
+    ((_, text),) = shipped.proofs("commit/two_phase")
+    assert shipped.suggestions(shipped.without(text, [lemma]), PATIENT) == 1

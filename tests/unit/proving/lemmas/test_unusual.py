@@ -1,0 +1,211 @@
+"""Lemma inference on small files with unusual features."""
+
+from __future__ import annotations
+
+import pytest
+
+from modelcheck.model.capacities import AMPLE
+from modelcheck.model.model import Invariant
+from modelcheck.model.terms import Majority, Truth
+from modelcheck.proving.lemmas.search import with_lemmas
+from modelcheck.proving.lemmas.separate import Clause, Rows, Sample, Separator, Shape
+from modelcheck.proving.lemmas.text import declaration, term_of
+from modelcheck.proving.lemmas.vocabulary import Vocabulary
+from modelcheck.results.proof import ProofStatus
+from modelcheck.solver.instances import with_capacities
+from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.steps import NoAnswer, Steps
+
+from .files import TICKETS, loaded, small
+from .test_clauses import some_clauses
+from .test_found import PATIENT, is_found, line
+
+pytestmark = pytest.mark.always_in("ci")
+
+
+def alarm(when: str, state: str = "", more: str = "", general: str = "") -> str:
+    """A file whose goal holds because a condition never does."""
+    return f"""\
+protocol Alarm
+state
+  s
+    rung: bool = false
+    armed: bool = false
+    ticked: bool = false
+{state}
+action tick
+  s.ticked := true
+action ring
+  when {when}
+  s.rung := true
+invariant Quiet
+  not s.rung
+{more}
+proof Always
+{f"  for any {general}" if general else ""}
+  Quiet by pdr
+"""
+
+
+@pytest.mark.parametrize("keys", ["1..size(Node)", "0..(N + 1) * 2", "0..N - (N - 1) * 0"])
+def test_a_computed_bound_is_written_as_the_file_has_it(keys: str) -> None:
+    text = alarm(
+        f"exists k in {keys}: s.on[k]",
+        f"    on: map {keys} to bool = false",
+        "sort Node\nparam N: int",
+        "Node, N",
+    )
+    is_found(text)
+    assert f" in {keys}: " in (line(text).lemma_text or "")
+
+
+def test_the_name_is_none_that_the_file_has() -> None:
+    more = "lemma Found\n  s.ticked or not s.ticked\nreachable Suggested\n  s.ticked"
+    text = alarm("s.armed", more=more)
+    assert line(text).lemma_text == "lemma Found2\n  not s.armed"
+    met = line(text.replace("by pdr", "by induction")).counterexample
+    assert met is not None and met.suggestion is not None
+    assert met.suggestion.text == "lemma Suggested2\n  not s.armed"
+
+
+def test_each_line_has_a_name_of_its_own() -> None:
+    more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
+    text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
+    (proved,) = loaded(f"{text}  Asleep by pdr\n").prove(settings=PATIENT)
+    assert [each.lemma_text for each in proved.goal_results] == [
+        "lemma Found\n  not s.armed",
+        "lemma Found2\n  not s.late",
+    ]
+
+
+OPTIONS = """\
+    best: Pair? = none
+    other: Pair? = none
+    pairs: set of Pair = {}
+"""
+
+SETS = """\
+    seats: set of Seat = {}
+    numbers: set of 0..1 = {}
+"""
+
+GROUPS = """\
+    chosen: 0..1 = 0
+  each Disk
+    up: bool = false
+  each Slot
+    up: bool = false
+"""
+
+
+@pytest.mark.parametrize(
+    ("state", "more"),
+    [
+        (OPTIONS, "type Pair(left: 0..1, right: 0..1)"),
+        (GROUPS, "type Disk = 0..1\ntype Slot = 0..1"),
+        (SETS, "type Seat = 0..1\naction sit\n  s.ticked := majority(s.seats)"),
+    ],
+    ids=["names that `is` binds", "two groups with one variable", "no majority of plain numbers"],
+)
+def test_any_clauses_can_be_pasted(state: str, more: str) -> None:
+    text = alarm("s.armed", state, more)
+    proof = small(text, False)[0]
+    vocabulary = Vocabulary(proof)
+    lines = (term_of(each, vocabulary, proof.names) for each in some_clauses(vocabulary, 200))
+    loaded(f"{text}\n{declaration(Invariant('Pasted', tuple(lines)), proof)}\n")
+
+
+def test_an_instance_keeps_the_candidates_when_its_inferred_bounds_grow() -> None:
+    instance = small(alarm("s.armed", "    rings: int = 0\n"), False)[1]
+    candidate = Invariant("#0", (Truth(True),))
+    proof = with_lemmas(instance.proof, instance.sizes, (candidate,))
+    assert proof is not None
+    larger = with_capacities(proof, AMPLE)
+    assert larger.capacities != proof.capacities
+    assert larger.model.property("#0") == candidate
+
+
+def test_a_named_range_has_a_majority() -> None:
+    vocabulary = Vocabulary(small(alarm("majority(s.seats)", SETS, "type Seat = 0..1"), False)[0])
+    assert sum(isinstance(each.term, Majority) for each in vocabulary.atoms((), 0)) == 1
+
+
+def test_a_lemma_says_which_of_its_names_the_file_lacks() -> None:
+    part = """\
+template Lamp(Owner: type)
+  type Light = Off | On | Broken
+  state
+    lamp
+      light: Light = Off
+      smokes: bool = false
+  action turn(o in Owner)
+    lamp.light  := On
+    lamp.smokes := lamp.light == Broken
+use Lamp(Owner = bool) as desk
+"""
+    found = line(alarm("desk.smokes", more=part)).lemma_text or ""
+    assert "desk.light != Broken" in found
+    assert found.startswith("lemma Found  # needs names from a module or another file: `Broken`\n")
+
+
+def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
+    text = alarm("s.armed", more="liveness Armed\n  eventually s.armed")
+    text = text.replace("invariant", "lemma")
+    met = line(text.replace("Quiet by pdr", "Armed by rank s.ticked using Quiet")).counterexample
+    assert met is not None and met.suggestion is not None
+    assert not met.suggestion.proves
+
+
+def test_no_reachable_state_need_be_known(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.proving.lemmas.instance.Instance.reachable", lambda *_: [])
+    assert line(alarm("s.armed and s.ticked")).status is ProofStatus.PROVED
+
+
+def test_a_clause_about_what_no_state_has_still_has_a_literal() -> None:
+    more = "type Note(loud: bool, late: bool)"
+    proof, instance, states = small(alarm("s.armed", "    notes: set of Note = {}", more))
+    vocabulary = Vocabulary(proof)
+    separator = Separator(vocabulary, [Sample(vocabulary, instance, states)], lambda: None)
+    unwanted = Rows(vocabulary, instance, (*states[0][:-1], ((0, False, False),)))
+    clauses = list(separator.clauses(unwanted, 2, 0))
+    assert clauses and all(each.literals for each in clauses)
+
+
+def test_a_huge_range_is_not_gone_through() -> None:
+    more = "let small(number: 0..1000000000) = number < 5"
+    proof = small(alarm("s.armed and small(1)", more=more), False)[0]
+    assert not Vocabulary(proof).kinds
+
+
+def test_all_long_work_ends_at_the_deadline() -> None:
+    proof, instance, states = small(TICKETS)
+    vocabulary = Vocabulary(proof)
+    shape = Shape(vocabulary, (0, 0), 0)
+
+    def late() -> None:
+        raise TimeoutError
+
+    vocabulary.check_time = late
+    for work in (
+        lambda: Shape(vocabulary, (1, 1), 0),
+        lambda: Rows(vocabulary, instance, states[0]).all(shape),
+        lambda: Sample(vocabulary, instance, states).allows(Clause(shape, 0, 0)),
+    ):
+        with pytest.raises(TimeoutError):
+            work()
+    assert instance.reachable((), ProofOptions().within(0)) == []
+    with pytest.raises(NoAnswer):
+        Steps(instance.proof, (), (), ProofOptions().within(0))
+
+
+def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
+    more = "type Key = " + " | ".join(f"K{number}" for number in range(12))
+    more += "\nlet same(a: Key, b: Key, c: Key) = a == b and b == c"
+    proof = small(alarm("same(s.key, K1, K1)", "    key: Key = K0", more), False)[0]
+    assert len(Vocabulary(proof).operands(())) < 100
+
+
+@pytest.mark.slow
+def test_the_instance_in_which_a_run_breaks_the_goal_is_searched() -> None:
+    text = alarm("A >= 4 and B >= 3", more="param A, B: int", general="A, B")
+    assert line(text).status is ProofStatus.VIOLATED
