@@ -12,10 +12,9 @@ from math import inf
 import pytest
 
 from modelcheck.native.options import Hunting
-from tests import plugin
 from tests.uncached import uncached
 
-pytest_plugins = ["pytester"]
+pytest_plugins = ["pytester", "tests.seeds", "tests.selection"]
 
 # Expected output is as wide as where there is no terminal, whatever the tests are run in.
 os.environ["COLUMNS"] = "100"
@@ -27,10 +26,8 @@ os.environ["MODELCHECK_BACKGROUND_COMPILE"] = "off"
 gc.set_threshold(50_000, 20, 100)
 
 
-@pytest.hookimpl(tryfirst=True)  # before the plugin of Hypothesis reads its seed
 def pytest_configure(config: pytest.Config) -> None:
     """A run begins with an empty cache of its own, which its workers share."""
-    plugin.install(config)
     if not hasattr(config, "workerinput"):
         folder = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
         os.environ["XDG_CACHE_HOME"] = folder.name
@@ -38,24 +35,9 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    plugin.add_options(parser)
     parser.addoption(
         "--accept", action="store_true", help="write what came out into the golden files"
     )
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_cmdline_main(config: pytest.Config) -> None:
-    """The whole suite runs on all processors. Workers keep groups together, and keep the order."""
-    option = config.option
-    if hasattr(config, "workerinput") or not config.pluginmanager.hasplugin("xdist"):
-        return
-    alone = option.collectonly or option.usepdb
-    if plugin.is_whole_suite(config) and not alone and option.numprocesses is None:
-        option.numprocesses = "logical"
-    if option.numprocesses and option.dist == "no":
-        option.dist = "loadgroup"
-    option.loadscopereorder = False
 
 
 @pytest.fixture(autouse=True, scope="session")

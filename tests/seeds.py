@@ -1,11 +1,32 @@
-"""New seeds for random tests in the full run, for as long as a test's time budget lasts."""
+"""A pytest plugin that gives random tests new seeds in each run, and says how to repeat a failure.
+
+It also defines two profiles of Hypothesis: `fixed`, the default, draws the same examples in each
+run, and `nightly` draws more examples from a new seed.
+"""
 
 from __future__ import annotations
 
+import random
 import time
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 
+import pytest
 from attrs import define
+from hypothesis import HealthCheck, settings
+
+settings.register_profile(
+    "fixed",
+    deadline=None,  # The checker's speed varies too much with the model.
+    derandomize=True,
+    max_examples=50,
+    database=None,
+    print_blob=True,
+    suppress_health_check=[HealthCheck.too_slow],
+)
+settings.register_profile(
+    "nightly", settings.get_profile("fixed"), derandomize=False, max_examples=200
+)
+settings.load_profile("fixed")
 
 
 @define
@@ -28,3 +49,39 @@ class NewSeeds:
         while time.monotonic() < end:
             self.current += 1
             yield self.current
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    group = parser.getgroup("seeds", "random tests with new seeds")
+    group.addoption("--seed", type=int, help="the first seed of each random test (default: new)")
+    group.addoption(
+        "--random-seconds",
+        type=float,
+        default=15.0,
+        help="how long each random test draws new cases (default: 15)",
+    )
+
+
+@pytest.fixture
+def new_seeds(request: pytest.FixtureRequest) -> NewSeeds:
+    """Seeds that differ in each run."""
+    # Otherwise CI could fail on a change that has nothing to do with the failure.
+    assert request.node.get_closest_marker("nightly"), "a test with new seeds must be `nightly`"
+    first = request.config.getoption("--seed")
+    if first is None:
+        first = random.SystemRandom().randrange(10**4, 10**9)
+    return NewSeeds(first, request.config.getoption("--random-seconds"))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(
+    item: pytest.Item,
+) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    report = yield
+    fixtures = getattr(item, "funcargs", None) or {}
+    if report.failed and "new_seeds" in fixtures:
+        # With workers, pytest-xdist appends the name of the test's group to its id.
+        test = item.nodeid.partition("@")[0]
+        command = f"pytest '{test}' --seed {fixtures['new_seeds'].current} --random-seconds 0"
+        report.sections.append(("to repeat the failing case", command))
+    return report

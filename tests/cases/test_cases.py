@@ -22,7 +22,6 @@ STATES = 5
 """Of which single steps are compared."""
 
 
-@pytest.mark.always_in("quick")
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_case(path: Path) -> None:
     file = api.load_file(path)

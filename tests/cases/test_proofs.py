@@ -23,6 +23,7 @@ VIOLATED_IN = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", VIOLATED_IN)
 def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
     (result,) = api.load_file(Path(__file__).with_name(f"{name}.model")).prove()

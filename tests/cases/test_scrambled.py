@@ -30,10 +30,11 @@ def compare_with_scrambled(files: list[Path], cache: Path) -> None:
         assert scrambled["files"][path.stem] == verdicts(path), path.name
 
 
+@pytest.mark.slow
 def test_inferred_bounds_grow_whatever_the_messages_say(tmp_path: Path) -> None:
     compare_with_scrambled(sorted(HERE.glob("inferred_*.model")), tmp_path)
 
 
-@pytest.mark.always_in("full")
+@pytest.mark.slow
 def test_all_cases_keep_their_verdicts_whatever_the_messages_say(tmp_path: Path) -> None:
     compare_with_scrambled(sorted(HERE.glob("*.model")), tmp_path)

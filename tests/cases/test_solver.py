@@ -21,6 +21,7 @@ def violations(outcome: Outcome) -> dict[str, int | None]:
     return {each.name: each.steps for each in safety if each.verdict in VIOLATED}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     file = api.load_file(path)

@@ -114,12 +114,12 @@ def is_decided(seed: int) -> bool | None:
     return is_refuted(wrong)
 
 
-@pytest.mark.slow
 def test_what_happens_is_never_refuted_and_what_does_not_mostly_is() -> None:
     decided = [is_decided(seed) for seed in range(30)]
     assert decided.count(True) > 2 * decided.count(False)
 
 
+@pytest.mark.nightly
 def test_what_happens_in_new_drawn_terms_is_never_refuted(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         is_decided(seed)  # It asserts that nothing true is refuted.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from .nested import agree
@@ -11,12 +12,13 @@ from .nested import agree
 BATCH = 5
 
 
-@pytest.mark.parametrize("first", range(0, 60, BATCH))
+@pytest.mark.parametrize("first", nightly_after(4, range(0, 60, BATCH)))
 def test_models_of_nested_values_agree(first):
     for seed in range(first, first + BATCH):
         agree(seed)
 
 
+@pytest.mark.nightly
 def test_new_models_of_nested_values_agree(new_seeds: NewSeeds):
     for seed in new_seeds:
         agree(seed)

@@ -47,12 +47,11 @@ def compare(seed: int) -> Counter[str]:
     return seen
 
 
-@pytest.mark.slow
 def test_runs_of_generated_protocols_find_only_real_violations() -> None:
     assert len(sum(map(compare, range(6)), Counter[str]())) > 1
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_same_on_many_more_protocols() -> None:
     seen = sum(map(compare, range(6, 200)), Counter[str]())
     assert {"liveness", "invariant", "deadlock", "range"} <= seen.keys(), seen
@@ -77,6 +76,6 @@ def compare_hunt(seed: int) -> int:
     return len(hunted)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_runs_beside_a_search_add_only_what_it_would_find() -> None:
     assert sum(map(compare_hunt, range(80))) > 10

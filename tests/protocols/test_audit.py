@@ -1,8 +1,8 @@
 """The shipped protocols pass `modelcheck audit`.
 
 So each line is needed by some property, and each property can fail, unless a comment in the file
-gives a reason. An audit takes from a second to minutes, so the lower tiers run it only on two
-small protocols and on those that have changed. The full tier takes the others in rotation.
+gives a reason. An audit takes from a second to minutes, so CI runs it only on two small protocols,
+and the nightly run on all.
 """
 
 from __future__ import annotations
@@ -40,13 +40,10 @@ With `larger=0`, the audit tries no instances beyond the checks of the file.
 def case(path: Path):
     name = corpus.short_name(path)
     # An audit tests the protocol and not the tool, so no protocol stands in for the others.
-    marks = [] if name in SAMPLE else [pytest.mark.protocol(path, only_if_changed=True)]
-    if name in LARGE:
-        marks.append(pytest.mark.full)
+    marks = [] if name in SAMPLE else [pytest.mark.nightly]
     return pytest.param(path, id=path.stem, marks=marks)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "path", [case(e) for e in corpus.ALL if corpus.short_name(e) not in NOTHING_TO_AUDIT]
 )

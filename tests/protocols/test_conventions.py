@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.lint import lint
 
 from .mechanisms import PROTOCOLS, Claim, claims, expected, load
 from .test_protocols import FILES, failures
-
-pytestmark = [pytest.mark.slow, pytest.mark.always_in("ci")]
 
 
 def test_the_shipped_protocols_follow_the_conventions() -> None:

@@ -26,16 +26,18 @@ RECORDS = sorted(KEPT.rglob("*.json"))
 RECORDED = corpus.sweep_names(sorted({p.parent.relative_to(KEPT).as_posix() for p in RECORDS}))
 
 
-@pytest.mark.always_in("full")
-def test_every_failing_check_and_every_witness_is_recorded_and_nothing_else() -> None:
-    checks = [(file, check) for file in FILES for check in load(file)]
-    failing = {(f, c) for f in FILES for c, name in failures(f) if outcome(f, c)[name].trace}
-    shown = {(f, check) for f, check in checks if worth_keeping(load(f), outcome(f, check))}
+def test_every_record_belongs_to_a_shipped_protocol() -> None:
+    assert {path.parent for path in RECORDS} <= {KEPT / file for file in FILES}
+
+
+@pytest.mark.parametrize("file", corpus.sweep_names(FILES))
+def test_every_failing_check_and_every_witness_is_recorded_and_nothing_else(file: str) -> None:
+    failing = {check for check, name in failures(file) if outcome(file, check)[name].trace}
+    shown = {check for check in load(file) if worth_keeping(load(file), outcome(file, check))}
     assert failing <= shown
-    assert set(RECORDS) == {KEPT / file / f"{check}.json" for file, check in shown}
+    assert {path.stem for path in (KEPT / file).glob("*.json")} == shown
 
 
-@pytest.mark.always_in("full")
 @pytest.mark.parametrize("file", RECORDED)
 def test_a_recorded_run_can_be_taken_and_shows_what_it_was_recorded_for(file: str) -> None:
     for path in sorted((KEPT / file).glob("*.json")):
@@ -49,8 +51,6 @@ def test_the_index_lists_what_is_there() -> None:
     assert (KEPT / INDEX).read_text("utf-8") == index(known)
 
 
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("file", RECORDED)
 def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)  # pages name the file as it is called from here
@@ -66,7 +66,6 @@ def test_records_are_what_would_be_recorded_now(file: str, monkeypatch: pytest.M
             assert path.with_name(name).read_text("utf-8") == text, again
 
 
-@pytest.mark.always_in("full")
 @pytest.mark.parametrize("file", RECORDED)
 def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(file: str) -> None:
     for path in sorted((KEPT / file).glob("*.json")):

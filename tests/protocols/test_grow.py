@@ -8,7 +8,6 @@ from click.testing import CliRunner
 from modelcheck.cli import program
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "check", "found"),
     [

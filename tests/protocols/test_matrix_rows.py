@@ -10,6 +10,8 @@ from collections.abc import Sequence
 
 import pytest
 
+from tests.markers import nightly_if
+
 from .matrix_rows import (
     FLINK,
     FLINK_TWO_PHASE,
@@ -21,8 +23,6 @@ from .matrix_rows import (
 )
 from .mechanisms import load
 from .weak_refinement import Comparison, Observed, compare
-
-pytestmark = pytest.mark.slow
 
 MATRIX = "streams/exactly_once_matrix"
 
@@ -74,7 +74,11 @@ def compared(pair: Pair, settings: Sequence[tuple[str, str]] = ()) -> Comparison
     return compare(Observed(detailed.model), Observed(abstract.model))
 
 
-@pytest.mark.parametrize("pair", REFINING, ids=pair_id)
+@pytest.mark.parametrize(
+    "pair",
+    nightly_if(lambda pair: pair_id(pair).startswith(("millwheel", "kafka_streams")), REFINING),
+    ids=pair_id,
+)
 def test_the_detailed_model_refines_its_row(pair: Pair) -> None:
     assert compared(pair) == Comparison(unmatched=None, finishes=True)
 

@@ -22,7 +22,6 @@ def test_claims_of_a_file_stand_together() -> None:
     assert len(changes) == len(set(changes)), f"sort {DATA.name} by file"
 
 
-@pytest.mark.always_in("full")
 def test_the_page_is_what_a_run_gives() -> None:
     made = page(EVERY, {claim: outcome(claim.file, claim.check) for claim in EVERY})
     assert PAGE.read_text("utf-8") == made, "run `python -m tests.protocols.mechanisms`"

@@ -6,8 +6,6 @@ very record that the lemma asks for. The facts about the sizes in the other lemm
 
 from __future__ import annotations
 
-import pytest
-
 from modelcheck import api
 from modelcheck.model.model import Invariant
 from modelcheck.resolve.proof import open_proof
@@ -39,7 +37,6 @@ proof WithoutWitness
 """
 
 
-@pytest.mark.slow
 def test_no_loss_follows_from_an_existential_lemma() -> None:
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
     file = api.load_source(Source("millwheel.model", text))
@@ -47,7 +44,6 @@ def test_no_loss_follows_from_an_existential_lemma() -> None:
     assert result.status is ProofStatus.PROVED, result
 
 
-@pytest.mark.slow
 def test_a_false_existential_lemma_is_not_proved_without_the_facts_about_sizes() -> None:
     """If the production needs a write of its own, `commit` adds no witness."""
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF

@@ -51,22 +51,20 @@ def expected_failures(file: api.File, check: str) -> set[str]:
 
 
 def variants() -> list[Any]:
-    """One case for each broken check. The CI tier always runs the first of each system."""
+    """One case for each broken check. CI runs the first of each system."""
     return [
-        pytest.param(name, check, marks=[] if number else [pytest.mark.always_in("ci")])
+        pytest.param(name, check, marks=[pytest.mark.nightly] if number else [])
         for name in PROVED
         for number, check in enumerate(broken_checks(name))
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", PROVED)
 def test_no_broken_check_is_overlooked(name: str) -> None:
     file = loaded(name)
     assert broken_checks(name) == [each for each in file if expected_failures(file, each)] != []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("name", "check"), variants())
 def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> None:
     file = loaded(name)

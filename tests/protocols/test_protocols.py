@@ -44,15 +44,12 @@ def failures(file: str) -> list[tuple[str, str]]:
     return found
 
 
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("file", corpus.sweep_names(FILES))
 def test_every_check_comes_out_as_the_file_expects(file: str) -> None:
     names = [name for name in load(file) if name != "larger"]
     assert {name for name in names if outcome(file, name).as_expected is not True} == set()
 
 
-@pytest.mark.always_in("full")
 @pytest.mark.parametrize(
     "file",
     corpus.sweep_names(
@@ -63,7 +60,6 @@ def test_the_larger_instance_comes_out_as_the_file_expects(file: str) -> None:
     assert outcome(file, "larger").as_expected is True
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("file", corpus.sweep_names(FILES))
 def test_without_faults_nothing_fails_but_what_is_listed_with_a_reason(file: str) -> None:
     failing = set()
@@ -79,7 +75,6 @@ WITHOUT = ("consensus/", "detect/", "registers/", "zoo/", "fencing/fenced_leader
 which everybody begins, which answers at once."""
 
 
-@pytest.mark.always_in("full")
 @pytest.mark.parametrize(
     "file", corpus.sweep_names(file for file in FILES if not file.startswith(WITHOUT))
 )

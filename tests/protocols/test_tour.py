@@ -14,6 +14,7 @@ from rich.cells import cell_len
 from modelcheck.cli import program
 from modelcheck.commands.tour import Section, Tour
 from modelcheck.text import wrap_prose
+from tests.markers import nightly_after
 
 from .mechanisms import PROTOCOLS, ROOT
 from .tour import DOCS, PICTURES, documents, output, picture, table
@@ -27,8 +28,7 @@ ENGLISH, CHINESE = (
 HAN = re.compile(r"[\u4e00-\u9fff]")
 
 
-@pytest.mark.always_in("full")
-@pytest.mark.parametrize("section", ENGLISH, ids=lambda section: section.number)
+@pytest.mark.parametrize("section", nightly_after(20, ENGLISH), ids=lambda section: section.number)
 def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Section) -> None:
     if section.run.startswith("matrix "):
         assert "](../../counterexamples/" in table(section.run)
@@ -38,7 +38,6 @@ def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Sec
     output(section.then)
 
 
-@pytest.mark.always_in("full")
 def test_the_pages_and_pictures_are_what_a_run_gives(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
     made = documents()

@@ -24,7 +24,6 @@ def test_a_shipped_trace_fits() -> None:
     assert too_wide(shown) == []
 
 
-@pytest.mark.always_in("full")
 @pytest.mark.parametrize("name", corpus.sweep_names(FILES))
 def test_every_result_line_and_counterexample_fits(name: str) -> None:
     file = load(name)
@@ -41,7 +40,7 @@ def test_every_result_line_and_counterexample_fits(name: str) -> None:
         assert too_wide(fit(text, 80)) == []
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("chapter", [each.number for each in Tour.read("en").chapters])
 def test_every_chapter_of_the_tour_fits(chapter: str) -> None:
     code, shown = on_terminal("tour", chapter)

@@ -12,8 +12,6 @@ from pathlib import Path
 import pytest
 from attrs import frozen
 
-pytestmark = pytest.mark.always_in("quick")
-
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGE = "modelcheck"
 

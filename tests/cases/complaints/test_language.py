@@ -45,12 +45,14 @@ check small
 """
 
 
+@pytest.mark.slow
 def test_c19_a_write_to_what_is_not_declared_is_refused_with_what_is_meant(tmp_path: Path) -> None:
     code, out = told(tmp_path, PAIR.replace("  store.left := ", "  store.lefft := "))
     assert code == 2
     assert "unknown state variable `store.lefft`" in out and "did you mean `store.left`?" in out
 
 
+@pytest.mark.slow
 def test_c20_what_is_not_written_keeps_its_value() -> None:
     assert outcome(PAIR).as_expected
 

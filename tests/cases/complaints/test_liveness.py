@@ -51,6 +51,7 @@ check small
 UNFAIR = THREE.replace("fair action", "action")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["correct", "unfair_link"])
 def test_c04_the_verdicts_do_not_depend_on_the_number_of_workers(name: str) -> None:
     check = api.load("exactly_once/alternating_bit")[name]

@@ -111,6 +111,7 @@ def wide(steps: int, variables: int) -> str:
     )
 
 
+@pytest.mark.slow
 def test_c12_a_long_and_wide_trace_is_shown(tmp_path: Path) -> None:
     result = outcome(wide(1_000, 40))
     assert result.as_expected
@@ -216,6 +217,7 @@ def test_c15_there_is_one_line_with_the_kind_the_name_and_the_place(
         assert re.search(r"--> .*case\.model:\d+:\d+$", out, re.MULTILINE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "check"), [("fencing/fenced_leader", "reused_token"), ("commit/two_phase", "no_log")]
 )

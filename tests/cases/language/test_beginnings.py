@@ -36,6 +36,7 @@ check c
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("init", "count", "solved"),
     [

@@ -33,6 +33,7 @@ let above(n: int) = {x | x in box.set where x > n}
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "term",
     [
@@ -111,6 +112,7 @@ def test_it_is_refused(term: str) -> None:
     assert refused(f"{STATE}\ninvariant P\n  {term}\n"), term
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ["native", "reference"])
 @pytest.mark.parametrize(
     "domain, values",

@@ -13,8 +13,6 @@ from modelcheck.native import engine
 
 from .written import comes_out, load, refusal
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILLS = """
 type Message(number: int)
 type Log = seq of bool
@@ -46,17 +44,20 @@ def fills(end: int, expected: str, more: str = "", small: str = "0..3 = 0") -> s
     return FILLS.format(end=end, expected=expected, more=more, small=small)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("end", [2, 3, 4, 7, 8, 16])
 def test_sizes_on_both_sides_of_each_capacity(end: int) -> None:
     comes_out(fills(end, f"holds, distinct {end + 1}"), solver=end == 2)
 
 
+@pytest.mark.slow
 def test_a_violation_behind_the_first_capacity_is_found() -> None:
     text = fills(20, "Few fails in 18 steps", "invariant Few\n  s.n < 18")
     assert api.check(load(text)["c"]).as_expected
     assert api.simulate(load(text)["c"]).outcome["Few"].steps == 18
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("small", "kind"), [("0..3 = 3", "range"), ("seq of int up to 3 = [1, 1, 1]", "capacity")]
 )
@@ -67,6 +68,7 @@ def test_a_written_bound_is_a_claim_and_hides_nothing(small: str, kind: str) -> 
     assert outcome.as_expected is False
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("most", [0, 3, 4, 8])
 def test_what_lacks_room_beyond_the_longest_trace_gets_it(
     most: int, monkeypatch: pytest.MonkeyPatch
@@ -75,6 +77,7 @@ def test_what_lacks_room_beyond_the_longest_trace_gets_it(
     assert api.check(load(fills(9, "holds, distinct 10"))["c"]).as_expected
 
 
+@pytest.mark.slow
 def test_an_error_without_a_trace_is_not_grown_away(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(engine, "MOST_STEPS", 0)
     outcome = api.check(load(fills(1, "holds", "action over\n  s.small += 1"))["c"])
@@ -114,6 +117,7 @@ check c
 """
 
 
+@pytest.mark.slow
 def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
     Path("t.model").write_text(LEAPS)

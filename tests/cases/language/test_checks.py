@@ -48,6 +48,7 @@ def outcomes(checks: str) -> dict[str, bool | None]:
     return {name: each.as_expected for name, each in ran(FILE + "\n" + checks).items()}
 
 
+@pytest.mark.slow
 def test_expectations_come_out_or_do_not() -> None:
     found = outcomes("""
 check a

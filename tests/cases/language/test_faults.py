@@ -39,6 +39,7 @@ def climb(bound: str, check: str) -> str:
     return CLIMB.format(bound=bound) + f"\ncheck only\n  {check}\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "bound, faults, numbers",
     [

@@ -101,6 +101,7 @@ forall a in Node: reach(b in {a}: Node minus {b}) == Node
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", TRUE)
 def test_the_examples_are_true_in_all_engines(name: str) -> None:
     comes_out(box(TRUE[name]))
@@ -121,6 +122,7 @@ ERRORS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lines", ERRORS)
 def test_all_engines_find_the_same_runtime_error(lines: str) -> None:
     comes_out(box(lines, ERRORS[lines]))

@@ -16,8 +16,6 @@ from modelcheck.results.reasons import NotWithinSteps, Undecided
 
 from .written import load
 
-pytestmark = pytest.mark.always_in("ci")
-
 TEXT = """
 type Box(n: int)
 type Tiny(n: 0..1)
@@ -71,6 +69,7 @@ def check_of(expected: str, shape: dict[str, str] = NUMBER, **changed: str) -> C
     return load(TEXT.format(expected=expected, **shape | changed))["c"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize("shape", SHAPES)
 def test_the_shorter_trace_behind_the_error_is_found(shape: str, engine: str) -> None:
@@ -88,6 +87,7 @@ def test_a_length_is_confirmed_if_no_bound_is_too_small(engine: str) -> None:
     assert outcome.as_expected and not outcome.warnings
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ENGINES)
 def test_a_length_is_undecided_if_the_largest_bound_is_too_small(engine: str) -> None:
     outcome = ENGINES[engine](
@@ -108,6 +108,7 @@ def test_a_length_is_undecided_if_a_limit_stops_the_probe(
     assert (outcome["Low"].steps, outcome.as_expected) == (3, as_expected)
 
 
+@pytest.mark.slow
 def test_a_bounded_search_claims_its_bound_only_after_the_probe() -> None:
     assert api.bounded(check_of("Low fails"), 4)["Fine"].reason == NotWithinSteps(4)
     huge = check_of("Low fails", jump="s.x := s.slow * 1000000000000000")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
 from click.testing import CliRunner
 
 from modelcheck import api
@@ -40,6 +41,7 @@ check crashing
 """
 
 
+@pytest.mark.slow
 def test_only_what_a_limit_holds_back_is_no_deadlock() -> None:
     comes_out(EPOCHS)
 

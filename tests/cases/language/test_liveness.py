@@ -37,6 +37,7 @@ LEAVE = "action leave\n  when lamp.x == 1\n  lamp.x := 4\n"
 FALL = "fault fall{}\n  when lamp.x == 1\n  lamp.x := 3\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "fair, lines, more, found",
     [
@@ -175,6 +176,7 @@ liveness Some
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "fair, held",
     [

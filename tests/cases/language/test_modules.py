@@ -117,7 +117,6 @@ check only
 """)
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(("most", "expected"), [(1, "holds"), (2, "holds, deadlock")])
 def test_a_limit_does_not_hide_that_an_operation_waits(most: int, expected: str) -> None:
     # After two steps the pool is empty. That is a deadlock, although the limit is reached too.
@@ -240,6 +239,7 @@ action tunnel(c in Client)
 """
 
 
+@pytest.mark.slow
 def test_lose_in_a_module_resets_only_its_own_variables() -> None:
     comes_out(f"""{SESSIONS}
 step OnlyItsOwn on close(c)

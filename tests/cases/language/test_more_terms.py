@@ -48,6 +48,7 @@ def box(term: str = "true", update: str = "s.role := Idle", expected: str = "hol
     return BOX.format(term=term, update=update, expected=expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "term", [*TRUE.strip().split("\n"), "if 1\n == 2\n then false\n else true"]
 )
@@ -103,6 +104,7 @@ check c
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("channel", ["set of Message", "set of Message up to 2", "bag of Message"])
 @pytest.mark.parametrize(
     ("load", "empty", "learn"),

@@ -84,7 +84,6 @@ reachable R
         "not (box.role is Held(k) and k != none) or box.other is Held(k) and k > 0",
     ],
 )
-@pytest.mark.always_in("ci")
 def test_an_option_that_may_be_none_is_rejected(line: str) -> None:
     assert refused(f"{STATE}step S\n  {line}\n") == ["order-on-option"]
 

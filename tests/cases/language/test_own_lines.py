@@ -77,6 +77,7 @@ check c
 OWN_TURN = "and s.turn == n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fairness", "guard", "expected"),
     [

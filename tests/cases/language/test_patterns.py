@@ -33,6 +33,7 @@ let part(v: T): N = if v is B(x) then x else if v is C(x, _) then x else 0
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines",
     [

@@ -45,6 +45,7 @@ stops when box.x == 3
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines, steps",
     [
@@ -158,6 +159,7 @@ always possible Home
     assert (lost.verdict.value, lost.steps) == ("fails", 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "lines, triggered",
     [

@@ -111,6 +111,7 @@ invariant EqualSetsAgree
 """
 
 
+@pytest.mark.slow
 @ENGINES
 @pytest.mark.parametrize("size", [1, 2, 5, 63, 64, 65, 100])
 def test_a_majority_is_more_than_half_of_the_named_range(size: int, engine: str) -> None:

@@ -85,6 +85,7 @@ def refinement(directory: Path, **changes: str) -> Outcome:
     return api.check(file["only"], keep_going=True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "changes, verdict, steps",
     [

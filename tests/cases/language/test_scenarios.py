@@ -13,8 +13,6 @@ from modelcheck.source import Source
 
 from .small import loaded, refused
 
-pytestmark = pytest.mark.always_in("ci")
-
 LOCK = """protocol Lock
 
 sort Client
@@ -78,6 +76,7 @@ def test_a_scenario_holds(lines: str) -> None:
     assert outcome.verdict != "holds", "nothing was searched"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("lines", "cause", "steps", "shown"),
     [

@@ -73,6 +73,7 @@ def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None
     assert all(report(outcome, found) for found in outcome.results)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "is_proved"), [("numbers", True), ("violated", False), ("undefined", False)]
 )

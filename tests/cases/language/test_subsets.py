@@ -37,6 +37,7 @@ def batch(numbers: int, capacity: int = 3, kind: str = "set") -> str:
 
 
 # A bit set in one word, a bit set in two words, a list in one word, a wide list, a bag.
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [batch(32), batch(33, 16), batch(33), batch(10**6, 4), batch(1000, kind="bag")],

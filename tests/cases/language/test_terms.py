@@ -57,6 +57,7 @@ def value(term: str) -> dict[str, str]:
     return verdicts(run(f"{STATE}\ninvariant P\n  {term}\n"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "term",
     [
@@ -145,6 +146,7 @@ def test_it_is_true(term: str) -> None:
     assert value(term) == {"P": "holds"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "term",
     [
@@ -188,6 +190,7 @@ def test_it_is_reached_and_has_no_value(term: str) -> None:
     assert found == {"P": "undecided", "undefined": "fails"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "term, holds",
     [
@@ -229,6 +232,7 @@ def test_an_argument_outside_its_type_is_an_error_wherever_it_is_reached(term: s
     assert value(term) == {"P": "undecided", "range": "fails"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "term",
     [

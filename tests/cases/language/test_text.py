@@ -106,6 +106,7 @@ invariant P
     assert refused(text) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", sorted(FREE - STATEMENTS - {"channel"}))
 def test_it_may_name_a_group_an_action_a_let_and_what_is_bound(word: str) -> None:
     text = f"""

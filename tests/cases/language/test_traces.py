@@ -173,6 +173,7 @@ invariant P
             assert steps(text.replace("{guard}", guard)) == [shown]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "body, who",
     [

@@ -19,6 +19,7 @@ def says(declarations: str, variables: str, term: str, settings: str = "") -> st
     return verdicts(outcome)["P"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "type_, number",
     [

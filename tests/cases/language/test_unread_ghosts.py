@@ -15,8 +15,6 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Outcome
 from tests.fuzz.generate.drawn import draft
 
-pytestmark = pytest.mark.always_in("ci")
-
 TEXT = """\
 protocol P
 sort Node
@@ -59,6 +57,7 @@ def verdicts(outcome: Outcome) -> list[object]:
     return [(each.name, each.verdict, each.kind == "liveness" or each.steps) for each in results]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("updates", "more", "stored"),
     [

@@ -56,6 +56,7 @@ def after(body: str) -> str:
     return f"{STATE}\naction go\n  when not box.done\n{lines}\n  box.done := true\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "body, term",
     [
@@ -139,6 +140,7 @@ def test_after_the_step_it_is_true(body: str, term: str) -> None:
     assert outcome.stats.distinct == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "body, error",
     [

@@ -99,6 +99,7 @@ def assert_sound(outcome: Outcome) -> None:
     assert (outcome.as_expected is False) == bool(outcome.unmet_expectations)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", ["native", "reference"])
 @pytest.mark.parametrize(("flaws", "column"), table().items())
 def test_a_check_comes_out_as_the_table_says(
@@ -114,6 +115,7 @@ def test_a_check_comes_out_as_the_table_says(
     assert came == column
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("flaws", "column"), table().items())
 def test_what_sees_a_part_never_says_the_opposite(flaws: str, column: dict[str, bool]) -> None:
     file = counter(flaws, column)

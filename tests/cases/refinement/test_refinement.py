@@ -22,6 +22,7 @@ WRONG_MAPPING = ROOT / "tests/cases/refinement/wrong_mapping.model"
 # --- right mappings ---------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "check", "abstract"),
     [
@@ -153,6 +154,7 @@ SEEDED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeded", SEEDED.values(), ids=SEEDED)
 def test_a_wrong_mapping_is_found_and_both_levels_are_shown(seeded: Seeded, tmp_path: Path) -> None:
     text = seeded.path.read_text("utf-8")

@@ -10,8 +10,6 @@ from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Verdict
 
-pytestmark = pytest.mark.always_in("ci")
-
 ABSTRACT = """\
 protocol Abstract
 
@@ -73,6 +71,7 @@ def concrete(folder: Path, guard: str, *, stores_a_pair: bool = False) -> api.Fi
     return api.load_file(folder / "concrete.model")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", GUARDS)
 def test_the_refinement_holds_exactly_if_the_guard_allows_both_steps(
     name: str, tmp_path: Path

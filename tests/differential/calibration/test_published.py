@@ -64,7 +64,6 @@ def test_a_published_count_is_reproduced(file: str, check: str, counts: Counts) 
     assert (outcome.stats.distinct, outcome.stats.generated, outcome.stats.depth) == counts
 
 
-@pytest.mark.slow
 def test_the_compiled_search_reproduces_the_count_of_paxos_commit() -> None:
     outcome = modelcheck.check(file_of("paxos_commit_classic")["larger"])
     assert outcome.as_expected, outcome.unmet_expectations

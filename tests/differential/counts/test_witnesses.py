@@ -297,7 +297,7 @@ def test_the_alternating_bit_needs_both_bits_a_fair_link_and_queues(
 @pytest.mark.parametrize(
     ("check", "disagree", "undecided"),
     [
-        pytest.param("correct", None, None, marks=pytest.mark.full),
+        pytest.param("correct", None, None, marks=pytest.mark.nightly),
         ("four", None, None),
         ("never_accurate", None, True),
         ("nobody_is_suspected", None, 1),

@@ -15,7 +15,7 @@ from tests.system.examples.availability import require
 
 from .schedules import record
 
-pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("etcd")]
+pytestmark = pytest.mark.xdist_group("etcd")
 
 MODEL = Path(__file__).with_name("informers.model")
 MODULE = Path(__file__).resolve().parents[3] / "specs" / "watch.model"
@@ -43,7 +43,6 @@ def sample(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return recorded(tmp_path_factory.mktemp("etcd") / "sample.jsonl", range(10))
 
 
-@pytest.mark.always_in("ci")
 def test_the_module_explains_what_etcd_does(sample: Path) -> None:
     result = modelcheck.conform(MODEL, "logs", sample)
     assert result.passed, modelcheck.describe_logs(result)
@@ -60,7 +59,7 @@ def test_a_module_that_differs_from_etcd_is_noticed(
     assert modelcheck.conform(shutil.copy(MODEL, tmp_path), "logs", sample).verdict == "rejected"
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_module_explains_many_schedules(tmp_path: Path) -> None:
     result = modelcheck.conform(MODEL, "logs", recorded(tmp_path / "many.jsonl", range(100, 200)))
     assert result.passed, modelcheck.describe_logs(result)

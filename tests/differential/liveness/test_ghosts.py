@@ -31,8 +31,6 @@ from tests.unit.reference.build import eq, lit, put, read
 from .check_lasso import complaint
 from .random_graph import model_of, random_formula, random_graph
 
-pytestmark = pytest.mark.always_in("ci")
-
 CASES = Path(__file__).resolve().parents[2] / "cases"
 GHOST_TYPE = Range(0, 2)
 
@@ -110,6 +108,7 @@ def test_a_ghost_changes_no_verdict_of_a_random_graph(engine: str, seeds: range)
     assert seen["deadlock holds"] and seen["deadlock fails"], seen
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_a_ghost_changes_no_verdict_of_new_random_graphs(engine: str, new_seeds: NewSeeds) -> None:
     compare_on_graphs(new_seeds, engine)
@@ -137,6 +136,7 @@ def test_a_ghost_changes_no_verdict_of_a_generated_model() -> None:
     assert compare_on_models(range(1, 11), "reference") >= 2
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize("engine", ["reference", "native"])
 def test_a_ghost_changes_no_verdict_of_new_models(engine: str, new_seeds: NewSeeds) -> None:
     compare_on_models(new_seeds, engine)

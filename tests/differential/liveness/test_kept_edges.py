@@ -143,7 +143,6 @@ def test_edges_give_way_to_memory_that_is_needed(monkeypatch: pytest.MonkeyPatch
     assert seen[0] > 0
 
 
-@pytest.mark.slow
 def test_a_memory_limit_keeps_fewer_edges(kept: list[int]) -> None:
     check = api.load(FENCED).instance("three", (("Node", "2"), ("WRITES", "1")))
     ample = api.check(check, threads=2)

@@ -82,13 +82,11 @@ def compare_all(seeds: range) -> None:
     assert seen["missed"] <= 0.02 * seen.total(), seen
 
 
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
 def test_runs_of_random_graphs_violate_only_what_the_search_finds_violated() -> None:
     compare_all(range(18))
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_same_on_many_more_graphs() -> None:
     compare_all(range(18, 400))
 

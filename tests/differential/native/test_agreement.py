@@ -11,6 +11,7 @@ from modelcheck.native.search.prepare import FOR_LONG_SEARCHES
 from tests import corpus
 from tests.differential.sharing import every_let_shared
 from tests.fuzz.generate.drawn import draft
+from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from .agreement import WRITTEN, compare
@@ -34,7 +35,6 @@ _QUICK_CHECKS, _FULL_CHECKS = 2, 4
 """Of the many instances of a file only the first."""
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES)
 def test_the_models_of_this_repository_agree(path):
     file = api.load(path)
@@ -42,7 +42,7 @@ def test_the_models_of_this_repository_agree(path):
         compare(file[name].model, _QUICK_FILE)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", FILES)
 def test_the_models_of_this_repository_agree_in_many_states(path):
     file = api.load(path)
@@ -50,13 +50,12 @@ def test_the_models_of_this_repository_agree_in_many_states(path):
         compare(file[name].model, _FULL_FILE)
 
 
-@pytest.mark.parametrize("block", range(10))
+@pytest.mark.parametrize("block", nightly_after(3, range(10)))
 def test_generated_models_agree(block):
     for seed in range(1 + 10 * block, 11 + 10 * block):
         _agrees(seed, _QUICK_DRAFT)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("block", range(2))
 def test_generated_models_agree_if_no_let_is_inlined(block):
     with every_let_shared():
@@ -64,17 +63,18 @@ def test_generated_models_agree_if_no_let_is_inlined(block):
             _agrees(seed, _QUICK_DRAFT)
 
 
+@pytest.mark.nightly
 def test_new_generated_models_agree(new_seeds: NewSeeds):
     for seed in new_seeds:
         _agrees(seed, _FULL_DRAFT)
 
 
-@pytest.mark.slow
 def test_optimised_code_agrees():
     for seed in range(2001, 2006):
         _agrees(seed, _QUICK_DRAFT, level=3)
 
 
+@pytest.mark.nightly
 def test_optimised_code_of_new_generated_models_agrees(new_seeds: NewSeeds):
     for seed in new_seeds:
         _agrees(seed, _FULL_DRAFT, level=3)

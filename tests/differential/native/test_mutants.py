@@ -13,15 +13,12 @@ from .corpus import SOURCES, specimen
 from .mutants import MUTANTS, is_caught
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("name", SOURCES)
 def test_nothing_is_noticed_without_a_mutant(name):
     specimen(name).compare()
 
 
 @pytest.mark.skipif(not hasattr(os, "fork"), reason="a mutant may crash: it needs a process")
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.title)
 def test_a_mutant_is_noticed(mutant):
     assert is_caught(mutant, mutant.caught) is not None

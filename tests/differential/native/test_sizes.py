@@ -151,7 +151,6 @@ def test_deep_connectives_agree():
     )
 
 
-@pytest.mark.slow
 def test_three_hundred_actions_agree():
     actions = "\n".join(
         f"action a{i}(k in 0..{i % 3})\n  when v.n <= {i % 5} + k\n  v.n := (v.n * {i} + k) mod 11"
@@ -214,7 +213,7 @@ def test_a_loop_over_many_values_takes_and_puts_back():
 
 
 @pytest.mark.parametrize(
-    "values", [1, 2, 63, 64, 65, 100, pytest.param(1000, marks=pytest.mark.full)]
+    "values", [1, 2, 63, 64, 65, 100, pytest.param(1000, marks=pytest.mark.nightly)]
 )
 def test_a_loop_over_many_values_may_write_a_place_again(values):
     last = values - 1

@@ -129,22 +129,18 @@ def compare(database: Database, level: Level, seeds: range) -> None:
         assert counts["uses of abort"] == 0
 
 
-@pytest.mark.always_in("ci")
-@pytest.mark.slow
 @pytest.mark.parametrize("level", Level, ids=lambda level: level.name)
 def test_the_module_follows_a_sample_of_schedules(database: Database, level: Level) -> None:
     compare(database, level, range(-40, 0))
 
 
-@pytest.mark.always_in("full")
+@pytest.mark.nightly
 @pytest.mark.parametrize("first", [0, 500])
 @pytest.mark.parametrize("level", Level, ids=lambda level: level.name)
 def test_the_module_follows_3000_schedules(database: Database, level: Level, first: int) -> None:
     compare(database, level, range(first, first + 500))
 
 
-@pytest.mark.always_in("ci")
-@pytest.mark.slow
 @pytest.mark.parametrize("name", MUTANTS)
 def test_the_module_follows_a_schedule_that_a_mutant_cannot(
     database: Database, name: str, tmp_path: Path
@@ -157,14 +153,12 @@ def test_the_module_follows_a_schedule_that_a_mutant_cannot(
         mutant.replay(history)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["serializable", "repeatable_read"])
 def test_only_serializable_prevents_cycles_of_dependencies(name: str) -> None:
     outcome = modelcheck.check(modelcheck.load(SERIALIZABILITY)[name])
     assert outcome.as_expected, modelcheck.describe(outcome)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new"),
     [

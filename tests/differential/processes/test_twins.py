@@ -29,9 +29,7 @@ def findings(outcome: Outcome) -> dict[str, tuple[str, int | None]]:
     return {each.name: (each.verdict.value, each.steps) for each in outcome.results}
 
 
-@pytest.mark.parametrize(
-    "name", [pytest.param(n, marks=pytest.mark.slow) if n in SHIPPED else n for n in TWINS]
-)
+@pytest.mark.parametrize("name", TWINS)
 def test_a_process_has_the_verdicts_and_trace_lengths_of_its_twin(name: str) -> None:
     folder = ROOT / "protocols" / "registers" if name in SHIPPED else HERE
     file = api.load_file(folder / f"{name}.model")

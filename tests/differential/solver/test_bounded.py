@@ -71,7 +71,7 @@ def test_the_first_check_of_a_file(path: Path) -> None:
         compare(file[name], 2)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", FILES)
 def test_the_first_checks_of_a_file(path: Path) -> None:
     file = api.load(path)
@@ -84,6 +84,7 @@ def test_generated_models(seed: int) -> None:
     of_draft(seed)
 
 
+@pytest.mark.nightly
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         of_draft(seed)
@@ -198,14 +199,12 @@ def test_what_the_solver_does_not_know_is_not_decided(monkeypatch: pytest.Monkey
     assert outcome.as_expected is None
 
 
-@pytest.mark.always_in("ci")
 def test_the_time_may_be_up() -> None:
     found = bounded.search(counter("long"), 5, ProofOptions(), seconds=0.0)
     assert stop_texts(found.limits) == ("seconds: 0",)
     assert found.steps == -1
 
 
-@pytest.mark.always_in("ci")
 def test_the_time_counts_for_building_the_formulas_too() -> None:
     check = opened(SLOW.format(top=5, method="induction") + "check c\n  N = 5\n  expect holds\n")[
         "c"

@@ -72,19 +72,17 @@ def of_draft(seed: int, most: int) -> bool:
     return True
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("name", SOURCES)
 def test_every_operation(name: str) -> None:
     specimen(name).compare()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", FILES)
 def test_the_first_check_of_a_file(path: Path) -> None:
     compare_file(path, checks=1, most=4)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", FILES)
 def test_the_first_checks_of_a_file(path: Path) -> None:
     compare_file(path, checks=3, most=12)
@@ -96,13 +94,13 @@ def test_generated_models(first: int) -> None:
     assert any(of_draft(seed, 6) for seed in range(first, first + 5))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first", [1, 6])
 def test_generated_models_if_no_let_is_inlined(first: int) -> None:
     with every_let_shared():
         assert any(of_draft(seed, 6) for seed in range(first, first + 5))
 
 
+@pytest.mark.nightly
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         of_draft(seed, 12)

@@ -13,8 +13,6 @@ from .mutants import MUTANTS, Mutant, is_caught
 
 
 @pytest.mark.skipif(not hasattr(os, "fork"), reason="a mutant may crash: it needs a process")
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("mutant", MUTANTS, ids=lambda mutant: mutant.title)
 def test_a_mutant_is_noticed(mutant: Mutant) -> None:
     assert is_caught(mutant, mutant.caught) is not None

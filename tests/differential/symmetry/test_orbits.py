@@ -65,7 +65,7 @@ def involutions(n: int) -> int:
         ("GRAPHS", 3, 2**6, 16),  # OEIS A000273
         ("GRAPHS", 4, 2**12, 218),
         ("GRAPHS", 5, 2**20, 9608),
-        pytest.param("GRAPHS", 6, 2**30, 1540944, marks=pytest.mark.full),
+        pytest.param("GRAPHS", 6, 2**30, 1540944, marks=pytest.mark.nightly),
         ("UNDIRECTED", 5, 2**10, 34),  # A000088
         ("UNDIRECTED", 8, 2**28, 12346),
         *(("PAIRS", n, involutions(n), n // 2 + 1) for n in (4, 6, 12, 20, 21, 44)),
@@ -91,7 +91,7 @@ def test_at_most_255_members_are_renamed(last: int, stored: int) -> None:
     assert counts(check) == (1 + last, 1 + stored)
 
 
-@pytest.mark.parametrize("n", [9, 20, pytest.param(50, marks=pytest.mark.full)])
+@pytest.mark.parametrize("n", [9, 20, pytest.param(50, marks=pytest.mark.nightly)])
 def test_two_phase_commit_has_its_closed_form(n: int) -> None:
     stats = api.check(api.load(TWO_PHASE).instance("n9", (("Manager", str(n)),))).stats
     assert stats.distinct == 6**n + 4**n + 2**n

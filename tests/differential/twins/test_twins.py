@@ -45,12 +45,19 @@ LARGE = {
     "tas_epoch-no_test",
     "tas_epoch-tests_then_sets",
     "two_phase_classic-rm5",
+    "raft_election-votes_twice",
+    "stored_results-overwrites",
+    "seq_dedup-no_deduplication",
+    "ct_consensus-four",
+    "tas_epoch-reads_first",
+    "tas_epoch-reads_unfenced",
+    "seq_dedup-effect_then_number",
 }
 
 
 def pair(twin: ModuleType, check: str) -> ParameterSet:
     name = f"{Path(twin.FILE).stem}-{check}"
-    return pytest.param(twin, check, id=name, marks=[pytest.mark.full] if name in LARGE else [])
+    return pytest.param(twin, check, id=name, marks=[pytest.mark.nightly] if name in LARGE else [])
 
 
 PAIRS = [pair(twin, check) for twin in TWINS for check in twin.CHECKS]

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from .agreement import complaints
@@ -46,11 +47,12 @@ def digest(seed: int) -> str:
     return hashlib.sha256("\n".join(said).encode()).hexdigest()
 
 
-@pytest.mark.parametrize("block", range(5))
+@pytest.mark.parametrize("block", nightly_after(2, range(5)))
 def test_outcomes_agree_with_a_plain_search(block):
     assert _agree(range(1 + 10 * block, 11 + 10 * block)) >= 5
 
 
+@pytest.mark.nightly
 def test_outcomes_of_new_models_agree_with_a_plain_search(new_seeds: NewSeeds):
     _agree(new_seeds)
 

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from random import Random
 
-import pytest
-
 from modelcheck.diagnose.scenarios import run_scenarios
 from modelcheck.model.model import Model
 from modelcheck.model.types import Bool, Range, Sort
@@ -43,7 +41,6 @@ def random_run(of: Model, chance: Random) -> list[str]:
     return steps
 
 
-@pytest.mark.slow
 def test_a_random_run_is_a_scenario() -> None:
     held = 0
     for seed in SEEDS:

@@ -93,7 +93,7 @@ def test_a_random_protocol_agrees_with_its_flat_equivalent(seed: int) -> None:
     agree(seed)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_many_random_protocols_agree_on_all_engines_and_use_every_construct() -> None:
     seen = sum((agree(seed, all_engines=seed % 4 == 0) for seed in range(100, 140)), Counter[str]())
     constructs = ("returns", "else", "fault", "on lose", "lose all", "cut by a limit")
@@ -101,6 +101,7 @@ def test_many_random_protocols_agree_on_all_engines_and_use_every_construct() ->
         assert seen[kind] >= 3, kind
 
 
+@pytest.mark.nightly
 def test_new_random_protocols_agree_with_their_flat_equivalents(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agree(seed)

@@ -135,7 +135,7 @@ def test_a_random_process_agrees_with_the_interpreter(seed: int) -> None:
     agree(seed)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_many_random_processes_agree_and_use_every_construct() -> None:
     seen = sum(map(agree, range(100, 160)), Counter[str]())
     assert seen["compared"] >= 45
@@ -144,6 +144,7 @@ def test_many_random_processes_agree_and_use_every_construct() -> None:
         assert seen[word] >= 3, word
 
 
+@pytest.mark.nightly
 def test_new_random_processes_agree_with_the_interpreter(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         agree(seed)
@@ -173,6 +174,6 @@ def proved_claims(seed: int) -> int:
     return len(proved)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_no_claim_that_is_proved_about_a_random_process_is_false() -> None:
     assert sum(map(proved_claims, range(10))) >= 3

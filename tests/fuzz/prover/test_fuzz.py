@@ -24,8 +24,6 @@ def _compare(seed: int, *, whole_pipeline: bool) -> Counter[str]:
     return result.counts
 
 
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
 def test_no_proved_goal_of_the_sample_is_false() -> None:
     counts = Counter[str]()
     for seed in SAMPLE:
@@ -36,13 +34,12 @@ def test_no_proved_goal_of_the_sample_is_false() -> None:
     assert counts["measured goals false or erroneous"] >= 0.2 * counts["measured goals"]
 
 
+@pytest.mark.nightly
 def test_no_proved_goal_of_new_protocols_is_false(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         _compare(seed, whole_pipeline=True)
 
 
-@pytest.mark.always_in("ci")
-@pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: fault.__name__)
 def test_the_sample_notices_an_unsound_encoding(
     fault: Callable[[], AbstractContextManager[None]],

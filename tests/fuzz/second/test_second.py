@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 import pytest
 
+from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from .compare import by_python, differences, small
@@ -25,10 +26,11 @@ def agree(seeds: Iterable[int]) -> None:
             pytest.fail(f"seed {seed}: {', '.join(found)}. In short, and what is right:\n\n{text}")
 
 
-@pytest.mark.parametrize("first", range(0, 100, BATCH))
+@pytest.mark.parametrize("first", nightly_after(5, range(0, 100, BATCH)))
 def test_a_drawn_protocol_does_what_its_python_program_does(first: int) -> None:
     agree(range(first, first + BATCH))
 
 
+@pytest.mark.nightly
 def test_new_drawn_protocols_do_what_their_python_programs_do(new_seeds: NewSeeds) -> None:
     agree(new_seeds)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from functools import cache
 
-import psutil
 import pytest
 from _pytest.mark import ParameterSet
 
@@ -18,10 +17,10 @@ from modelcheck.model.model import ExpectCount
 from modelcheck.native.symmetry import symmetry_of
 
 QUICK = 4_000_000
-"""Generated states up to which a row is always run."""
+"""The number of generated states up to which a row is not `nightly`."""
 
-MOST_BYTES = 10 << 30
-"""What the largest row may take: two-phase commit with 11 managers."""
+MAX_STATES = 100_000_000
+"""A row with more distinct states needs gigabytes of memory, and is in `benchmarks/large.py`."""
 
 
 @cache
@@ -34,9 +33,9 @@ def rows(broken: bool) -> list[ParameterSet]:
     found = []
     for row in table():
         case, counts = row.case, row.case.counts
-        if broken and row.violation is None:
+        if counts.distinct > MAX_STATES or (broken and row.violation is None):
             continue
-        marks = [] if counts.generated <= QUICK else [pytest.mark.full]
+        marks = [] if counts.generated <= QUICK else [pytest.mark.nightly]
         found.append(pytest.param(row, marks=marks, id=f"{case.model}-{case.check}"))
     return found
 
@@ -55,7 +54,7 @@ def test_a_row_of_the_table_comes_out(row: Row) -> None:
     comes_out(row.case)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("case", LARGER, ids=lambda case: f"{case.model}-{case.check}")
 def test_a_larger_case_comes_out(case: Case) -> None:
     comes_out(case)
@@ -63,11 +62,8 @@ def test_a_larger_case_comes_out(case: Case) -> None:
 
 def comes_out(case: Case) -> None:
     counts = case.counts
-    if counts.distinct > 100_000_000 and psutil.virtual_memory().available < MOST_BYTES:
-        pytest.skip("there are no 10 GB of free memory")
-    limits = modelcheck.Limits(memory=MOST_BYTES)
     check = file_of(case.model)[case.check]
-    outcome = modelcheck.check(check, limits, symmetry=False)
+    outcome = modelcheck.check(check, symmetry=False)
     assert not symmetry_of(check.model) or modelcheck.check(check).stats == outcome.stats
     assert outcome.as_expected, outcome.unmet_expectations
     assert outcome.complete

@@ -26,8 +26,6 @@ from benchmarks.tools import (
     with_constants,
 )
 
-pytestmark = pytest.mark.slow
-
 OUTPUTS = Path(__file__).parent / "outputs"
 FENCED = known()["fenced N=2 E=2 W=1 L=2"]
 ONLY_US = [f"--without={tool}" for tool in ("Spin", "Rumur", "TLC", "C,")]

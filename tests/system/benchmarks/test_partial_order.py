@@ -10,10 +10,9 @@ import pytest
 from benchmarks import partial_order
 from benchmarks.measure import Failed
 
-pytestmark = [
-    pytest.mark.slow,
-    pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc")), reason="needs Spin"),
-]
+pytestmark = pytest.mark.skipif(
+    not (shutil.which("spin") and shutil.which("gcc")), reason="needs Spin"
+)
 
 
 def test_both_tools_find_all_three_protocols_correct(capsys: pytest.CaptureFixture[str]) -> None:

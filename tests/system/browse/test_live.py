@@ -13,7 +13,7 @@ import pytest
 
 from tests import corpus
 
-pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("live")]
+pytestmark = pytest.mark.xdist_group("live")
 
 ROOT = Path(__file__).resolve().parents[3]
 LEADER = (ROOT / "protocols/fencing/fenced_leader.model").read_text("utf-8")
@@ -97,7 +97,6 @@ def test_a_page_says_what_came_of_its_address(address, query, said):
     assert said in get(address, f"/TOKEN/run?file=leader.model&{query}")[1]
 
 
-@pytest.mark.slow
 def test_one_leaves_the_run_shows_a_term_and_runs_another_instance(tab, address):
     tab.goto(address)
     assert tab.text_content("aside nav h2") == "Step 4 suspect(n1)"
@@ -116,7 +115,6 @@ def test_one_leaves_the_run_shows_a_term_and_runs_another_instance(tab, address)
     assert "2,379 states" in tab.text_content("#status:has-text('holds')")
 
 
-@pytest.mark.slow
 def test_the_page_follows_its_file(tab, address, model):
     tab.goto(address)
     model.write_text(LEADER.replace("store.fence", "store.fense", 1), "utf-8")
@@ -125,7 +123,7 @@ def test_the_page_follows_its_file(tab, address, model):
     tab.wait_for_selector("aside h2:has-text('Step 4')")
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_first_page_leads_to_every_protocol_and_to_its_matrix(tab, address):
     tab.goto(address.partition("run?")[0])
     assert tab.locator("article").count() == 1 + len(corpus.ALL)

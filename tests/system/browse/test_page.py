@@ -13,11 +13,12 @@ from modelcheck.cli import program
 from modelcheck.commands.record import violations
 from modelcheck.report.markdown import pages
 from modelcheck.report.trace.picture.svg import COLOURS
+from tests.markers import nightly_after
 from tests.protocols.mechanisms import outcome
 from tests.protocols.test_counterexamples import KEPT, RECORDS
 from tests.unit.report.runs import hostile, relay
 
-pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("shipped")]
+pytestmark = pytest.mark.xdist_group("shipped")
 
 ROOT = Path(__file__).resolve().parents[3]
 FENCED = "trace", "fencing/fenced_leader", "read_before_fence"
@@ -68,7 +69,7 @@ def contrast(one, other) -> float:
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-@pytest.mark.parametrize("width", [800, 1280, 1920])
+@pytest.mark.parametrize("width", nightly_after(1, [800, 1280, 1920]))
 def test_the_lost_update_is_explored(tab, written, width, scheme):
     requests, address = [], written(*FENCED).as_uri()
     tab.on("request", lambda request: requests.append(request.url))
@@ -129,6 +130,7 @@ def test_the_number_of_every_epoch_can_be_read(scheme):
         assert contrast(*(bytes.fromhex(COLOURS[each][scheme][1:]) for each in pair)) >= 4.5
 
 
+@pytest.mark.nightly
 def test_no_text_leaves_a_recorded_picture(tab):
     pictures = []
     for path in RECORDS:
@@ -156,7 +158,7 @@ def test_eighty_steps_are_eighty_rows_in_a_small_file(tab, written):
     assert page.stat().st_size < 500_000
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_a_key_press_takes_less_than_fifty_milliseconds(tab, written):
     """Of the page's processor time, so that other work on the machine does not count."""
     tab.goto(written(text=relay(80, 5)).as_uri())

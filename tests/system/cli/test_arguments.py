@@ -9,8 +9,6 @@ from click.testing import CliRunner, Result
 
 from modelcheck.cli import program
 
-pytestmark = pytest.mark.always_in("ci")
-
 PROTOCOL = """\
 protocol Lock
 

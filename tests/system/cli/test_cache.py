@@ -82,7 +82,7 @@ def test_another_parser_makes_its_own_trees(folder: Path, monkeypatch: pytest.Mo
     assert len(list(folder.iterdir())) == before + 1
 
 
-@pytest.mark.parametrize("processes", [2, pytest.param(10, marks=pytest.mark.full)])
+@pytest.mark.parametrize("processes", [2, pytest.param(10, marks=pytest.mark.nightly)])
 def test_processes_share_it_and_get_over_rubbish(folder: Path, processes: int) -> None:
     with ThreadPoolExecutor(processes) as pool:
         (first,) = set(pool.map(check, ["fencing/fenced_leader"] * processes))

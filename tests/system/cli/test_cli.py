@@ -291,7 +291,6 @@ def test_json_of_a_bad_file_has_the_diagnostics(here: Path) -> None:
     assert diagnostic["primary"]["line"] == 21
 
 
-@pytest.mark.slow
 def test_colour_changes_nothing_but_the_colour(here: Path) -> None:
     plain = run("check", "too_far.model")
     assert "\x1b" not in plain.out
@@ -379,7 +378,6 @@ def test_list_shows_proofs_and_what_they_leave_open(here: Path) -> None:
     )
 
 
-@pytest.mark.slow
 def test_without_files_list_shows_what_is_shipped(here: Path) -> None:
     ran = run("list")
     assert ran.code == 0

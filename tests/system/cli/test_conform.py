@@ -21,7 +21,6 @@ def conform(*words: object, input: str | None = None, cwd: Path = LOGS) -> Ran:
     return run(*command, input=input, cwd=cwd, COLUMNS="80")
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("words", "code", "status", "element"),
     [
@@ -57,7 +56,6 @@ def test_a_log_can_come_from_the_standard_input() -> None:
     assert conform("-", input=(LOGS / "stale.jsonl").read_text("utf-8")).code == 1
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("line", "id", "column"),
     [
@@ -99,7 +97,6 @@ def test_an_invalid_line_is_an_error_with_its_place(
     assert f"--> log:3:{column}\n" in ran.out
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     "content", [b"", b'{"level": "info"}\n', b'{"step": "?"}\n{"step": "send", "maybe": true}\n']
 )

@@ -132,7 +132,6 @@ def test_a_bad_child_never_passes(folder: Path, mistake: str, code: int, message
     assert "PASS" not in ran.out and "\x1b" not in ran.out
 
 
-@pytest.mark.slow
 def test_a_child_that_hangs_and_ignores_sigterm_is_killed(folder: Path) -> None:
     mistake = "if releases: signal.signal(15, signal.SIG_IGN); time.sleep(600)"
     ran = drive(folder, mistake, "--timeout", "2")
@@ -149,7 +148,6 @@ def test_a_command_that_does_not_exist_is_an_error(folder: Path) -> None:
     assert ran.code == 2 and "cannot start `./missing`" in ran.out
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("then", ["pass", "time.sleep(600)"])
 def test_an_interrupt_stops_the_process_group(folder: Path, then: str) -> None:
     once = "releases and not os.path.exists('sent') and open('sent', 'w')"
@@ -167,7 +165,6 @@ def test_an_interrupt_stops_the_process_group(folder: Path, then: str) -> None:
     assert_all_stopped(folder)
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("node") is None, reason="needs Node.js")
 @pytest.mark.parametrize(("flags", "code"), [((), 0), (("--duplicates",), 1)])
 def test_the_node_example(flags: tuple[str, ...], code: int) -> None:
@@ -177,7 +174,6 @@ def test_the_node_example(flags: tuple[str, ...], code: int) -> None:
     assert ("check `duplicates` allows this run" in ran.out) == bool(flags)
 
 
-@pytest.mark.slow
 def test_the_python_example(pytester: pytest.Pytester) -> None:
     shutil.copytree(EXAMPLE, pytester.path, dirs_exist_ok=True)
     pytester.runpytest_subprocess("test_jobs.py").assert_outcomes(passed=2)
@@ -206,7 +202,6 @@ def test_a_new_adapter_fails_until_it_is_filled_in(pytester: pytest.Pytester) ->
     assert again.code == 2 and "already exists" in again.out
 
 
-@pytest.mark.slow
 def test_a_new_adapter_passes_strict_type_checking(tmp_path: Path) -> None:
     from tests.unit.conformance.drive.test_planning import GATE, SWITCH
 

@@ -16,8 +16,6 @@ from modelcheck.cli import program
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 
-pytestmark = pytest.mark.always_in("ci")
-
 CUT = """\
 protocol Cut
 

@@ -159,7 +159,6 @@ def test_a_matrix_that_nobody_would_read_is_refused(lamp: Path) -> None:
     assert result.return_value == 2
 
 
-@pytest.mark.always_in("ci")
 def test_the_exactly_once_matrix_has_a_check_for_each_of_its_30_cells() -> None:
     file = load("streams/exactly_once_matrix")
     places = list(product(*(axis.values for axis in file.axes())))
@@ -172,7 +171,6 @@ def test_the_exactly_once_matrix_has_a_check_for_each_of_its_30_cells() -> None:
 WRONG = "\ncheck wrong like red_and_bright\n  expect Dim fails in 5 steps\n"
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("named", [(), ("wrong",), ("red_and_bright",)])
 @pytest.mark.parametrize("before", ["\ncheck red_and_bright", None])
 def test_each_of_several_checks_for_a_cell_counts(
@@ -186,7 +184,6 @@ def test_each_of_several_checks_for_a_cell_counts(
     assert result.return_value == 1
 
 
-@pytest.mark.always_in("ci")
 def test_several_checks_for_a_cell_may_all_be_as_expected(lamp: Path) -> None:
     lamp.write_text(LAMP + WRONG.replace("5 steps", "4 steps"), encoding="utf-8")
     result = matrix("lamp", "--no-traces")
@@ -194,7 +191,6 @@ def test_several_checks_for_a_cell_may_all_be_as_expected(lamp: Path) -> None:
     assert result.return_value == 0
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("line", ["STEP = 2", "LAST = 1 + 1", "constraint lamp.lit < 9"])
 def test_a_check_that_belongs_to_no_cell_counts(lamp: Path, line: str) -> None:
     lamp.write_text(LAMP + WRONG.replace("  expect", f"  {line}\n  expect"), encoding="utf-8")

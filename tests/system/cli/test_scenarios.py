@@ -11,8 +11,6 @@ from modelcheck import api, describe
 from modelcheck.model.deadline import Deadline
 from tests.command import Ran, run
 
-pytestmark = pytest.mark.always_in("ci")
-
 GATE = """protocol Gate
 
 axis OPEN: bool

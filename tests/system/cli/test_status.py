@@ -36,7 +36,6 @@ check small
 proof Always
   Low by induction
 """
-pytestmark = pytest.mark.always_in("ci")
 
 
 @pytest.fixture(autouse=True)

@@ -174,9 +174,9 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
     "name",
     [
         "registers/register_from_log",
-        pytest.param("commit/two_phase", marks=pytest.mark.slow),
+        "commit/two_phase",
         *(
-            pytest.param(each, marks=pytest.mark.full)
+            pytest.param(each, marks=pytest.mark.nightly)
             for each in map(corpus.short_name, corpus.COVERING)
         ),
     ],

@@ -117,7 +117,6 @@ def test_a_wrong_call_ends_at_once(call: list[str]) -> None:
         main(["check", "--watch", *call])
 
 
-@pytest.mark.slow
 def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
     page = (PROTOCOL.parents[2] / "docs" / "how-to" / "watch.md").read_text("utf-8")
     save(path := tmp_path / "a.model", text := PROTOCOL.read_text("utf-8"))
@@ -130,6 +129,6 @@ def test_the_page_shows_what_is_printed(tmp_path: Path) -> None:
     )
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_twenty_edits_in_a_row_get_the_right_verdict() -> None:
     assert len(measure()) == 20

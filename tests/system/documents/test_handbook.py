@@ -70,13 +70,11 @@ def test_the_wheel_has_every_page_of_the_handbook() -> None:
         assert included[f"docs/{name}"] == f"modelcheck/shipped/docs/{name}"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("chapter", chapters((SYNTAX, AGENTS)), ids=lambda each: each.title)
 def test_an_example_passes_its_checks(chapter: Chapter, tmp_path: Path) -> None:
     assert checked(chapter, tmp_path)
 
 
-@pytest.mark.slow
 def test_the_proof_on_the_syntax_sheet_succeeds(tmp_path: Path) -> None:
     (chapter,) = (each for each in chapters((SYNTAX,)) if each.title == "Proofs")
     (path := tmp_path / "example.model").write_text(chapter.text, "utf-8")
@@ -106,7 +104,6 @@ def test_the_table_of_mistakes_is_found() -> None:
     assert len(MISTAKES) > 20
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("wrong", "right"), MISTAKES)
 def test_the_correct_code_in_a_row_is_accepted_and_the_wrong_code_is_rejected(
     wrong: str, right: str, tmp_path: Path

@@ -151,7 +151,6 @@ def sessions() -> dict[str, list[Command]]:
 SESSIONS = sessions()
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("as_in_a_terminal")
 @pytest.mark.parametrize("session", SESSIONS.values(), ids=SESSIONS)
 def test_a_command_prints_what_the_document_shows(session: list[Command], accept: bool) -> None:

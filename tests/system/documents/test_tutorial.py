@@ -21,11 +21,7 @@ from tests.command import run_interleaved
 from .elision import updated
 from .test_readme import BLOCK, ROOT, same
 
-pytestmark = [
-    pytest.mark.slow,
-    pytest.mark.always_in("ci"),
-    pytest.mark.usefixtures("as_in_a_terminal"),
-]
+pytestmark = pytest.mark.usefixtures("as_in_a_terminal")
 
 PAGE = ROOT / "docs" / "tutorial" / "tutorial.md"
 FILE = Path("payment.model")
@@ -71,7 +67,6 @@ def follow(file: Path, block: re.Match[str]) -> str:
     return block[0]
 
 
-@pytest.mark.slow
 def test_a_reader_who_follows_the_tutorial_sees_what_it_shows(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
 ) -> None:

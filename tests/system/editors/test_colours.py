@@ -88,7 +88,6 @@ def test_the_library_of_vs_code_reads_the_grammar_as_python_does() -> None:
 
 
 @needs_npm
-@pytest.mark.slow
 def test_the_extension_packs_with_all_that_it_names(tmp_path: Path) -> None:
     folder = tmp_path / "extension"
     shutil.copytree(EXTENSION, folder, ignore=shutil.ignore_patterns("node_modules", "dist"))

@@ -38,8 +38,6 @@ def has_neovim() -> bool:
                           stdin=subprocess.DEVNULL, check=False).returncode == 0  # fmt: skip
 
 
-@pytest.mark.always_in("ci")
-@pytest.mark.slow
 def test_a_session_in_neovim(tmp_path: Path, accept: bool) -> None:
     if not has_neovim():
         pytest.skip("needs Neovim 0.11")

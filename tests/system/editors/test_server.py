@@ -22,7 +22,7 @@ from tests.unit.report.diagnostics.documents import MAIN, PAGES, read, spelled, 
 
 from .client import Editor, position
 
-pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("editor")]
+pytestmark = pytest.mark.xdist_group("editor")
 
 LEADER = (shipped.protocols_directory() / "fencing/fenced_leader.model").read_text("utf-8")
 LIBRARY = "## Twice as much.\nlet double(x: int) = x + x\n"
@@ -117,14 +117,7 @@ def _no_search(*_: object, **__: object) -> None:
     raise api.SpecError([])
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "id",
-    [
-        pytest.param(id, marks=() if id in ("always-disabled", "step") else pytest.mark.full)
-        for id in WITH_SEARCH
-    ],
-)
+@pytest.mark.parametrize("id", WITH_SEARCH)
 def test_what_takes_a_search_is_at_the_same_place_after_a_run(
     id: str, editor: Editor, tmp_path: Path
 ) -> None:
@@ -289,7 +282,6 @@ def test_the_outline_has_declarations_with_their_parts(editor: Editor, leader: P
 # --- runs ----------------------------------------------------------------------------
 
 
-@pytest.mark.slow
 def test_a_lens_shows_verdict_and_picture_until_the_next_edit(editor: Editor, leader: Path) -> None:
     text = LEADER.replace("when w.token >= store.fence", "when true")
     editor.write(leader, text)
@@ -309,7 +301,6 @@ def test_a_lens_shows_verdict_and_picture_until_the_next_edit(editor: Editor, le
     editor.until(lambda: editor.ids(leader) == [])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("most", "verdict"), [(2, "PASS proved"), (1, "FAIL violated")])
 def test_a_lens_proves(editor: Editor, tmp_path: Path, most: int, verdict: str) -> None:
     (tmp_path / "library.model").write_text(LIBRARY)
@@ -319,7 +310,6 @@ def test_a_lens_proves(editor: Editor, tmp_path: Path, most: int, verdict: str) 
     assert [each.title for each in lenses(editor, path, "Always")] == [verdict]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("by", ["lens", "edit"])
 def test_a_run_blocks_nothing_and_is_never_green_if_stopped(
     editor: Editor, tmp_path: Path, by: str

@@ -13,9 +13,7 @@ from modelcheck.lsp.workspace import Workspace
 from tests import corpus
 
 
-@pytest.mark.parametrize(
-    "rounds", [pytest.param(30, marks=pytest.mark.slow), pytest.param(300, marks=pytest.mark.full)]
-)
+@pytest.mark.parametrize("rounds", [30, pytest.param(300, marks=pytest.mark.nightly)])
 def test_a_line_may_end_anywhere(rounds: int) -> None:
     api.allow_deep_recursion()
     chance = random.Random(rounds)

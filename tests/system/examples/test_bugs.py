@@ -11,6 +11,7 @@ import pytest
 from examples.support.bugs import Bug
 from examples.support.servers import Server
 from modelcheck.conformance.drive.settings import DEFAULT_STEPS
+from tests.markers import nightly_after
 
 from .availability import require
 from .catalog import EXAMPLES, FOLDER, Example, with_lost_lines
@@ -56,8 +57,7 @@ def test_an_edit_must_match_exactly_once(source: str) -> None:
         Bug("name", "about", [{"old": "old", "new": "new"}]).applied_to(source)
 
 
-@pytest.mark.always_in("full")
-@pytest.mark.parametrize(("example", "bug"), BUGS)
+@pytest.mark.parametrize(("example", "bug"), nightly_after(7, BUGS))
 def test_drive_finds_a_bug(example: Example, bug: Bug, servers: Servers) -> None:
     # The default budget without its time limit, so that the machine's speed does not matter.
     result = example.drive(servers(example), bug.name, steps=DEFAULT_STEPS)
@@ -65,8 +65,9 @@ def test_drive_finds_a_bug(example: Example, bug: Bug, servers: Servers) -> None
     assert result.failure.diagnostic is None, f"the adapter failed instead:\n{result}"
 
 
-@pytest.mark.always_in("full")
-@pytest.mark.parametrize(("example", "bug"), [each for each in BUGS if each.values[1].in_log])
+@pytest.mark.parametrize(
+    ("example", "bug"), nightly_after(2, [each for each in BUGS if each.values[1].in_log])
+)
 def test_conform_finds_a_bug_even_if_lines_are_lost(
     example: Example, bug: Bug, servers: Servers, tmp_path: Path
 ) -> None:
@@ -76,8 +77,7 @@ def test_conform_finds_a_bug_even_if_lines_are_lost(
     assert example.conform(with_lost_lines(log)).verdict == "rejected"
 
 
-@pytest.mark.always_in("full")
-@pytest.mark.parametrize("example", EXAMPLES, ids=lambda example: example.name)
+@pytest.mark.parametrize("example", nightly_after(1, EXAMPLES), ids=lambda example: example.name)
 def test_conform_explains_a_correct_log_even_if_lines_are_lost(
     example: Example, servers: Servers, tmp_path: Path
 ) -> None:

@@ -82,7 +82,6 @@ def test_a_paused_process_ends_with_its_launcher(ending: signal.Signals | None) 
 
 
 @ENDINGS
-@pytest.mark.always_in("full")
 @pytest.mark.usefixtures("interruptible")
 def test_the_servers_end_with_the_test(ending: signal.Signals | None) -> None:
     require("etcd", "postgresql")

@@ -13,8 +13,6 @@ from .availability import require
 from .catalog import EXAMPLES, FOLDER, Example
 
 
-@pytest.mark.slow
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("example", EXAMPLES, ids=lambda example: example.name)
 def test_an_example_works_as_its_page_shows(example: Example, accept: bool) -> None:
     require(*example.servers)

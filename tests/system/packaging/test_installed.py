@@ -28,7 +28,7 @@ ROOT = Path(__file__).resolve().parents[3]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
 
 # One worker builds once and runs all of them.
-pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("packaging")]
+pytestmark = pytest.mark.xdist_group("packaging")
 
 
 @frozen
@@ -225,7 +225,7 @@ def test_explain_all_needs_no_checkout(from_wheel: Environment, tmp_path: Path) 
     assert "# Syntax sheet" in out and "# Modelling patterns" in out
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_smoke_test_passes(from_wheel: Environment, tmp_path: Path) -> None:
     succeed([str(from_wheel.python), str(ROOT / ".ci" / "smoke.py")], cwd=tmp_path)
 

@@ -25,13 +25,11 @@ def test_the_name_has_the_directories(project: pytest.Pytester, lamp: pytest.Pyt
     chosen.assert_outcomes(passed=1)
 
 
-@pytest.mark.always_in("ci")
 def test_checks_run_beside_tests_in_python(lamp: pytest.Pytester) -> None:
     lamp.makepyfile("def test_one():\n    pass\n")
     lamp.runpytest().assert_outcomes(passed=3)
 
 
-@pytest.mark.always_in("ci")
 def test_a_library_in_a_directory_gives_no_items(project: pytest.Pytester) -> None:
     project.makefile(".model", library="type Colour = Red | Blue\n")
     run = project.runpytest()
@@ -39,7 +37,6 @@ def test_a_library_in_a_directory_gives_no_items(project: pytest.Pytester) -> No
     run.assert_outcomes()
 
 
-@pytest.mark.always_in("ci")
 def test_a_library_on_the_command_line_is_an_error(lamp: pytest.Pytester) -> None:
     lamp.makefile(".model", library="type Colour = Red | Blue\n")
     run = lamp.runpytest("lamp.model", "library.model")
@@ -47,7 +44,6 @@ def test_a_library_on_the_command_line_is_an_error(lamp: pytest.Pytester) -> Non
     run.stdout.fnmatch_lines(["error?no-checks?: `library.model` is a library*"])
 
 
-@pytest.mark.always_in("ci")
 def test_a_protocol_without_checks_and_proofs_is_an_error(lamp: pytest.Pytester) -> None:
     text = "protocol Hollow\nstate\n  s\n    on: bool = false\naction stay\n  s.on := false\n"
     text += "invariant Off\n  not s.on\n"

@@ -60,7 +60,6 @@ def test_checks_can_be_marked_from_a_conftest(wrong: pytest.Pytester) -> None:
     wrong.runpytest().assert_outcomes(passed=1, xfailed=1, skipped=1)
 
 
-@pytest.mark.slow
 def test_with_workers(wrong: pytest.Pytester) -> None:
     text = (wrong.path / "lamp.model").read_text("utf-8")
     (wrong.path / "typo.model").write_text(text.replace("not lamp.on\n", "not lamp.onn\n"), "utf-8")
@@ -127,7 +126,6 @@ def test_durations_and_places_are_shown(wrong: pytest.Pytester) -> None:
     run.stdout.fnmatch_lines(["*call     lamp.model::hopeful*"])
 
 
-@pytest.mark.slow
 def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -> None:
     # Some instructions are on no line, and pytest cannot print a traceback through them.
     lamp.makeconftest(

@@ -28,7 +28,7 @@ from tests.unit.native.cluster.same import ROOT, timeless
 
 from .nodes import Nodes, kill
 
-pytestmark = [pytest.mark.always_in("full"), pytest.mark.xdist_group("ray")]
+pytestmark = pytest.mark.xdist_group("ray")
 
 TWO_PHASE = "benchmarks/models/twophase.model {} --symmetry off"
 CLUSTER = "--cluster auto --hand-over 5000"
@@ -86,7 +86,7 @@ def test_an_interrupted_search_goes_on_without_the_cluster(tmp_path: Path) -> No
 
 
 @pytest.mark.parametrize(
-    ("check", "losses"), [("n8", 2), pytest.param("n9", 50, marks=pytest.mark.full)]
+    ("check", "losses"), [("n8", 2), pytest.param("n9", 50, marks=pytest.mark.nightly)]
 )
 def test_a_loss_at_a_random_moment_changes_nothing(
     check: str, losses: int, nodes: Nodes, tmp_path: Path
@@ -114,7 +114,7 @@ def test_a_loss_at_a_random_moment_changes_nothing(
             seconds *= 0.8
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_lines_for_virtual_machines_start_a_cluster(tmp_path: Path) -> None:
     """With a token in the home folder, on another port, and with less memory."""
     page = (ROOT / "docs/how-to/scale.md").read_text("utf-8").partition("### Virtual machines")[2]

@@ -16,8 +16,6 @@ from attrs import frozen
 
 from .answers import model
 
-pytestmark = pytest.mark.slow
-
 POSIX = pytest.mark.skipif(os.name == "nt", reason="signals and pipes as POSIX has them")
 GOOD = model()
 WITH_FAULT = model(more="\nfault reset\n  when store.value == 3\n  store.value := 0\n")

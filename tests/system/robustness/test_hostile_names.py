@@ -16,10 +16,7 @@ from modelcheck.cli import program
 from modelcheck.report import markup
 from modelcheck.text import command_line
 
-pytestmark = [
-    pytest.mark.always_in("ci", cases=6),
-    pytest.mark.skipif(os.name == "nt", reason="Windows allows no such names"),
-]
+pytestmark = pytest.mark.skipif(os.name == "nt", reason="Windows allows no such names")
 
 NAME = "a\x1b]0;TITLE\x07\x9b\u202e\udcff\nFORGED\n```\n<img src=x> ![i](x)\r"
 FILE = f"{NAME}/{NAME}.model"

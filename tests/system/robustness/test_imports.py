@@ -16,10 +16,7 @@ from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
 from modelcheck.lsp.workspace import Workspace
 
-pytestmark = [
-    pytest.mark.always_in("ci"),
-    pytest.mark.skipif(sys.platform == "win32", reason="needs links and named pipes"),
-]
+pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="needs links and named pipes")
 
 RECORD = Path(__file__).parents[3] / "counterexamples/fencing/tas_epoch/reads_unfenced.json"
 MAIN = 'protocol Peek\n\nimport "{}" (X)\n\nstate\n  box\n    x: X = 0\n'

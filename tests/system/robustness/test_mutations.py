@@ -11,6 +11,7 @@ import pytest
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.parse.tokens import scan
+from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from .answers import ids, patience
@@ -106,11 +107,12 @@ def with_other_words(path: Path, rng: random.Random) -> bytes:
     return text.encode()
 
 
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", nightly_after(2, range(10)))
 def test_a_damaged_file_is_read_or_refused(seed: int) -> None:
     read_damaged_files(seed)
 
 
+@pytest.mark.nightly
 def test_newly_damaged_files_are_read_or_rejected(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         read_damaged_files(seed)

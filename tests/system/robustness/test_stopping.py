@@ -48,8 +48,6 @@ from tests.system.robustness.endless import (
 
 from . import endless
 
-pytestmark = pytest.mark.always_in("ci", cases=6)
-
 ENDLESS = IN_STATES | AFTER_THE_SEARCH
 SHORT = Limits(seconds=0.2)
 _GUARD_SECONDS = 120
@@ -310,7 +308,6 @@ cli.main(sys.argv[2:])
 """
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them")
 @pytest.mark.parametrize(
     ("number", "words"),

@@ -7,6 +7,7 @@ import pytest
 from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.report.reasons import stop_texts
+from tests.markers import nightly_if
 
 from .answers import answer, constant, model, patience
 
@@ -87,7 +88,6 @@ CHAINS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("more", CHAINS.values(), ids=CHAINS)
 def test_a_long_chain_of_names_is_followed_or_refused(more: str) -> None:
     assert answer(model(more=more)) <= {"holds", "too-deep"}
@@ -122,8 +122,11 @@ LONG = {
 }
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("text", LONG.values(), ids=LONG)
+@pytest.mark.parametrize(
+    "text",
+    nightly_if(lambda text: text in (LONG["invariants"], LONG["variables"]), LONG.values()),
+    ids=LONG,
+)
 def test_what_is_only_long_is_checked(text: str) -> None:
     """It takes as long as it is: 10,000 invariants some 4 s. Only for ever is too long."""
     assert answer(text, limits=Limits(), seconds=120) == {"holds"}

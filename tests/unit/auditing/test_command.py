@@ -26,7 +26,6 @@ def audit(tmp_path):
     return run_audit
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "options", "code", "shown"),
     [

@@ -55,6 +55,7 @@ def equivalent_mutants() -> list[tuple[int, str]]:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("most", [0, 1000])
 def test_only_mutants_with_the_same_steps_are_equivalent(monkeypatch, most):
     monkeypatch.setattr(equivalence, "MOST_INTERPRETED", most)

@@ -98,7 +98,6 @@ def test_a_control_must_fail_differently_and_a_rule_must_have_an_effect():
 TOO_SMALL = SEMAPHORE.replace("(count m in Node: m.inside) < 2", "not n.inside")
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "ids"),
     [
@@ -129,7 +128,6 @@ def test_a_tautology_with_a_long_loop_is_not_examined(most, expected):
 UPDATE = "  tank.level += 1"
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("lines", "reason", "unused"),
     [
@@ -149,7 +147,7 @@ def test_a_comment_accepts_a_finding_with_its_id_on_its_line(lines, reason, unus
     assert [each.id for each in audit.warnings] == ["unused-acceptance"] * unused
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("quoted", "left", "unused"),
     [

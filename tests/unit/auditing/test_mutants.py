@@ -46,7 +46,6 @@ IMPLIED = TANK.replace("  tank.level += 1", "  if tank.level != 3\n    tank.leve
 """The condition on line 9 is true in all 3 reachable states."""
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(("most", "fate"), [(3, "equivalent"), (2, "survived")])
 def test_a_mutant_is_equivalent_only_if_all_states_were_compared(monkeypatch, most, fate):
     monkeypatch.setattr(fates_module, "MOST_COMPARED", most)
@@ -89,7 +88,6 @@ check large
 """
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("most", [2, 4])
 def test_equal_counts_in_a_large_check_do_not_make_a_mutant_equivalent(monkeypatch, most):
     monkeypatch.setattr(fates_module, "MOST_COMPARED", most)
@@ -138,7 +136,6 @@ def test_the_checks_are_not_too_small_if_a_large_one_notices_the_bug(monkeypatch
     assert (audit.verdict, fates(audit)) == ("clean", [(10, "killed")] * 2)
 
 
-@pytest.mark.always_in("ci")
 def test_a_mutant_whose_search_does_not_finish_is_undecided():
     text = UNCOVERED.replace("0..3", "0..1000000").replace("level <= 2", "level <= 900000")
     audit = audited(text.replace("level < 2", "level != 2"), lines=[8], states=1)
@@ -150,7 +147,6 @@ ILL_TYPED = TANK.replace("  tank.level += 1", "  when (tank.level != 3) == true\
 
 
 @pytest.mark.slow
-@pytest.mark.always_in("ci")
 def test_a_stopped_audit_is_never_clean_and_counts_only_real_mutants():
     whole = audited(ILL_TYPED)
     assert (whole.verdict, len(whole.mutants)) == ("clean", 4)
@@ -267,7 +263,6 @@ def test_a_mutant_with_which_an_expected_failure_does_not_occur_is_killed():
 
 
 @pytest.mark.slow
-@pytest.mark.always_in("ci")
 def test_a_large_check_can_kill_what_would_be_a_finding_and_is_otherwise_named(monkeypatch):
     monkeypatch.setattr(fates_module, "LARGE", 2)
     text = SHORTCUT.replace("level != 2", "level == 1").replace("TOP = 1", "TOP = 2")
@@ -281,7 +276,6 @@ def test_a_large_check_can_kill_what_would_be_a_finding_and_is_otherwise_named(m
 
 
 @pytest.mark.slow
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(("states", "verdict"), [(4, "undecided"), (100, "findings")])
 def test_a_thorough_audit_is_not_clean_if_a_larger_instance_is_unfinished(states, verdict):
     # The check has 4 states, and the instance with three nodes has 7.

@@ -73,7 +73,6 @@ def assert_same_alone(monkeypatch, run_audit) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     "text", [DEPOSITS, GROWING, SEMAPHORE], ids=lambda e: e.split("protocol ")[1].split()[0]
 )
@@ -82,14 +81,13 @@ def test_mutants_have_the_same_results_together_and_alone(monkeypatch, text):
 
 
 @pytest.mark.slow
-@pytest.mark.always_in("ci")
 def test_the_mutants_of_a_refinement_have_the_same_results_together_and_alone(monkeypatch):
     path = corpus.ROOT / "tests" / "differential" / "calibration" / "alternating_bit.model"
     first = next(iter(modelcheck.load(path)))
     assert_same_alone(monkeypatch, lambda: modelcheck.audit(path, first, max_faults=0, larger=0))
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     "name", ["fencing/fenced_leader", "registers/processor_caches", "streams/spark_continuous"]
 )
@@ -121,7 +119,6 @@ check small
 
 
 @pytest.mark.slow
-@pytest.mark.always_in("ci")
 def test_a_bound_that_was_raised_for_a_constant_is_raised_again_in_shared_code():
     audit = audited(PREFILLED, max_faults=0, larger=0)
     harmless = [each for each in audit.mutants if each.mutant.line == 9]

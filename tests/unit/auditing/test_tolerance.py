@@ -182,7 +182,7 @@ def test_the_frontier_of_a_random_model_is_that_of_brute_force(seed):
     tolerance_by_brute_force(loaded(random_model(seed)), "small")
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_frontiers_of_300_random_models_are_those_of_brute_force():
     for seed in range(300):
         tolerance_by_brute_force(loaded(random_model(seed)), "small")
@@ -191,7 +191,7 @@ def test_the_frontiers_of_300_random_models_are_those_of_brute_force():
 FEW_STATES = 5000
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
 def test_the_frontier_of_a_shipped_protocol_is_that_of_brute_force(path):
     file = modelcheck.load(path)

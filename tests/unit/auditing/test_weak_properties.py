@@ -46,6 +46,7 @@ def reported(text: str, id: str, *checks: str) -> list[str]:
     return [each.primary.span.text for each in diagnostics if each.id == id]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("declaration", "expected"),
     [
@@ -70,6 +71,7 @@ def test_an_alternative_that_is_never_needed_is_reported(declaration, expected):
     assert reported(JOB.format(property=declaration), "weak-property") == expected
 
 
+@pytest.mark.slow
 def test_an_alternative_is_not_reported_if_another_check_needs_it():
     text = JOB.format(property=FINISHES) + WITH_CRASH
     assert reported(text, "weak-property") == []
@@ -89,6 +91,7 @@ def test_a_comment_accepts_an_alternative():
     assert reported(text, "weak-property") == []
 
 
+@pytest.mark.slow
 def test_volatile_state_needs_a_lose():
     text = JOB.format(property=FINISHES).replace("    done:", "    volatile done:") + WITH_CRASH
     assert len(reported(text, "never-lost")) == 1
@@ -96,6 +99,7 @@ def test_volatile_state_needs_a_lose():
     assert reported(with_lose, "never-lost") == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("members", "expected"), [(1, ["Client"]), (2, [])])
 def test_a_sort_needs_two_members_in_some_check(members, expected):
     text = JOB.format(property=FINISHES).replace("type Result", "sort Client\ntype Result")

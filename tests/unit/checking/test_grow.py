@@ -11,8 +11,6 @@ from click.testing import CliRunner, Result
 from modelcheck import api
 from modelcheck.cli import program
 
-pytestmark = pytest.mark.always_in("ci")
-
 
 def protocol(
     type_: str = "int", head: str = "", guard: str = "true", more: str = "", check: str = ""

@@ -339,6 +339,7 @@ def test_there_is_one_for_a_map_of_maps() -> None:
         assert Evaluators().of(constant(type_, value))(Frame((), {})) == value
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "arguments"),
     [

@@ -54,6 +54,7 @@ def compare(of: Object, seed: int, count: int) -> tuple[int, int, int]:
     return refused, weaker, abandoned
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("of", OBJECTS, ids=lambda of: of.name)
 def test_both_say_the_same_and_at_the_same_event(of: Object) -> None:
     refused, weaker, abandoned = compare(of, 1, EACH)
@@ -62,6 +63,7 @@ def test_both_say_the_same_and_at_the_same_event(of: Object) -> None:
     assert abandoned >= 0.2 * EACH, abandoned
 
 
+@pytest.mark.nightly
 def test_both_say_the_same_of_new_histories(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         for of in OBJECTS:

@@ -95,6 +95,7 @@ fault give_up(c in Client) at most {n}
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("update", ["", "memory.bit := if c.work is Writing(v) then v else 0"])
 def test_an_abandoned_write_may_or_may_not_have_taken_effect(engine: str, update: str) -> None:
     without = cell(GIVE_UP.format(n=2, update=""))["only"]
@@ -103,6 +104,7 @@ def test_an_abandoned_write_may_or_may_not_have_taken_effect(engine: str, update
     assert api.check(cell(GIVE_UP.format(n=2, update=with_it))["only"], engine=engine).as_expected
 
 
+@pytest.mark.slow
 def test_an_abandoned_write_may_take_effect_long_after(engine: str) -> None:
     text = """
 fault give_up(c in Client) at most 1
@@ -123,6 +125,7 @@ action arrive
     assert outcome.as_expected and names(outcome, "cell").count("arrive") == 2
 
 
+@pytest.mark.slow
 def test_who_has_nothing_open_may_be_abandoned_all_the_same(engine: str) -> None:
     leave = "fault leave(c in Client) at most 2\n  c.work := Idle\n  abandon c\n"
     assert api.check(cell(leave)["only"], engine=engine).as_expected
@@ -189,6 +192,7 @@ linearizable ticket: Counter(LIMIT = 1)
     assert failure.reason == "`Counter.value` would become 2, outside 0..1, in `next` of `ticket`"
 
 
+@pytest.mark.slow
 def test_two_objects_are_told_apart_and_a_caller_has_one_operation_open(engine: str) -> None:
     text = """
 import "counter.model" (Counter)

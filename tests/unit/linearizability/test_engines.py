@@ -178,13 +178,14 @@ CHECKS = [
         pytest.param(
             lambda of=of: of_object(of, "sequentially consistent"),
             id=f"{of.name}_in_program_order",
-            marks=() if of.name in ("CasRegister", "Queue") else pytest.mark.full,
+            marks=() if of.name in ("CasRegister", "Queue") else pytest.mark.nightly,
         )
         for of in OBJECTS
     ),
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("make", CHECKS)
 def test_both_say_the_same_of_states_and_steps(make) -> None:
     tally = compare(make().model, 300)
@@ -208,7 +209,8 @@ def _steps(trace: Trace) -> list[tuple[object, ...]]:
     return [(step.action.name, step.arguments, step.process, step.result) for step in trace.steps]
 
 
-@pytest.mark.parametrize("threads", [pytest.param(1, marks=pytest.mark.full), 2])
+@pytest.mark.slow
+@pytest.mark.parametrize("threads", [pytest.param(1, marks=pytest.mark.nightly), 2])
 @pytest.mark.parametrize("make", CHECKS)
 def test_both_come_to_the_same_outcome(make, threads: int) -> None:
     wanted = engine.check(make(), DEPTH, keep_going=True)

@@ -34,7 +34,7 @@ def first_without_order(graph: Graph) -> int | None:
     return graph.first(lambda s: not _has_order(s["history"]))
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_with_write_back_every_history_has_an_order() -> None:
     graph = twin.explore(**twin.CHECKS["written_back"], keep=True)
     assert first_without_order(graph) is None

@@ -52,6 +52,7 @@ def test_an_interruption_does_not_wait_for_the_compiler(
     assert not alive
 
 
+@pytest.mark.slow
 def test_a_compiler_of_another_version_declines() -> None:
     for digest, status in ((background_compile._digest(2, ()), 0), ("other", 1)):
         assert background_compile._run_compiler(ADD.format("1"), "2", "inf", digest)[0] == status

@@ -120,6 +120,7 @@ def _typed(draw, count: int = 1):
 # --- values ------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @given(_typed())
 def test_a_value_comes_back_from_its_bits(typed):
     type_, value = typed
@@ -128,12 +129,14 @@ def test_a_value_comes_back_from_its_bits(typed):
     assert 0 <= code < 1 << width(type_)
 
 
+@pytest.mark.slow
 @given(_typed(2))
 def test_equal_bits_are_equal_values(typed):
     type_, a, b = typed
     assert (pack(type_, a) == pack(type_, b)) == (a == b)
 
 
+@pytest.mark.slow
 @given(_typed(2))
 def test_small_values_without_sequences_compare_as_their_codes(typed):
     type_, a, b = typed
@@ -141,6 +144,7 @@ def test_small_values_without_sequences_compare_as_their_codes(typed):
     assert (pack(type_, a) < pack(type_, b)) == (a < b)
 
 
+@pytest.mark.slow
 @given(_typed())
 def test_few_plain_values_have_their_rank_as_code(typed):
     type_, value = typed
@@ -149,6 +153,7 @@ def test_few_plain_values_have_their_rank_as_code(typed):
     assert width(type_) == max(0, cardinality(type_) - 1).bit_length()
 
 
+@pytest.mark.slow
 @given(_typed())
 def test_widths_are_those_of_the_parts(typed):
     type_, _ = typed

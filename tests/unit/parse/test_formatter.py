@@ -32,7 +32,6 @@ def formatted(text: str) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.always_in("ci")
 def test_the_files_of_the_library_are_in_canonical_layout() -> None:
     lint(CANONICAL, is_formatted)
 
@@ -42,6 +41,7 @@ def is_formatted(path: Path) -> None:
     assert formatted(text) == text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", OTHERS, ids=lambda path: path.name)
 def test_formatting_keeps_the_tree_and_is_done_after_once(path: Path) -> None:
     before = tree_of(path.read_text("utf-8"))
@@ -153,6 +153,7 @@ def test_layout(text: str, expected: str) -> None:
 KEYWORDS = sorted(set(re.findall(r'"([a-z]+)"', grammar_text())) - RESERVED)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", KEYWORDS)
 def test_a_name_is_laid_out_alike_whatever_it_is(word: str) -> None:
     """All words of the grammar that are not reserved may name a `let`."""

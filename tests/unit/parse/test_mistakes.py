@@ -25,6 +25,7 @@ def planted() -> list[tuple[str, Diagnostic]]:
     return [(id, d) for id, marked in MISTAKES for d in refusal(unmarked(marked))]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("id", "marked"), MISTAKES, ids=lambda value: str(value)[:40])
 def test_a_planted_mistake_is_named_once_and_at_its_place(id: str, marked: str) -> None:
     (found,) = refusal(unmarked(marked))

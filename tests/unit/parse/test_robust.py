@@ -71,6 +71,7 @@ def test_a_damaged_text_parses_or_is_refused(text: str) -> None:
     assert format_text(Source("test.model", formatted)) == formatted
 
 
+@pytest.mark.slow
 @given(st.text(max_size=60))
 def test_any_text_parses_or_is_refused(text: str) -> None:
     refusal(text)
@@ -107,6 +108,7 @@ DEEP = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", DEEP.values(), ids=DEEP)
 def test_deep_nesting_is_a_diagnostic(text: str) -> None:
     assert ids(f"let a = {text}\n") == ["too-deep"]

@@ -15,6 +15,7 @@ from .helpers import CONSTRUCTS, declaration, refusal, show, term, tree_of
 TEXT = CONSTRUCTS.read_text("utf-8")
 
 
+@pytest.mark.slow
 def test_every_construct_has_the_tree_that_was_agreed_on(accept: bool) -> None:
     golden = CONSTRUCTS.with_suffix(".tree")
     shown = show(tree_of(TEXT)) + "\n"

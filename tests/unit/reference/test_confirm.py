@@ -65,6 +65,7 @@ def without_last_step(result: PropertyResult) -> PropertyResult:
     return evolve(result, trace=Trace(result.trace.states[: len(steps) + 1], steps))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["Low", "Rises", "deadlock"])
 def test_a_trace_must_reach_its_violation(name: str) -> None:
     model, result = in_ring(name)

@@ -18,6 +18,7 @@ from .fenced_leader import fenced_leader
 from .two_phase import two_phase
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "managers, distinct, generated", [(2, 56, 154), (3, 288, 1146), (5, 8832, 58146)]
 )
@@ -46,6 +47,7 @@ def test_a_store_that_is_fenced_too_late_loses_an_update():
     assert replay(model, outcome["NoLostUpdate"].trace) is None
 
 
+@pytest.mark.slow
 def test_a_token_handed_out_twice_loses_an_update():
     model = fenced_leader(fresh_tokens=False)
     outcome = run(model, ExpectProperty("NoLostUpdate", "fails", 10), keep_going=True)

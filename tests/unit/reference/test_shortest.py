@@ -76,6 +76,7 @@ def rank(graph: Graph, path: tuple[tuple[int, ...], tuple[Edge, ...]]) -> tuple:
     return changes, faults, graph.states[states[0]], [(e.action, e.arguments) for e in edges]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(300))
 def test_the_trace_is_the_least_of_all_shortest_ones(seed):
     chance = random.Random(seed)

@@ -9,8 +9,6 @@ from click.testing import CliRunner
 
 from modelcheck.cli import program
 
-pytestmark = pytest.mark.always_in("ci")
-
 WATCH = """protocol Watch
 
 state

@@ -114,6 +114,7 @@ def test_of_a_queue_only_the_head_is_received():
     assert packets == [(1, 3, None), (2, 8, "the message sent in step 5 overtook it"), (5, 7, None)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "check", "zombies"),
     [
@@ -204,6 +205,7 @@ def test_every_key_of_the_json_is_documented():
     assert [f.name for c in classes for f in attrs.fields(c) if f"`{f.name}`" not in page] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(1, 21))
 def test_every_trace_of_a_generated_model_is_drawn(seed):
     loaded = load(generate(seed).files)
@@ -228,6 +230,7 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
 # --- what is drawn from it ---
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("steps", "rows"), [(40, 41), (41, 12), (1001, 12)])
 def test_a_long_quiet_stretch_is_folded(steps, rows):
     drawn = svg(found_in(of_text(relay(steps, 3))), "")

@@ -18,8 +18,6 @@ from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 
-pytestmark = pytest.mark.always_in("ci")
-
 TEXT = """\
 protocol Noted
 

@@ -56,6 +56,7 @@ CRASH = "fault crash\n  when caller.tries < 3\n  caller.tries := caller.tries + 
 IDLE = "fault blink\n  caller.tries := caller.tries\n"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["deadlock", "Ends", "MayEnd"])
 def test_a_fault_that_could_go_on_is_named(name: str) -> None:
     assert ONE in told(name, "fault time_out")
@@ -64,6 +65,7 @@ def test_a_fault_that_could_go_on_is_named(name: str) -> None:
     assert "only the faults `time_out` and `crash` can still" in told(name, "fault time_out", CRASH)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["deadlock", "Ends", "MayEnd"])
 def test_no_fault_is_named_that_could_not_happen(name: str) -> None:
     assert "can still happen" not in told(name, "fault time_out at most 0")

@@ -94,6 +94,7 @@ def run(text: str, engine: str = "native") -> Outcome:
     return api.check(file["small"], engine=engine)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", api.ENGINES)
 @pytest.mark.parametrize(("text", "expected"), LINES, ids=lambda each: str(each)[:60])
 def test_each_line_has_its_reason(text: str, expected: list[Vacuity | None], engine: str) -> None:

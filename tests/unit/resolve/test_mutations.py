@@ -86,6 +86,7 @@ def test_a_mutated_file_is_loaded_or_refused() -> None:
     assert attack(BATCH, seed=1) == {"refused", "loaded"}
 
 
+@pytest.mark.nightly
 def test_newly_mutated_files_are_loaded_or_rejected(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         attack(BATCH, seed)

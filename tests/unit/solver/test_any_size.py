@@ -134,12 +134,13 @@ def answers(proof: Proof) -> set[str]:
     return {ask(each, ProofOptions()).status for each in questions(proof)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", CLAIMS, ids=IDS)
 def test_what_is_true_is_proved(line: str) -> None:
     assert answers(open_proof(opened(text_of(line, True)).resolved, "Any")) <= {"unsat"}
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize("line", CLAIMS, ids=IDS)
 def test_what_is_nearly_true_is_not(line: str) -> None:
     file = opened(text_of(line, False)).resolved

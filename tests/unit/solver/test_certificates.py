@@ -73,6 +73,7 @@ def certified(
 QUICK = ("lock_server", "toy_consensus", "two_phase", "seq_dedup")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), proofs([p for p in SAFE if p.stem in QUICK]))
 def test_a_small_finite_instance_is_confirmed(path: Path, name: str, tmp_path: Path) -> None:
     confirm(path, name, tmp_path)
@@ -82,7 +83,7 @@ UNBOUNDED = ("name_by_stamps",)
 """Their clocks are of type `int`, so setting all sizes leaves no finite instance to confirm."""
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("path", "name"), proofs([p for p in SAFE if p.stem not in (*QUICK, *UNBOUNDED)])
 )
@@ -106,7 +107,7 @@ TEDIOUS = ("kafka_truncation", "lock_lease", "paxos_commit", "sealed_ledgers")
 """Of any size: it takes too long over them."""
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize(
     ("path", "name"), proofs([p for p in SAFE if p.stem not in ENDLESS + TEDIOUS])
 )
@@ -124,7 +125,7 @@ def test_of_any_size_nothing_is_contradicted(
     assert not [each for each in found if each["file"] in unknown and not each["quantifiers"]]
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", FILES)
 def test_a_proof_from_the_literature_is_confirmed(name: str, tmp_path: Path) -> None:
     """Every answer, for any size. Where patterns give no instance, the solver tries all terms."""

@@ -84,7 +84,7 @@ def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
     assert "violated[invariant]: Quiet, after step 5" in after
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", interrupt)
     code, shown = prove("tokens.model")
@@ -96,7 +96,6 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     assert stopped["stopped"] == "it was interrupted"
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("place", ["proving.prove.suggest_lemma", "commands.prove.api.prove"])
 def test_an_interruption_of_a_native_call_is_no_bug(
     place: str, monkeypatch: pytest.MonkeyPatch

@@ -151,6 +151,7 @@ def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
 # --- disagreement ----------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("check", "name", "how"),
     [
@@ -221,6 +222,7 @@ def test_as_data_it_says_the_same(
     assert check["cross_check"] == compared
 
 
+@pytest.mark.slow
 def test_a_disagreement_is_a_bug_and_is_saved(
     election: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -9,8 +9,6 @@ from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILE = """\
 protocol Slow
 param N: int
@@ -30,6 +28,7 @@ proof Any
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("top", ["N", "5"], ids=["for a counterexample", "for the proof"])
 @pytest.mark.parametrize("method", ["induction", "pdr"])
 def test_two_billion_subformulas_are_not_built(top: str, method: str) -> None:

@@ -13,8 +13,6 @@ from modelcheck.solver.queries import Answer, ProofOptions, Query
 
 from .tokens import opened
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILE = """\
 protocol Derived
 param N: int
@@ -60,6 +58,7 @@ def test_a_goal_follows_from_its_lemmas_in_any_order(
     assert [each.name for each in result.queries if each.about == Consequence(True)] == ["Goal"]
 
 
+@pytest.mark.slow
 def test_every_line_of_the_goal_must_follow(monkeypatch: pytest.MonkeyPatch) -> None:
     text = FILE.format(goal="v.x > -1\n  v.x <= 1000000", first="true", using="Second")
     assert line(monkeypatch, text, "Goal").status is ProofStatus.UNKNOWN
@@ -91,6 +90,7 @@ def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     assert of_lemma == [Consequence()]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["simple", "long"])
 @pytest.mark.parametrize(("lemma", "is_true"), [("v.x >= 0", True), ("v.x <= 1000000", False)])
 def test_a_lemma_that_does_not_follow_must_be_inductive(

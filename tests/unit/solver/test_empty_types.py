@@ -29,7 +29,6 @@ def _close(group: str, type_: str, n: int) -> None:
     api.load_source(Source("empty.model", text)).instance("small")
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("group", ["w", "each k in Both"])
 def test_a_computed_initial_value_of_an_empty_type_is_rejected(group: str) -> None:
     with pytest.raises(SpecError) as refused:
@@ -37,7 +36,6 @@ def test_a_computed_initial_value_of_an_empty_type_is_rejected(group: str) -> No
     assert [each.id for each in refused.value.diagnostics] == ["initial-range"]
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("group", "type_", "n"),
     [("w", "Slot", 1), ("each k in Slot", "Slot", 0), ("w", "map Slot to Slot", 0)],

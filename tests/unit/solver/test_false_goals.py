@@ -15,8 +15,6 @@ from tests.fuzz.test_drawn_any_size import is_refuted
 
 from .tokens import opened
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILE = """\
 protocol Wrong
 
@@ -168,6 +166,7 @@ def induction(proof: Proof) -> Induction:
     return Induction(proof, proof.arguments[0])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("body", BROKEN.values(), ids=BROKEN)
 def test_a_goal_that_an_instance_breaks_is_not_proved(body: str) -> None:
     sizes = {"N": 2, "Int": 1} if "sort Int" in body else {"N": 2}

@@ -91,7 +91,6 @@ def test_a_test_of_the_solver_can_switch_the_search_off() -> None:
     assert used_solver(prove(TANK, WITHOUT, suggest=False))
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "replaced"),
     [
@@ -114,7 +113,6 @@ def test_a_check_outside_the_proof_does_not_refute_it(
     assert prove(text, replaced).status is ProofStatus.PROVED
 
 
-@pytest.mark.always_in("ci")
 def test_the_search_after_a_failure_does_not_raise_a_budget() -> None:
     text = BROKEN.replace("at most 1", "at most 0").replace("not tank.warm", "tank.level == 0")
     lemma, goal = prove(text).goal_results

@@ -22,6 +22,7 @@ print("ready", flush=True)
 """A number of 96 bits, whose factors nobody finds within minutes."""
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="signals as POSIX has them")
 @pytest.mark.parametrize(
     "asks",

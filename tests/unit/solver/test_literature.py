@@ -30,6 +30,7 @@ from modelcheck.results.proof import ProofStatus
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
+from tests.markers import nightly_if
 
 from .test_shipped_proofs import SAFE
 
@@ -50,6 +51,7 @@ def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) 
     assert proved.status is ProofStatus.PROVED, proved
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FILES)
 def test_without_its_lemmas_a_file_has_the_same_goal_and_no_hint(name: str) -> None:
     text = without_lemmas(FILES[name].read_text("utf-8"))
@@ -128,7 +130,7 @@ def broken_variants(path: Path) -> Iterator[Broken]:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", SAMPLE)
+@pytest.mark.parametrize("name", nightly_if(lambda name: name == "ring_election", SAMPLE))
 def test_a_broken_variant_is_not_proved(name: str) -> None:
     variants = list(broken_variants(FILES[name]))
     assert variants
@@ -137,7 +139,7 @@ def test_a_broken_variant_is_not_proved(name: str) -> None:
         assert proved.status is not ProofStatus.PROVED, each.name
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_of_200_broken_variants_none_is_proved() -> None:
     """These files have too few, so shipped protocols make up the number."""
     paths = [*FILES.values(), *sorted(SAFE, key=lambda path: path.stem not in FIRST)]

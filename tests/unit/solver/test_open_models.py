@@ -186,7 +186,6 @@ def test_axioms_hold_in_checks_too() -> None:
 # --- refusals ------------------------------------------------------------------------
 
 
-@pytest.mark.always_in("ci")
 def test_what_only_a_proof_rejects_leaves_the_file_usable() -> None:
     assert ids(QUORUMS) == []
     assert ids(QUORUMS.replace("Low by k-induction 2", "Few by induction")) == []

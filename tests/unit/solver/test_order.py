@@ -97,6 +97,7 @@ def drawn_truth(chance: Random, names: list[Any], depth: int) -> Any:
     return chance.choice([for_all([x], z3.Implies(inside, body)), exists([x], inside & body)])
 
 
+@pytest.mark.slow
 def test_drawn_questions_that_have_an_example_keep_it() -> None:
     answers = []
     for seed in range(80):

@@ -191,7 +191,6 @@ def checks(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     Path("tokens.model").write_text(TOKENS + CHECKS, "utf-8")
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.usefixtures("checks")
 def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
     result = prove("--bounded", "1", "tokens.model", "fine")
@@ -199,7 +198,6 @@ def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
     assert result.output.startswith("UNDECIDED  fine  no violation found")
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.usefixtures("checks")
 def test_a_bounded_search_claims_no_depth_that_it_did_not_reach() -> None:
     result = prove("--bounded", "2", "tokens.model", "fine", "--seconds", "0")

@@ -294,13 +294,14 @@ STEPS_THAT_FAIL = {
 CASES = FAIRNESS | CLAIMS | RANKS
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_a_small_system_comes_to_its_verdict(name: str) -> None:
     text, expected = CASES[name]
     assert came(proved(text)) == expected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", STEPS_THAT_FAIL)
 def test_no_proof_counts_on_a_step_that_fails(name: str) -> None:
     result = proved(STEPS_THAT_FAIL[name])
@@ -312,14 +313,13 @@ def test_a_loop_that_cannot_fail_is_counted_on() -> None:
     assert came(proved(box(ZERO.format("", "for n in Node\n    n.k := 1"), more=EACH))) == "proved"
 
 
-@pytest.mark.always_in("ci")
 def test_a_rank_is_conditional_on_a_capacity_that_only_large_instances_exceed() -> None:
     text = box(ZERO.format("", "box.seen += Node"), more="    seen: set of Node up to 9 = {}")
     result = proved(text)
     assert came(result) == "conditional" and result.status is not ProofStatus.PROVED
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 def test_a_sum_over_an_open_sort_is_no_rank_if_the_step_leaves_it_alone() -> None:
     assert came(proved(box(DOWN, "(sum n in box.todo: 1)", more=TODO))) != "proved"
 
@@ -336,7 +336,6 @@ strongly fair action take(i in box.offers)
 """
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("number", "next_", "is_proved"),
     [("0..2", "(box.next + 1) mod 3", True), ("int", "box.next + 1", False)],
@@ -374,7 +373,6 @@ def test_a_rank_may_read_the_names_of_a_template() -> None:
     assert came(proved(text)) == "proved"
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "error"),
     [
@@ -394,13 +392,12 @@ def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
     assert [each.id for each in refused.value.diagnostics] == [error]
 
 
-@pytest.mark.always_in("ci")
 def test_an_instance_of_a_proof_does_not_go_through_many_choices() -> None:
     file = loaded(box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0"))
     assert proof_instance(file.resolved, "Any", {"Node": 1, "MAX": 70_000})
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize("most", [1, 70_000])
 def test_an_instance_in_which_a_choice_has_no_value_is_refused(most: int) -> None:
     text = box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0")
@@ -463,7 +460,7 @@ def test_an_example_is_proved_and_its_wrong_rank_refused(name: str) -> None:
     assert format_text(Source(name, text)) == text
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", RAISED_BY)
 def test_the_second_solver_confirms_the_certificate_of_an_example(
     name: str, tmp_path: Path
@@ -486,7 +483,7 @@ def lesser(text: str) -> Iterator[str]:
         yield text[: found.start()] + text[found.end() :]
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", RAISED_BY)
 def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> None:
     whole, false = (EXAMPLES / f"{name}.model").read_text(), 0
@@ -513,12 +510,13 @@ def test_no_drawn_rank_proves_what_the_search_refutes() -> None:
     assert True in results.values()
 
 
+@pytest.mark.nightly
 def test_no_new_drawn_rank_proves_what_the_search_refutes(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         assert judged(seed) is not False
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_referee_confirms_why_a_drawn_rank_fails(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.proving.rank._violated", lambda *_: None)
     verdicts = {seed: came(proved(drawn(seed))) for seed in range(60)}

@@ -17,8 +17,6 @@ from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILE = """\
 protocol Errors
 param MAX: int
@@ -178,11 +176,13 @@ PAIRS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", PAIRS)
 def test_a_protocol_without_the_error_is_proved(name: str) -> None:
     assert proved(either(PAIRS[name][1], safe=True)).status is ProofStatus.PROVED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", PAIRS)
 def test_a_protocol_with_the_error_is_violated(name: str) -> None:
     kind, text = PAIRS[name]
@@ -194,6 +194,7 @@ def test_a_protocol_with_the_error_is_violated(name: str) -> None:
     assert f"violated[{kind}]" in proof.report(result)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["induction", "k-induction 2", "k-induction 3", "pdr"])
 @pytest.mark.parametrize("safe", [True, False])
 def test_every_method_excludes_runtime_errors(method: str, safe: bool) -> None:
@@ -238,6 +239,7 @@ def test_a_line_that_fails_is_not_followed_by_a_second_counterexample_to_inducti
     assert result.runtime_errors.counterexample is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("variable", "most"),
     [
@@ -260,6 +262,7 @@ def test_an_initial_value_does_not_restrict_the_parameters(variable: str, most: 
     assert proved(within).status is ProofStatus.PROVED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "start", ["set of Node up to 1 = SOME", "set of Node up to 1 in subset of SOME"]
 )

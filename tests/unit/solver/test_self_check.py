@@ -20,8 +20,6 @@ from modelcheck.solver.rank.prover import Prover
 
 from .tokens import opened
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILE = """\
 protocol Planted
 param MAX: int

@@ -74,7 +74,7 @@ def loaded(path: Path) -> api.File:
 
 def marks(path: Path, large: tuple[str, ...]) -> list[pytest.MarkDecorator]:
     """The marks of a sweep, and `full` if the name of the file is in `large`."""
-    return corpus.marks(path) + ([pytest.mark.full] if path.stem in large else [])
+    return corpus.marks(path) + ([pytest.mark.nightly] if path.stem in large else [])
 
 
 def proofs(paths: list[Path]) -> list[Any]:
@@ -85,7 +85,7 @@ def proofs(paths: list[Path]) -> list[Any]:
     ]
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), proofs(SAFE))
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, SETTINGS)
@@ -171,7 +171,7 @@ def test_broken_variants_are_not_proved(path: Path) -> None:
         is_not_proved(file, each)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_raft_with_a_volatile_vote_is_not_proved() -> None:
     resolved, without = loaded(RAFT).resolved, api._settings([("saves_vote", "without")])
     proof = open_proof(resolved, "AnySize", without)
@@ -183,6 +183,7 @@ def test_raft_with_a_volatile_vote_is_not_proved() -> None:
     assert result.example is not None
 
 
+@pytest.mark.slow
 def test_most_files_have_broken_variants() -> None:
     having = [
         path for path in SAFE if any(list(variants(loaded(path), i)) for i in loaded(path).checks)
@@ -234,7 +235,7 @@ def judge_counterexample(each: Counterexample) -> None:
 # --- a lemma less ----------------------------------------------------------------------
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize(("path", "name"), proofs([p for p in SAFE if p.stem not in SLOW + LONG]))
 def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
     path: Path, name: str

@@ -17,8 +17,6 @@ from modelcheck.solver.queries import ProofOptions, ask
 
 from .tokens import opened
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILE = """\
 protocol Sums
 param N: int
@@ -159,6 +157,7 @@ def variant(name: str, is_true: bool) -> str:
     return re.sub("«(.*?)\\|(.*?)»", r"\1" if is_true else r"\2", CASES[name], flags=re.DOTALL)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_true_variant_is_proved(name: str) -> None:
     settings = ProofOptions(suggest=False, self_check=False)
@@ -173,6 +172,7 @@ def test_the_false_variant_is_violated(name: str) -> None:
     assert result.status is ProofStatus.VIOLATED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kept", ["rows", "seen"])
 def test_the_facts_about_sums_and_order_are_consistent(kept: str) -> None:
     """Facts that contradict each other would prove even that there is no initial state."""

@@ -14,8 +14,6 @@ from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
 
-pytestmark = pytest.mark.always_in("ci")
-
 FILE = """\
 protocol Unbounded
 sort Node
@@ -73,11 +71,13 @@ TRUE = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", TRUE)
 def test_a_true_goal_is_proved_without_bounds(name: str) -> None:
     assert proved(TRUE[name]).status is ProofStatus.PROVED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("most", [2, 3, 4, 15, 16, 1000, 1023, 1024])
 def test_a_counter_passes_every_bound(most: int) -> None:
     result = proved(file("x: int = 0", "v.x += 1", f"v.x <= {most}"))

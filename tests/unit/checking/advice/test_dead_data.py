@@ -70,6 +70,7 @@ def findings(advice: Advice) -> list[tuple[str, str | None, int]]:
     return [(each["place"], each["while"], each["distinct"]) for each in printed["dead"]]
 
 
+@pytest.mark.slow
 def test_the_job_of_an_idle_worker_is_dead() -> None:
     advice = api.advise(workers(), "c")
     assert (advice.states, findings(advice)) == (7**3, [("w.job", "not w.busy", 4**3)])
@@ -101,7 +102,6 @@ def test_a_factor_below_two_is_not_reported() -> None:
     assert api.advise(workers(count=2), "c").factor == 49 / 16
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     "more",
     [
@@ -125,7 +125,6 @@ def test_a_property_may_read_the_data_while_it_is_live() -> None:
     assert findings(api.advise(file, "c")) == [("w.job", "not w.busy", 16)]
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("fair", "more", "dead"),
     [
@@ -143,6 +142,7 @@ def test_clearing_must_not_turn_a_needed_step_into_stuttering(
     assert findings(advice) == ([("s.noise", "not s.open", 9)] if dead else [])
 
 
+@pytest.mark.slow
 def test_a_smaller_instance_stands_in_for_a_large_one(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(advise, "MOST_STATES", 7**3)
     assert api.advise(workers(count=4), "c").sizes == {"Worker": 3}
@@ -152,7 +152,6 @@ def test_a_smaller_instance_stands_in_for_a_large_one(monkeypatch: pytest.Monkey
     assert "no instance" in describe_advice(api.advise(workers(count=4), "c"))
 
 
-@pytest.mark.always_in("ci")
 def test_data_that_only_the_large_instance_reads_is_not_dead(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

@@ -45,7 +45,7 @@ def edited(path: Path, *replacements: tuple[str, str]) -> api.File:
     return api.load_source(api.decode(str(path), text.encode()))
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_paxos_can_forget_the_promises_of_a_ballot_that_has_a_proposal() -> None:
     advice = api.advise(api.load(PAXOS), "a3b4v2")
     (dead,) = advice_as_json(advice)["dead"]
@@ -64,7 +64,7 @@ def test_paxos_can_forget_the_promises_of_a_ballot_that_has_a_proposal() -> None
     assert (outcome.verdict, outcome.stats.distinct) == ("holds", dead["distinct"])
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_multi_paxos_can_forget_the_votes_once_every_ballot_has_a_leader() -> None:
     path = corpus.PROTOCOLS / "consensus" / "multi_paxos.model"
     advice = api.advise(api.load(path), "majorities")

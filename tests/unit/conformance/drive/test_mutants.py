@@ -86,7 +86,7 @@ def can_be_told_apart(model: Model, mutant: Model) -> bool:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", ["jobs", pytest.param("fencing", marks=pytest.mark.full)])
+@pytest.mark.parametrize("name", ["jobs", pytest.param("fencing", marks=pytest.mark.nightly)])
 def test_all_transitions_find_exactly_the_mutants_that_can_be_told_apart(name: str) -> None:
     path, check, settings, faults = SMALL[name]
     model = modelcheck.load(path).instance(check, settings, faults).model

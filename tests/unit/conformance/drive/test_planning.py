@@ -60,6 +60,7 @@ def failure_of(*arguments, **options):
     return raised.value.result.failure
 
 
+@pytest.mark.slow
 def test_a_fair_own_step_is_awaited(write_model) -> None:
     result = modelcheck.drive(write_model(MAIL), "correct", Mail, patience=60)
     assert not result.never_taken and not result.missed

@@ -61,6 +61,7 @@ def raising(error):
     return method
 
 
+@pytest.mark.slow
 def test_a_correct_system_passes_with_every_transition(lock: Path) -> None:
     log = []
     result = modelcheck.drive(lock, "correct", Lock, log)
@@ -178,6 +179,7 @@ def hangs_in_sqlite(self, c):
         db.execute(query)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", [hangs, hangs_async, hangs_and_catches_all, hangs_in_sqlite])
 def test_a_call_that_hangs_is_interrupted(lock: Path, method) -> None:
     handler = signal.getsignal(signal.SIGALRM)

@@ -141,7 +141,7 @@ def compare(object: Object, style: str, seeds: Iterable[int], path: Path) -> Cou
     return verdicts
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize("style", STYLES)
 @pytest.mark.parametrize("object", OBJECTS, ids=lambda each: each.name)
 def test_the_verdict_is_that_of_brute_force(object: Object, style: str, tmp_path: Path) -> None:
@@ -149,6 +149,7 @@ def test_the_verdict_is_that_of_brute_force(object: Object, style: str, tmp_path
     assert min(verdicts["linearizable"], verdicts["not linearizable"]) >= 15
 
 
+@pytest.mark.nightly
 def test_new_histories_get_the_verdict_of_brute_force(
     new_seeds: Iterable[int], tmp_path: Path
 ) -> None:

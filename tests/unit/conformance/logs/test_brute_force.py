@@ -157,7 +157,7 @@ def compare(seeds: range, folder: Path) -> Counter[str]:
     return verdicts
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize("levels_kept", [1, search.LEVELS_KEPT])
 def test_the_verdict_is_that_of_brute_force(
     levels_kept: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -167,7 +167,7 @@ def test_the_verdict_is_that_of_brute_force(
     assert min(verdicts["explained"], verdicts["rejected"]) >= 15
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_verdict_is_that_of_brute_force_on_many_logs(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -16,6 +16,7 @@ def conform(folder: Path, *lines: str) -> modelcheck.LogResult:
     return modelcheck.conform("fencing/fenced_leader", "fenced", folder / "log.jsonl")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "message"),
     [

@@ -22,8 +22,6 @@ from modelcheck.conformance.logs.result import (
     Violation,
 )
 
-pytestmark = pytest.mark.always_in("ci")
-
 FENCED = "fencing/fenced_leader"
 Conform: TypeAlias = Callable[..., LogResult]
 
@@ -75,6 +73,7 @@ UP = [step("up")]
 # --- bounds ----------------------------------------------------------------------------
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "model",
     [
@@ -198,6 +197,7 @@ def test_guessing_an_argument_never_leads_to_a_rejection(conform: Conform) -> No
     assert TooManyChoices("write", "v") in result.obstacles
 
 
+@pytest.mark.slow
 def test_a_fault_budget_is_lifted_unless_it_is_zero(conform: Conform) -> None:
     lines = [step("crash", n="a"), step("restart", n="a")] * 3
     assert conform(FENCED, lines, faults="crash=1").passed
@@ -257,6 +257,7 @@ def test_a_sort_grows_with_the_names_but_never_shrinks(conform: Conform) -> None
     assert dict(conform(FENCED, [step("crash", n="web")]).model.settings)["Node"] == "2"
 
 
+@pytest.mark.slow
 def test_opaque_numbers_may_jump_but_not_fall_or_change(conform: Conform) -> None:
     def granting(*tokens: object) -> LogResult:
         lines = [

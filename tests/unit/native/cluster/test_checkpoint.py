@@ -26,6 +26,7 @@ from modelcheck.native.search import breadth_first, checkpoint, packets
 from modelcheck.native.search.breadth_first import Search
 from modelcheck.report.reasons import stop_texts
 from modelcheck.source import Source
+from tests.markers import nightly_if
 
 from .same import KINDS, ROOT, check_of, said, timeless
 
@@ -58,9 +59,10 @@ def files(folder: Path) -> list[Path]:
     return sorted(folder.glob("*/*"))
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("symmetry", [True, False])
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", nightly_if(lambda kind: kind == "compressed", KINDS))
 def test_a_search_in_instalments_equals_a_straight_one(
     kind: str, symmetry: bool, tmp_path: Path, expansions: list[int]
 ) -> None:
@@ -78,6 +80,7 @@ def test_a_search_in_instalments_equals_a_straight_one(
     assert not expansions
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("symmetry", [True, False])
 def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_path: Path) -> None:
@@ -92,6 +95,7 @@ def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_
     assert [each.read_bytes() for each in files(tmp_path)] == before
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("small")
 @pytest.mark.parametrize("kind", ["violated", "histories"])
 def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) -> None:
@@ -162,6 +166,7 @@ def test_no_memory_for_packets_is_a_warning_too(
     assert "out of memory; the search continues" in caplog.text
 
 
+@pytest.mark.slow
 def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: list[int]) -> None:
     check = api.load(ROOT / "benchmarks/models/twophase.model")["n8"]
     for memory in (16, 12):  # the second has no room for what the first has written
@@ -270,7 +275,7 @@ def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kills", [2, pytest.param(50, marks=pytest.mark.full)])
+@pytest.mark.parametrize("kills", [2, pytest.param(50, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize(
     "call",
     [

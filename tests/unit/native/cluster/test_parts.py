@@ -31,6 +31,7 @@ from modelcheck.results.progress import Snapshot
 from modelcheck.source import Source
 from tests import corpus, declared
 from tests.cases.refinement.test_refinement import SEEDED, Seeded
+from tests.markers import nightly_if
 from tests.outcomes import written_once
 from tests.seeds import NewSeeds
 from tests.unit.native.search.test_outcomes import drawn
@@ -93,10 +94,11 @@ def shipped() -> Iterator[Any]:
     """Every shipped check. All but the second of each file are left to the full run."""
     for path in corpus.ALL:
         for number, name in enumerate(declared.checks(path)):
-            marks = corpus.marks(path) + ([] if number == 1 else [pytest.mark.full])
+            marks = corpus.marks(path) + ([] if number == 1 else [pytest.mark.nightly])
             yield pytest.param(path, name, id=f"{path.stem}-{name}", marks=marks)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), list(shipped()))
 def test_a_shipped_check_in_three_parts(path: Path, name: str) -> None:
     check = api.load(path)[name]
@@ -105,13 +107,14 @@ def test_a_shipped_check_in_three_parts(path: Path, name: str) -> None:
             compare(check, InProcess(3, memory=4 << 30), symmetry=symmetry, threads=1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("model", "name"),
     [
         ("twophase", "n7"),
         ("paxos", "a3b2v2_bug"),
         *(
-            pytest.param(*each.split(), marks=pytest.mark.full)
+            pytest.param(*each.split(), marks=pytest.mark.nightly)
             for each in (
                 *("twophase n8_bug", "fenced n3e3w1l3", "fenced n3e3w1l2_bug", "fenced_fair one"),
                 *("kafka p2r2e3t2l3", "kafka p2r2e3t2l3_bug", "paxos a3b3v3", "mutex c7"),
@@ -127,11 +130,13 @@ def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
     assert outcome.as_expected and machines(outcome).count == 16
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_generated_models_with_their_errors(seed: int) -> None:
     compare_generated(seed)
 
 
+@pytest.mark.nightly
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         compare_generated(seed)
@@ -144,6 +149,7 @@ def compare_generated(seed: int) -> None:
         assert said(native(check, spread)) == said(native(check, how))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 def test_parts_with_code_and_threads_of_their_own(
     kind: str, monkeypatch: pytest.MonkeyPatch
@@ -154,6 +160,7 @@ def test_parts_with_code_and_threads_of_their_own(
     assert bool(parts.asked) == (kind == "histories")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("symmetry", [True, False])
 @pytest.mark.parametrize("tuning", [Tuning(buffer=2, block=2, segment=8, lines=2), SANITY])
 @pytest.mark.parametrize("call", ["twophase n3_bug", "paxos a3b2v2_bug"])
@@ -185,12 +192,14 @@ check all
 """
 
 
+@pytest.mark.slow
 def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(part, "OUTBOX_WORDS", 100)
     monkeypatch.setattr(part, "TURN_SECONDS", 0)
     assert compare(api.load_source(Source("star.model", STAR))["all"], InProcess(3)).as_expected
 
 
+@pytest.mark.slow
 def test_limits_mean_what_they_do_on_one_machine() -> None:
     check = check_of("violated")
     counts = [api.check(check, Limits(depth=depth)).stats.distinct for depth in (0, 1, 4)]
@@ -207,6 +216,7 @@ def test_a_small_search_never_meets_the_cluster() -> None:
 # --- refinement, which the parts judge themselves ---
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seeded", SEEDED.values(), ids=SEEDED)
 def test_a_wrong_mapping_is_found_in_parts(seeded: Seeded, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(part, "PIECE_STATES", 7)
@@ -276,6 +286,7 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
 # --- losses ---
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("saves", [False, True])
 @pytest.mark.parametrize("kind", ["violated", "liveness", "histories"])
 def test_a_loss_in_any_call_changes_nothing(kind: str, saves: bool, tmp_path: Path) -> None:
@@ -298,7 +309,6 @@ def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path)
     assert parts.calls.count("expand") <= whole.calls.count("expand") + 1 and "read" in parts.calls
 
 
-@pytest.mark.always_in("ci")
 def test_losses_without_end_leave_the_check_unfinished() -> None:
     outcome = api.check(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
     assert outcome.as_expected is None and stop_texts(outcome.limits) == (
@@ -306,7 +316,6 @@ def test_losses_without_end_leave_the_check_unfinished() -> None:
     )
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("method", ["go_on", "end_level", "cut_level"])
 def test_a_part_that_hangs_does_not_outlast_the_end(
     method: str, monkeypatch: pytest.MonkeyPatch
@@ -335,7 +344,6 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
     )
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("mapped", "broken"), [("world.q[world.n]", "undefined"), ("world.n", "Consensus")]
 )
@@ -356,7 +364,6 @@ def test_every_finding_outlasts_the_loss_of_its_trace(mapped: str, broken: str) 
     assert said(outcome)["verdict"] == "violated"
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("end", ["interruption", "memory", "no cluster"])
 def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
     class Failing(Losing):
@@ -384,7 +391,10 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
     )
 
 
-@pytest.mark.parametrize("kind", ["violated", "histories", "compressed"])
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "kind", nightly_if(lambda kind: kind == "compressed", ["violated", "histories", "compressed"])
+)
 def test_one_machine_and_clusters_go_on_from_each_other(
     kind: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -428,6 +438,7 @@ def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
 # --- memory, time and balance ---
 
 
+@pytest.mark.slow
 def test_what_outgrows_this_machine_is_handed_over() -> None:
     check, limits = two_phase("n8"), Limits(memory=22 << 20)
     assert api.check(check, limits, symmetry=False).verdict == "unfinished"
@@ -462,6 +473,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
     assert found.trace is not None and len(found.trace.steps) == found.steps == 13
 
 
+@pytest.mark.slow
 def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
     file = api.load(ROOT / "benchmarks/models/fenced_fair.model")
     check = file.instance("one", [("WRITES", "1")])
@@ -483,7 +495,6 @@ def test_progress_and_statistics_tell_of_the_machines() -> None:
     assert json_output.check(outcome)["stats"]["machines"]["sent"] == machines(outcome).sent
 
 
-@pytest.mark.always_in("ci")
 def test_learned_bits_keep_most_steps_at_home(monkeypatch: pytest.MonkeyPatch) -> None:
     def sent() -> int:
         outcome = api.check(two_phase("n7"), symmetry=False, cluster=InProcess(4), hand_over=5000)

@@ -105,7 +105,7 @@ def test_a_checkpoint_has_one_folder_and_resumes_once(
 A = ["range", "grid", "a"]
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("entry", "first"),
     [

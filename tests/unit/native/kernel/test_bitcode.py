@@ -21,7 +21,7 @@ CLANG_FORMAT = "clang-format-14"
 needs_clang = pytest.mark.skipif(not shutil.which(build.CLANG), reason=f"needs {build.CLANG}")
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @needs_clang
 @pytest.mark.parametrize("part", build.PARTS)
 def test_the_bitcode_is_fresh(part: str) -> None:
@@ -30,7 +30,7 @@ def test_the_bitcode_is_fresh(part: str) -> None:
     assert fresh, "run: python -m modelcheck.native.kernel.build"
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 @needs_clang
 def test_python_sees_structs_and_enums_as_the_compiler_does() -> None:
     checked = set()
@@ -73,7 +73,7 @@ def test_nothing_in_it_names_a_processor(part: str) -> None:
     assert not re.findall(r"x86|avx|target-|byval|sret", text)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 def test_the_oldest_llvmlite_allowed_links_it(tmp_path: Path) -> None:
     (oldest,) = re.findall(r"llvmlite>=([\d.]+)", (ROOT / "pyproject.toml").read_text("utf-8"))
     install = "pip", "install", "--quiet", f"--target={tmp_path}", f"llvmlite=={oldest}.*"

@@ -12,6 +12,7 @@ import pytest
 
 from modelcheck.native.kernel.abi import FOLDER
 from tests import corpus
+from tests.markers import nightly_after
 
 ROOT = Path(__file__).resolve().parents[4]
 SOME = [
@@ -24,10 +25,9 @@ SOME = [
 
 SANITIZERS = {"asan": "address,undefined", "tsan": "thread"}
 
-pytestmark = [
-    pytest.mark.always_in("full"),
-    pytest.mark.skipif(sys.platform != "linux" or not shutil.which("gcc"), reason="needs gcc"),
-]
+pytestmark = pytest.mark.skipif(
+    sys.platform != "linux" or not shutil.which("gcc"), reason="needs gcc"
+)
 
 
 def drive(sanitizer: str, *arguments: str) -> subprocess.CompletedProcess[str]:
@@ -48,13 +48,14 @@ def drive(sanitizer: str, *arguments: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-@pytest.mark.parametrize("sanitizer", SANITIZERS)
+@pytest.mark.slow
+@pytest.mark.parametrize("sanitizer", nightly_after(1, SANITIZERS))
 def test_the_kernel_is_clean(sanitizer: str) -> None:
     done = drive(sanitizer, "--checks=2", *SOME)
     assert (done.returncode, done.stderr) == (0, ""), done.stdout
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
 @pytest.mark.parametrize("sanitizer", SANITIZERS)
 def test_the_kernel_is_clean_on_a_protocol(sanitizer: str, path: Path) -> None:
@@ -62,48 +63,52 @@ def test_the_kernel_is_clean_on_a_protocol(sanitizer: str, path: Path) -> None:
     assert (done.returncode, done.stderr) == (0, ""), done.stdout
 
 
+PLANTED_FAULTS = [
+    (
+        "asan",
+        "counts, counts, ACTIONS * COUNT_WORDS)",
+        "counts, counts, (ACTIONS + 2) * COUNT_WORDS + 1)",
+        "heap-buffer-overflow",
+    ),
+    ("asan", "hash >> 20", "hash >> (63 + WORDS)", "shift exponent"),
+    (
+        "tsan",
+        "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);",
+        "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS); job->padding[0]++;",
+        "data race",
+    ),
+    # One violation of each numbered invariant of search.c.
+    (
+        "asan",
+        "copy(stored_at(store, t->next), state, STORED_WORDS);",
+        "",
+        "assertion failed: DIRECT || is_in_arena(store, value)",
+    ),
+    (
+        "asan",
+        "zero(t->recent, cache_words());",
+        "",
+        "assertion failed: t->abandoned != NEED_CAPACITY || is_cache_empty(t)",
+    ),
+    (
+        "asan",
+        "check_new_states(t); /* (3) */",
+        "",
+        "assertion failed: t->checked == t->next",
+    ),
+    (
+        "asan",
+        "copy(counts, t->saved_counts, ACTIONS * COUNT_WORDS);",
+        "",
+        "assertion failed: equal(t->counts, t->saved_counts",
+    ),
+]
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("sanitizer", "right", "wrong", "report"),
-    [
-        (
-            "asan",
-            "counts, counts, ACTIONS * COUNT_WORDS)",
-            "counts, counts, (ACTIONS + 2) * COUNT_WORDS + 1)",
-            "heap-buffer-overflow",
-        ),
-        ("asan", "hash >> 20", "hash >> (63 + WORDS)", "shift exponent"),
-        (
-            "tsan",
-            "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS);",
-            "copy(t->saved_counts, counts, ACTIONS * COUNT_WORDS); job->padding[0]++;",
-            "data race",
-        ),
-        # One violation of each numbered invariant of search.c.
-        (
-            "asan",
-            "copy(stored_at(store, t->next), state, STORED_WORDS);",
-            "",
-            "assertion failed: DIRECT || is_in_arena(store, value)",
-        ),
-        (
-            "asan",
-            "zero(t->recent, cache_words());",
-            "",
-            "assertion failed: t->abandoned != NEED_CAPACITY || is_cache_empty(t)",
-        ),
-        (
-            "asan",
-            "check_new_states(t); /* (3) */",
-            "",
-            "assertion failed: t->checked == t->next",
-        ),
-        (
-            "asan",
-            "copy(counts, t->saved_counts, ACTIONS * COUNT_WORDS);",
-            "",
-            "assertion failed: equal(t->counts, t->saved_counts",
-        ),
-    ],
+    nightly_after(3, [pytest.param(*fault) for fault in PLANTED_FAULTS]),
 )
 def test_a_planted_fault_is_reported(
     sanitizer: str, right: str, wrong: str, report: str, tmp_path: Path

@@ -27,6 +27,7 @@ _ROW = Union(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "type_",
     [

@@ -25,8 +25,6 @@ from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 from tests.outcomes import differences
 from tests.uncached import cached, uncached
 
-pytestmark = pytest.mark.always_in("ci")
-
 TEXT = """\
 protocol P
 sort Node
@@ -142,6 +140,7 @@ def test_every_option_is_part_of_the_key() -> None:
     assert len({str(code(make())) for make in variants}) == len(variants)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("option", ["level", "detailed", "symmetry", "fair"])
 def test_a_key_without_an_option_is_noticed(option: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(stored, "_NOT_OPTIONS", stored._NOT_OPTIONS | {option})

@@ -126,7 +126,6 @@ def test_an_interruption_that_nobody_wants_goes_on() -> None:
         api.check(wide(), progress=interrupt)
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_an_interruption_where_nobody_asks_keeps_what_was_told(
     engine: str, monkeypatch: pytest.MonkeyPatch
@@ -168,6 +167,7 @@ def test_a_search_until_two_violations_goes_on_to_the_second(engine: str) -> Non
     assert outcome["Never"].verdict is Verdict.UNDECIDED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_a_search_until_what_never_comes_visits_everything(engine: str) -> None:
     outcome = api.check(wide("small"), engine=engine, until=["Never"])

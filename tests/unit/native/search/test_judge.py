@@ -23,6 +23,7 @@ from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.size import size_of
+from tests.markers import nightly_after
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -147,6 +148,7 @@ check second_line
 ROOMS_CHECKS = ("open", "locked", "narrow", "unclear", "twice", "second_line")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ROOMS_CHECKS)
 @pytest.mark.parametrize("tuning", [None, SANITY], ids=["usual", "sanity"])
 def test_what_is_possible_is_what_the_referee_says(
@@ -268,6 +270,7 @@ def watch(kind: int, expect: str = "Clock holds") -> Check:
     return load({"main.model": text, "clock.model": CLOCK}).check("it")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", range(9))
 def test_a_refinement_is_judged_as_the_referee_does(small: None, kind: int) -> None:
     agree(watch(kind, "Clock fails"), tuning=SANITY)
@@ -278,6 +281,7 @@ def found_in_watch(kind: int) -> PropertyResult:
     return agree(watch(kind))["Clock"]
 
 
+@pytest.mark.slow
 def test_each_way_to_be_wrong_is_met() -> None:
     assert found_in_watch(0).verdict is Verdict.HOLDS
     assert reason_text(found_in_watch(1).reason) == "not a step of `Clock`"
@@ -300,6 +304,7 @@ def test_liveness_of_the_abstract_protocol_is_left_to_the_referee() -> None:
         agree(load({"main.model": whole, "clock.model": CLOCK}).check("it"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "name"),
     [
@@ -324,7 +329,7 @@ def judged_late(check: Check) -> bool:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("block", range(4))
+@pytest.mark.parametrize("block", nightly_after(1, range(4)))
 def test_generated_models_agree(small: None, block: int) -> None:
     seeds = range(1 + 10 * block, 11 + 10 * block)
     checks = [fixed(check) for seed in seeds for check in load(generate(seed).files).checks()]

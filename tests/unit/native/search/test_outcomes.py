@@ -20,6 +20,7 @@ from tests import corpus, declared
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.size import begins
+from tests.markers import nightly_after
 from tests.outcomes import EARLY, NEVER, End, compare
 from tests.seeds import NewSeeds
 
@@ -28,6 +29,7 @@ FILES = [*corpus.ALL, *sorted(ROOT.glob("tests/differential/calibration/*.model"
 LARGE = frozenset(
     {
         "two_phase_classic-rm5",
+        "flink_2pc_db-zombie",
         "voting-a3v2b2",
         "kafka_txn-correct",
         "kafka_transactions-correct",
@@ -85,21 +87,22 @@ MOST_CHECKS, MOST_STATES = 6, 3_000
 
 
 def checks(most: int) -> Iterator[Any]:
-    """The first `most` checks of each file; those that take long only in a full run."""
+    """The first `most` checks of each file; those that take long only in the nightly run."""
     for path in FILES:
         for name in [name for name in declared.checks(path) if name not in TOO_LARGE][:most]:
             row = f"{path.stem}-{name}"
-            marks = corpus.marks(path) + ([pytest.mark.full] if row in LARGE else [])
+            marks = corpus.marks(path) + ([pytest.mark.nightly] if row in LARGE else [])
             if row not in SKIPPED:
                 yield pytest.param(path, name, id=row, marks=marks)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), list(checks(2)))
 def test_files_of_the_repository(path: Path, name: str) -> None:
     compare(api.load(path)[name], *EARLY)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("path", corpus.sweep(FILES))
 def test_more_checks_of_each_file_searched_further(path: Path) -> None:
     """To the end where that is near, else as far as the referee comes in a few seconds."""
@@ -113,12 +116,14 @@ def drawn(seed: int) -> list[Check]:
     return [check for check in load(generate(seed).files).checks() if begins(check.model)]
 
 
-@pytest.mark.parametrize("seed", range(1, 1 + QUICK_MODELS))
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", nightly_after(7, range(1, 1 + QUICK_MODELS)))
 def test_generated_models(seed: int) -> None:
     for check in drawn(seed):
         compare(check, *EARLY[1:], *FAR, threads=(1, 2))
 
 
+@pytest.mark.nightly
 def test_new_generated_models(new_seeds: NewSeeds) -> None:
     for seed in new_seeds:
         for check in drawn(seed):

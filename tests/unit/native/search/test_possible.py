@@ -37,7 +37,6 @@ def work(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     return counted
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "check", "verdict"),
     [
@@ -56,7 +55,6 @@ def test_each_state_is_stepped_a_few_times(
     assert len(work) == 1 and states - 2 <= work[0] <= 5 * states
 
 
-@pytest.mark.always_in("ci")
 def test_without_memory_for_the_search_the_sweeps_go_on(
     monkeypatch: pytest.MonkeyPatch, work: list[int]
 ) -> None:
@@ -102,13 +100,13 @@ def ancestors(successors: dict[int, set[int]], goal: int) -> set[int]:
     return found
 
 
-@pytest.mark.always_in("ci")
 def test_the_depth_first_search_finds_exactly_the_states_that_reach_a_goal(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     compare_with_ancestors(range(3), monkeypatch)
 
 
+@pytest.mark.nightly
 def test_the_depth_first_search_is_right_on_new_graphs(
     new_seeds: NewSeeds, monkeypatch: pytest.MonkeyPatch
 ) -> None:

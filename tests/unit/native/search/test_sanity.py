@@ -54,13 +54,13 @@ def seen(explored: Explored) -> tuple[Any, ...]:
     return explored.counts, explored.first_hit, explored.complete, sets
 
 
-@pytest.mark.parametrize("repeats", [2, pytest.param(200, marks=pytest.mark.full)])
+@pytest.mark.parametrize("repeats", [2, pytest.param(200, marks=pytest.mark.nightly)])
 @pytest.mark.parametrize(("path", "name"), TINY, ids=lambda value: Path(value).stem)
 def test_the_sanity_build_sees_the_same(path: str, name: str, repeats: int) -> None:
     compare(path, name, repeats)
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize(("path", "name"), SMALL, ids=lambda value: Path(value).stem)
 def test_the_sanity_build_sees_the_same_of_more_states(path: str, name: str) -> None:
     compare(path, name, repeats=2)

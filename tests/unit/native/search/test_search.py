@@ -21,6 +21,7 @@ from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.native.threads import ThreadPool
 from modelcheck.report.reasons import stop_texts
 from modelcheck.results.progress import Snapshot
+from tests.markers import nightly_after
 
 from .models import Hand, counter, depth_of, grid, star, still, two_phase
 from .plain import Plain, combinations_of, search
@@ -114,7 +115,8 @@ def assert_same(found: Explored, plain: Plain) -> None:
         assert sorted(listed) == sorted(states)
 
 
-@pytest.mark.parametrize("threads", [1, 2, 7])
+@pytest.mark.slow
+@pytest.mark.parametrize("threads", nightly_after(1, [2, 1, 7]))
 @pytest.mark.parametrize("tuning", TUNINGS)
 @pytest.mark.parametrize("name", MODELS)
 def test_counts_levels_and_events_are_those_of_a_plain_search(
@@ -174,6 +176,7 @@ def test_an_event_of_an_initial_state_is_known_before_any_step() -> None:
 # --- limits ---
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("depth", [0, 1, 4, 10])
 def test_a_limit_of_depth_ends_it_between_levels(depth: int, threads: int) -> None:
@@ -183,6 +186,7 @@ def test_a_limit_of_depth_ends_it_between_levels(depth: int, threads: int) -> No
     assert_same(found, search(two_phase(4), depth=depth))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("states", [0, 1, 2, 50, 1567, 1568])
 def test_a_limit_of_states_ends_it_after_the_level_that_reaches_it(
@@ -200,6 +204,7 @@ def test_a_limit_of_states_ends_it_after_the_level_that_reaches_it(
     assert stop_texts(found.limits) == (f"states: {states}",)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tuning", ["default", "small", "sanity"])
 @pytest.mark.parametrize("states", [1, 2, 5, 29, 30])
 def test_a_limit_of_states_ends_the_search_for_initial_ones(states: int, tuning: str) -> None:
@@ -214,6 +219,7 @@ def test_a_limit_of_states_ends_the_search_for_initial_ones(states: int, tuning:
     assert found.partial
 
 
+@pytest.mark.slow
 def test_without_an_initial_state_it_is_complete() -> None:
     nothing = still(Combinations(0, (Choice(0, 4, range(9)),)), 1, 4, least=9)
     no_value = still(Combinations(0, (Choice(0, 4, ()), Choice(4, 4, range(3)))), 1, 8)
@@ -228,6 +234,7 @@ def endless(width: int = 40) -> Combinations:
     return Combinations(0, tuple(Choice(4 * n, 4, range(16)) for n in range(width)))
 
 
+@pytest.mark.slow
 def test_a_limit_of_time_ends_it_in_the_middle_of_anything() -> None:
     no_initial = still(endless(), 3, 160, least=(1 << 64) - 1)
     no_initial = evolve(no_initial, write_accept=lambda f: "false")
@@ -242,6 +249,7 @@ def test_a_limit_of_time_ends_it_in_the_middle_of_anything() -> None:
             assert found.exact.generated <= found.counts.generated
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2])
 def test_what_was_finished_before_time_was_up_is_exact(threads: int) -> None:
     model = two_phase(10)
@@ -251,6 +259,7 @@ def test_what_was_finished_before_time_was_up_is_exact(threads: int) -> None:
     assert again.counts.depth == len(found.levels)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("tuning", ["default", "tags"])
 def test_a_limit_of_memory_ends_it_before_more_is_taken(tuning: str, threads: int) -> None:
@@ -265,6 +274,7 @@ def test_a_limit_of_memory_ends_it_before_more_is_taken(tuning: str, threads: in
     assert again.counts == found.exact
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tuning", ["default", "tags"])
 def test_a_table_that_cannot_grow_in_its_place_moves(
     tuning: str, monkeypatch: pytest.MonkeyPatch
@@ -289,6 +299,7 @@ def test_a_table_that_cannot_grow_in_its_place_moves(
     assert 100_000 < cut.counts.distinct < 296_448
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("memory", [0, 1000, 1 << 20, 3 << 20])
 def test_too_little_memory_for_anything_is_said_so(memory: int) -> None:
     found = explored(two_phase(9), limits=Limits(memory=memory))
@@ -297,6 +308,7 @@ def test_too_little_memory_for_anything_is_said_so(memory: int) -> None:
     assert not found.complete
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 2])
 def test_an_interruption_stops_the_threads(threads: int, interruptible: None) -> None:
     before = threading.active_count()
@@ -333,6 +345,7 @@ def test_progress_is_reported_while_a_level_is_expanded() -> None:
 # --- lookup ---
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("threads", [1, 3])
 @pytest.mark.parametrize("tuning", TUNINGS)
 @pytest.mark.parametrize("name", ["two_phase_3", "grid_of_64_bits", "grid_9"])
@@ -360,7 +373,7 @@ def test_every_state_is_found_at_its_index_and_no_other_is(
 # --- sizes ---
 
 
-@pytest.mark.full
+@pytest.mark.nightly
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize(
     ("managers", "distinct", "generated"),
@@ -375,6 +388,7 @@ def test_two_phase_commit_has_its_published_counts(
     assert found.bytes <= 24 * distinct + (8 << 20)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tuning", ["default", "tags", "small"])
 def test_a_state_may_have_a_million_successors(tuning: str) -> None:
     points = 100_000 if tuning == "small" else 1_000_000
@@ -396,6 +410,7 @@ def test_ten_million_levels_are_searched_without_returning_to_python_for_each() 
     assert python_calls(profile) < 1_000_000
 
 
+@pytest.mark.slow
 def test_a_million_initial_states_and_many_combinations_are_not_listed_by_python() -> None:
     million = still(Combinations(0, (Choice(0, 20, range(1_000_000)),)), 1, 20)
     assert explored(million).counts.distinct == 1_000_000

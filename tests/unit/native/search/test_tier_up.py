@@ -34,6 +34,7 @@ def change_over_early(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(threads, "_TICK_SECONDS", 0.0005)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "file", ["commit/two_phase", "registers/quorum_register", "streams/flink_barrier"]
 )

@@ -204,6 +204,7 @@ def test_seconds_end_the_walking() -> None:
     assert "stopped by seconds: 0.5" in out
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(os.name == "nt", reason="signals")
 @pytest.mark.parametrize("format_", ["text", "json"])
 def test_an_interruption_is_honest(format_: str) -> None:

@@ -28,6 +28,7 @@ def steps_of(sampled: SimulationResult, name: str) -> int:
     return len(result.trace.steps)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_a_wide_action_and_an_unbounded_fault_do_not_hide_a_narrow_action(seed: int) -> None:
     sampled = simulate(texts.check_of(texts.WIDE_ACTION), SimulationOptions(100, seed))
@@ -35,6 +36,7 @@ def test_a_wide_action_and_an_unbounded_fault_do_not_hide_a_narrow_action(seed: 
     assert sum(times for _, times in sampled.taken) == sampled.steps
 
 
+@pytest.mark.slow
 def test_a_weight_changes_how_often_an_action_is_taken() -> None:
     check = texts.check_of(texts.WIDE_ACTION)
 

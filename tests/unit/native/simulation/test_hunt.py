@@ -90,7 +90,6 @@ def hunted(
     )
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("expect", "as_expected"),
     [
@@ -120,7 +119,6 @@ def test_a_search_that_is_interrupted_or_out_of_memory_keeps_the_violation() -> 
     assert (full.verdict, full.limits[0].reason.name) == ("violated", "MEMORY")
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize(
     ("text", "name", "is_violated"),
     [
@@ -182,7 +180,6 @@ def test_a_violation_that_does_not_matter_is_not_reported() -> None:
     assert hunted(deep("Steady fails")).verdict == "unfinished"
 
 
-@pytest.mark.always_in("ci")
 def test_a_run_that_outgrows_an_inferred_bound_is_no_violation() -> None:
     assert hunted(texts.HEALTHY_LOG).verdict == "unfinished"
 
@@ -298,7 +295,6 @@ def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     return run
 
 
-@pytest.mark.always_in("ci")
 @pytest.mark.parametrize("format_", ["text", "json"])
 def test_a_search_that_finishes_prints_the_same_with_and_without_runs(check, format_: str) -> None:
     run = partial(check, deep("holds"), "--format", format_)

@@ -18,6 +18,7 @@ from modelcheck.reference.replay import replay
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.sample import SimulationResult
+from tests.markers import nightly_after
 
 from . import texts
 
@@ -92,7 +93,7 @@ def test_every_expected_failure_of_a_shipped_file_is_found_or_left_open() -> Non
 
 
 @pytest.mark.parametrize("threads", [1, 2, 3, 7])
-@pytest.mark.parametrize("seed", [0, 1, 2])
+@pytest.mark.parametrize("seed", nightly_after(1, [0, 1, 2]))
 def test_the_threads_do_not_show(seed: int, threads: int) -> None:
     check = load("fencing/fenced_leader")["reused_token"]
     alone = simulate(check, SimulationOptions(runs=100_000, seed=seed, steps=60))

@@ -71,6 +71,7 @@ def longest(walker: Walker, run: int) -> int:
     return walker.tally().steps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), CHECKS)
 @pytest.mark.parametrize("seed", [0, (1 << 64) - 1])
 def test_a_walk_is_a_run_of_the_model(path: str, name: str | None, seed: int) -> None:

@@ -103,6 +103,7 @@ def strangers(states: list[State], number: int) -> list[State]:
     return [each for each in made if each not in states]
 
 
+@pytest.mark.slow
 def test_short_clauses_are_found_exactly_where_there_are_some() -> None:
     proof, instance, states = small(TICKETS)
     vocabulary = Vocabulary(proof)

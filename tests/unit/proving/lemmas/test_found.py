@@ -32,6 +32,7 @@ def is_found(text: str) -> None:
     assert line(pasted).status is ProofStatus.PROVED
 
 
+@pytest.mark.slow
 def test_what_is_found_proves_it_and_is_always_the_same() -> None:
     is_found(TICKETS)
     assert line(TICKETS).lemma_text == line(TICKETS + "\n").lemma_text
@@ -57,6 +58,7 @@ def test_what_is_inductive_gets_no_lemma() -> None:
     assert (found.status, found.lemma_text) == (ProofStatus.PROVED, None)
 
 
+@pytest.mark.slow
 def test_a_broken_protocol_is_violated() -> None:
     assert line(BROKEN_TICKETS).status is ProofStatus.VIOLATED
 
@@ -94,12 +96,14 @@ def test_what_holds_in_small_instances_only_is_not_proved() -> None:
     assert found.status is not ProofStatus.PROVED and found.lemma_text is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("steps", [4, 6])
 def test_what_is_false_in_a_larger_instance_is_not_suggested(steps: int) -> None:
     found = line(ALARM.replace("by pdr", "by induction").replace(">= 6", f">= {steps}"))
     assert found.counterexample is not None and found.counterexample.suggestion is None
 
 
+@pytest.mark.slow
 def test_a_true_lemma_is_suggested_though_it_is_not_enough() -> None:
     text = ALARM.replace("clock.time >= 6", "false").replace("clock.time += 1", "clock.time += 3")
     text = text.replace("Quiet by pdr", "Quiet, Thirds by induction").replace("< MAX", "+ 3 <= MAX")
@@ -130,10 +134,11 @@ BEYOND = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name",
     [
-        pytest.param(each, marks=[pytest.mark.full] * (each not in ("lock_server", "firewall")))
+        pytest.param(each, marks=[pytest.mark.nightly] * (each not in ("lock_server", "firewall")))
         for each in (*UPDR, *BEYOND)
     ],
 )
@@ -147,8 +152,8 @@ def test_protocols_of_the_literature_need_no_lemmas(name: str) -> None:
     [
         "commit/two_phase",
         "exactly_once/seq_dedup",
-        pytest.param("fencing/fenced_leader", marks=pytest.mark.full),
-        pytest.param("fencing/tas_epoch", marks=pytest.mark.full),
+        pytest.param("fencing/fenced_leader", marks=pytest.mark.nightly),
+        pytest.param("fencing/tas_epoch", marks=pytest.mark.nightly),
     ],
 )
 def test_shipped_proofs_need_no_lemmas(path: str) -> None:

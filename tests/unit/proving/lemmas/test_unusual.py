@@ -20,8 +20,6 @@ from .files import TICKETS, loaded, small
 from .test_clauses import some_clauses
 from .test_found import PATIENT, is_found, line
 
-pytestmark = pytest.mark.always_in("ci")
-
 
 def alarm(when: str, state: str = "", more: str = "", general: str = "") -> str:
     """A file whose goal holds because a condition never does."""
@@ -47,6 +45,7 @@ proof Always
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("keys", ["1..size(Node)", "0..(N + 1) * 2", "0..N - (N - 1) * 0"])
 def test_a_computed_bound_is_written_as_the_file_has_it(keys: str) -> None:
     text = alarm(
@@ -98,6 +97,7 @@ GROUPS = """\
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("state", "more"),
     [

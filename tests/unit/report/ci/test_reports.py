@@ -82,6 +82,7 @@ def flow_of(result: dict) -> list[dict]:
     return [each["location"] for each in result["codeFlows"][0]["threadFlows"][0]["locations"]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "call", "code", "tests", "rules"),
     [
@@ -240,6 +241,7 @@ def test_a_violation_in_an_imported_file_points_at_the_check_from_the_workspace(
     assert text_at(made.run["results"][0]["locations"][0]) == "large"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("steps", "left_out"), [(998, 0), (1100, 102)])
 def test_every_step_of_a_trace_is_shown_or_counted(steps, left_out):
     made = reports(relay(steps, 2).partition("  expect")[0] + "  expect holds, deadlock\n")
@@ -249,6 +251,7 @@ def test_every_step_of_a_trace_is_shown_or_counted(steps, left_out):
     assert f"{steps - 40:,} steps left out" in made.summary
 
 
+@pytest.mark.slow
 def test_sarif_keeps_errors_first_and_counts_the_rest(project, monkeypatch):
     Path("a.model").write_text("word")
     error = case_at("a.model", "word", "word", "{0}")

@@ -19,8 +19,9 @@ from tests.system.cli.test_cli import COUNTER, TOO_FAR
 from tests.system.documents.test_readme import ROOT, blocks
 
 pytestmark = pytest.mark.skipif(os.name == "nt", reason="the files are for bash")
-full = pytest.mark.full
-installing = pytest.mark.parametrize("installs", [False, pytest.param(True, marks=full)])
+installing = pytest.mark.parametrize(
+    "installs", [False, pytest.param(True, marks=pytest.mark.nightly)]
+)
 
 PAGE = [ROOT / "docs" / "how-to" / "ci.md"]
 WORKFLOW, UPLOAD, GITLAB, PRE_COMMIT = (text for _, _, text in blocks("yaml", PAGE))
@@ -77,7 +78,7 @@ def test_the_workflow_annotates_draws_and_fills_its_cache(installs):
     assert os.listdir(yaml.safe_load(WORKFLOW)["jobs"]["check"]["steps"][1]["with"]["path"])
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 def test_no_shell_reads_the_inputs_of_the_action():
     name = "-a $(touch x); `touch x` *.model"
     for each in (name, "b.model"):
@@ -88,7 +89,7 @@ def test_no_shell_reads_the_inputs_of_the_action():
     assert not Path("x").exists()
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
     """`small` is a check that passes in the first directory, and also the second directory."""
     Path("models/counter.model").write_text(COUNTER)
@@ -124,6 +125,7 @@ def test_the_pipeline_for_jenkins_leaves_its_report(installs):
     assert "<failure" in Path(*re.findall(r"junit '(.*)'", JENKINS)).read_text()
 
 
+@pytest.mark.slow
 def test_the_hooks_format_and_check():
     hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
     Path(name := "models/counter.model").write_text(TOO_FAR.replace(" <= ", "<="))
@@ -136,7 +138,7 @@ def test_the_hooks_format_and_check():
     assert codes == [0, 1] and Path(name).read_text() == TOO_FAR
 
 
-@full
+@pytest.mark.nightly
 @pytest.mark.skipif(not (ROOT / ".git").exists(), reason="pre-commit clones the repository")
 def test_pre_commit_installs_and_runs_the_hooks(project):
     pytest.importorskip("pre_commit")

@@ -72,6 +72,7 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=named)
 def test_a_broken_file_is_refused_as_recorded(case: Case, here: Path, accept: bool) -> None:
     write_files(case.document, here)
@@ -84,6 +85,7 @@ def test_a_broken_file_is_refused_as_recorded(case: Case, here: Path, accept: bo
     compare_or_accept(case.path, old, new, accept)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=named)
 def test_the_carets_point_where_a_person_said(case: Case, here: Path) -> None:
     write_files(case.document, here)

@@ -64,7 +64,7 @@ def _slugs(argument: ast.expr) -> Iterator[str]:
             yield node.value
 
 
-@pytest.mark.always_in("ci")
+@pytest.mark.slow
 def test_the_pages_are_those_of_the_ids_in_the_code() -> None:
     code = ids_in_the_code()
     assert sorted(code - set(IDS)) == [], "ids without a page"
@@ -89,7 +89,6 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-@pytest.mark.always_in("quick")
 def test_the_pages_follow_the_conventions() -> None:
     lint(IDS, is_headed_by_its_id)
     lint(IDS, explains_and_shows_a_repair)
@@ -109,6 +108,7 @@ def is_headed_by_its_id(id: str) -> None:
     assert all(len(line) <= 80 for prose in page(id).prose for line in prose.splitlines())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("id", IDS)
 def test_the_output_on_a_page_is_what_the_tool_prints(id: str, here: Path, accept: bool) -> None:
     path = PAGES / f"{id}.md"
@@ -159,6 +159,7 @@ def session(body: str) -> str:
     return "".join(f"{line}\n" for line in lines)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("id", IDS)
 def test_the_repaired_example_of_a_page_is_accepted(id: str, here: Path, accept: bool) -> None:
     shown = page(id)
@@ -202,6 +203,7 @@ def _texts(help: ast.expr) -> Iterator[str]:
             yield ast.unparse(left) + ast.unparse(right)
 
 
+@pytest.mark.slow
 def test_no_two_ids_have_the_same_help() -> None:
     owner: dict[str, str] = {}
     for id, text in helps_in_the_code():

@@ -1,0 +1,43 @@
+"""A pytest plugin with the defaults of a plain `pytest`: the quick tests, on all processors.
+
+These defaults are not in `addopts`, because there they would also apply to a path on the command
+line, and `pytest FILE::TEST` would deselect a slow test instead of running it.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+QUICK = "not slow and not nightly"
+
+
+@pytest.hookimpl(tryfirst=True)  # before pytest-xdist reads the number of workers
+def pytest_cmdline_main(config: pytest.Config) -> None:
+    option = config.option
+    names_no_path = config.args_source is pytest.Config.ArgsSource.TESTPATHS
+    is_plain = names_no_path and not option.keyword and not option.markexpr
+    if is_plain:
+        option.markexpr = QUICK
+
+    if hasattr(config, "workerinput"):
+        # A worker parses the command line again, and does not see what is set below.
+        option.loadgroup = config.workerinput["loadgroup"]
+    elif config.pluginmanager.hasplugin("xdist"):
+        if is_plain and option.numprocesses is None and not option.usepdb:
+            option.numprocesses = "logical"
+        if option.numprocesses and option.dist == "no":
+            option.dist = "loadgroup"  # The tests of one `xdist_group` share an expensive setup.
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Any:
+    from tests.scheduler import GroupScheduler  # imports pytest-xdist, which may be missing
+
+    return GroupScheduler(config, log) if config.option.dist == "loadgroup" else None
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_configure_node(node: Any) -> None:
+    node.workerinput["loadgroup"] = node.config.option.dist == "loadgroup"

@@ -1,0 +1,97 @@
+"""Which tests a command line runs, and what becomes of a test that hangs.
+
+The tests run pytest in a small project that has our plugins and our section of `pyproject.toml`.
+"""
+
+from __future__ import annotations
+
+import re
+import tomllib
+
+import pytest
+
+from tests.corpus import ROOT
+
+UNIT_TESTS = """
+import pytest
+from tests.markers import nightly_after
+
+def test_quick(): pass
+
+@pytest.mark.slow
+def test_slow(): pass
+
+@pytest.mark.nightly
+def test_random(new_seeds): pass
+
+@pytest.mark.parametrize("size", nightly_after(1, [1, pytest.param(2, id="two")]))
+def test_sizes(size): pass
+"""
+
+QUICK = {"test_quick", "test_sizes[1]"}
+NIGHTLY = {"test_random", "test_sizes[two]"}
+
+
+@pytest.fixture
+def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytest.Pytester:
+    monkeypatch.setenv("PYTHONPATH", str(ROOT))
+    monkeypatch.setenv("PYTEST_XDIST_AUTO_NUM_WORKERS", "1")
+    pytester.makepyprojecttoml((ROOT / "pyproject.toml").read_text("utf-8"))
+    pytester.makeconftest('pytest_plugins = ["tests.seeds", "tests.selection"]')
+    pytester.makepyfile(
+        **{
+            "tests/unit/test_unit": UNIT_TESTS,
+            "tests/system/test_system": "def test_system(): pass",
+        }
+    )
+    return pytester
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ([], QUICK),
+        (["tests", "-m", "not nightly"], QUICK | {"test_slow", "test_system"}),
+        (["tests"], QUICK | NIGHTLY | {"test_slow", "test_system"}),
+        (["tests/unit/test_unit.py::test_slow"], {"test_slow"}),
+        (["-k", "random"], {"test_random"}),
+    ],
+    ids=["plain", "ci", "full", "named", "keyword"],
+)
+def test_only_markers_and_the_command_line_decide_what_runs(
+    project: pytest.Pytester, arguments: list[str], expected: set[str]
+) -> None:
+    run = project.runpytest_subprocess("-rp", *arguments)
+    assert run.ret == 0
+    assert set(re.findall(r"^PASSED \S+::(\S+)", run.stdout.str(), re.MULTILINE)) == expected
+
+
+def test_a_test_that_hangs_fails_and_the_others_still_run(project: pytest.Pytester) -> None:
+    options = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["pytest"]
+    assert options["ini_options"]["timeout"] > 0
+    hanging = """
+        import threading, pytest
+
+        @pytest.mark.timeout(0.1)
+        def test_hangs(): threading.Event().wait()
+
+        def test_next(): pass
+    """
+    path = project.makepyfile(test_hanging=hanging)
+    project.runpytest_subprocess("-n1", path).assert_outcomes(failed=1, passed=1)
+
+
+def test_a_random_test_must_be_nightly_and_says_how_to_repeat_it(project: pytest.Pytester) -> None:
+    drawing = """
+        import pytest
+
+        def test_unmarked(new_seeds): pass
+
+        @pytest.mark.nightly
+        def test_draws(new_seeds):
+            assert all(seed < 9 for seed in new_seeds)
+    """
+    path = project.makepyfile(test_drawing=drawing)
+    run = project.runpytest_subprocess(path, "--seed=7", "--random-seconds=500")
+    run.assert_outcomes(errors=1, failed=1)
+    run.stdout.fnmatch_lines(["pytest 'test_drawing.py::test_draws' --seed 9 --random-seconds 0"])
