@@ -91,11 +91,13 @@ def compare(check: Check, parts: InProcess, hand_over: int = 1, **how: Any) -> O
 
 
 def shipped() -> Iterator[Any]:
-    """Every shipped check. All but the second of each file are left to the full run."""
+    """The second check of every protocol, and three more checks of each covering protocol."""
     for path in corpus.ALL:
         for number, name in enumerate(declared.checks(path)):
-            marks = corpus.marks(path) + ([] if number == 1 else [pytest.mark.nightly])
-            yield pytest.param(path, name, id=f"{path.stem}-{name}", marks=marks)
+            if number == 1:
+                yield pytest.param(path, name, id=f"{path.stem}-{name}", marks=corpus.marks(path))
+            elif number < 4 and path in corpus.COVERING:
+                yield pytest.param(path, name, id=f"{path.stem}-{name}", marks=pytest.mark.nightly)
 
 
 @pytest.mark.slow

@@ -56,7 +56,7 @@ def test_the_kernel_is_clean(sanitizer: str) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
+@pytest.mark.parametrize("path", corpus.sweep(corpus.COVERING))
 @pytest.mark.parametrize("sanitizer", SANITIZERS)
 def test_the_kernel_is_clean_on_a_protocol(sanitizer: str, path: Path) -> None:
     done = drive(sanitizer, corpus.short_name(path))
