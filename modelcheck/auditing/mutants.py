@@ -17,7 +17,7 @@ from modelcheck.auditing.rewriting import Separated, rewritten
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms
 from modelcheck.model.model import Model
-from modelcheck.model.statements import Lose
+from modelcheck.model.statements import Assign, Change, Lose
 from modelcheck.model.types import Option
 from modelcheck.model.visit import walk
 from modelcheck.parse import tree
@@ -134,6 +134,8 @@ class _Finder:
         self.file = file
         self.ordinary = {each.name for each in model.variables if not each.ghost}
         self.ghosts = {each.name for each in model.variables} - self.ordinary
+        updates = (each for each in walk(model.actions) if isinstance(each, Assign | Change))
+        self.writes_ghost = {each.span: each.place.variable.ghost for each in updates}
         self.lost = {each.owner.name for each in walk(model.actions) if isinstance(each, Lose)}
         self.effects = {e.name.name: e for e in file.protocol if isinstance(e, tree.Effect)}
         states = (each for each in file.file.declarations if isinstance(each, tree.State))
@@ -254,7 +256,7 @@ class _Finder:
             case tree.CallMarker() | tree.ReturnMarker() | tree.Abandon():
                 return True
             case tree.Update(place):
-                return self._is_ghost(place)
+                return self.writes_ghost.get(node.span, self._is_named_like_a_ghost(place))
             case tree.IfStatement(branches, otherwise):
                 return self._all_observe([*(e for _, b in branches for e in b), *(otherwise or ())])
             case tree.For(_, body) | tree.Effect(body=body):
@@ -267,7 +269,8 @@ class _Finder:
     def _all_observe(self, block: Sequence[tree.Statement]) -> bool:
         return all(isinstance(each, tree.LocalLet) or self._only_observes(each) for each in block)
 
-    def _is_ghost(self, place: tree.Term) -> bool:
+    def _is_named_like_a_ghost(self, place: tree.Term) -> bool:
+        """Decide by name for an update that is not in the model, such as a removed named rule."""
         while isinstance(place, tree.Get | tree.Index):
             if isinstance(place, tree.Get) and place.field.name in self.ordinary | self.ghosts:
                 return place.field.name in self.ghosts

@@ -42,6 +42,39 @@ def test_a_let_is_mutated_in_the_protocol_but_not_in_the_property():
     ]
 
 
+NAMESAKES = """\
+protocol Namesakes
+
+type Entry(seen: bool)
+
+state
+  box
+    entry: Entry = Entry(false)
+    open: bool = false
+  history
+    ghost seen: bool = false
+    ghost open: bool = false
+
+action look
+  box.entry.seen := true
+  box.open       := true
+  history.seen   := true
+  history.open   := true
+
+stops when true
+
+reachable Looked
+  history.seen and history.open
+
+check small
+  expect holds
+"""
+
+
+def test_a_ghost_is_not_confused_with_a_field_or_variable_of_the_same_name():
+    assert fates(audited(NAMESAKES)) == [(14, "survived"), (15, "survived")]
+
+
 IMPLIED = TANK.replace("  tank.level += 1", "  if tank.level != 3\n    tank.level += 1")
 """The condition on line 9 is true in all 3 reachable states."""
 
