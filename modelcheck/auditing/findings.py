@@ -87,24 +87,33 @@ def with_findings(
 def _of_mutants(audit: Audit, idle: Collection[object], is_whole: bool) -> Iterator[Diagnostic]:
     for _, on_line in groupby(audit.mutants, key=lambda each: each.mutant.line):
         results = list(on_line)
-        if larger := [each for each in results if each.larger]:
-            yield _too_small(audit, larger)
-        # Comments that quote code may accept only some of the survivors of a line.
-        by_comment = defaultdict[Acceptance | None, list[MutantResult]](list)
+        larger = [each for each in results if each.larger]
+        yield from map(_too_small, _by_acceptance("check-too-small", larger))
+        survivors = []
         for each in (each for each in results if each.is_survivor and not each.larger):
             if shown := _needed_only_in_a_control(audit, each.mutant):
                 yield shown
             else:
-                by_comment[acceptance_of("survivor", each.mutant.span)].append(each)
+                survivors.append(each)
         # A stopped audit may not have reached the other mutants of the line.
         is_alone = not audit.stopped and all(e.is_unnoticed and not e.larger for e in results)
-        yield from (_survivors(each, is_alone=is_alone) for each in by_comment.values())
+        yield from (
+            _survivors(each, is_alone=is_alone) for each in _by_acceptance("survivor", survivors)
+        )
         for each in results:
             rule = each.mutant.rule
             is_idle = each.fate is Fate.EQUIVALENT and not each.larger
             if is_whole and rule and is_idle and rule not in idle and not _has_control(audit, rule):
                 why = "the protocol has the same runs without it, in every check that holds"
                 yield idle_rule(rule, each.mutant.span, why)
+
+
+def _by_acceptance(id: str, results: Iterable[MutantResult]) -> Iterable[list[MutantResult]]:
+    """Group the mutants of a line by comment: one that quotes code accepts only some of them."""
+    groups = defaultdict[Acceptance | None, list[MutantResult]](list)
+    for each in results:
+        groups[acceptance_of(id, each.mutant.span)].append(each)
+    return groups.values()
 
 
 def _has_control(audit: Audit, rule: str) -> bool:
@@ -151,7 +160,7 @@ def _survivors(results: Sequence[MutantResult], *, is_alone: bool) -> Diagnostic
     )
 
 
-def _too_small(audit: Audit, results: Sequence[MutantResult]) -> Diagnostic:
+def _too_small(results: Sequence[MutantResult]) -> Diagnostic:
     notes = [
         f"{each.mutant.description}, {violation_text(each.larger.violation)}, but only if "
         f"`{each.larger.violation.check}` has {sizes_text(each.larger.sizes)}"

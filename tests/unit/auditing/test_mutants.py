@@ -162,6 +162,16 @@ def test_a_bug_that_needs_three_nodes_shows_that_two_are_too_few():
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    "quoted", ["n.inside or (count m in Node: m.inside) < 2", "(count m in Node: m.inside) < 2"]
+)
+def test_a_comment_that_quotes_code_accepts_too_small_checks_only_for_that_code(quoted):
+    text = SEMAPHORE.replace("when (count", "when n.inside or (count")
+    audit = audited(f"{text}\n# audit(check-too-small) `{quoted}`: known\n", lines=[10])
+    assert (findings(audit), len(audit.findings)) == ([("check-too-small", 10)], 2)
+
+
+@pytest.mark.slow
 def test_the_checks_are_not_too_small_if_a_large_one_notices_the_bug(monkeypatch):
     monkeypatch.setattr(fates_module, "LARGE", 2)
     audit = audited(f"{SEMAPHORE}\ncheck large\n  Node = 4\n  expect holds\n", lines=[10])
