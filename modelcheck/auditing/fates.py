@@ -232,6 +232,8 @@ def try_controls(workers: Workers, outcomes: Sequence[Outcome], found: dict[int,
         answers = workers.map(f"mutants in {control.check}", Bench.lost_failures, tasks)
         for index, lost in zip(waiting, answers, strict=True):
             found[index].lost = tuple(lost)
+            if not lost and workers.bench.is_over():  # its search may have been cut short
+                found[index].trials[control.check] = Trial(open=control.claims)
 
 
 def _controls(outcomes: Sequence[Outcome]) -> Iterator[tuple[Target, bool]]:

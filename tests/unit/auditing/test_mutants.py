@@ -305,6 +305,14 @@ def test_a_mutant_with_which_an_expected_failure_does_not_occur_is_killed():
     assert (audit.verdict, lost.check, lost.name) == ("clean", "uncapped", "Safe")
 
 
+def test_a_mutant_is_no_survivor_if_the_audit_stops_before_the_checks_that_expect_a_failure():
+    text = UNCOVERED.replace("  when", "  capped: when")
+    text = text.replace("  tank.level +=", "  limit tank.level < 3\n  tank.level +=")
+    text += "\ncheck uncapped\n  without capped\n  expect Safe fails\n"
+    audit = audited(text, lines=[10], progress=lambda at: at.stage == "mutants in uncapped")
+    assert (audit.verdict, audit.findings) == ("undecided", ())
+
+
 @pytest.mark.slow
 def test_a_large_check_can_kill_what_would_be_a_finding_and_is_otherwise_named(monkeypatch):
     monkeypatch.setattr(fates_module, "LARGE", 2)
