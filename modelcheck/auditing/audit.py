@@ -48,7 +48,8 @@ def audit(
 
     file        a loaded file, a path, or the name of a shipped protocol
     checks      the checks to audit; all if none is given. Fault tolerance and fairness are examined
-                for each one that is given, or else for the first one that requires all to hold
+                for each one that is given, or else for the first one that requires the most
+                properties to hold
     lines       if given, only mutate these lines, and do not examine faults and properties
     max_faults  try each fault budget from 0 to this number, the check's own, and any number
     larger      raise the sizes of a check by up to this much in total; 0 tries no larger instance
@@ -64,14 +65,16 @@ def audit(
     progress    called often; if it returns true, the audit ends early and is not `clean`
 
     Raises SpecError if the file is invalid, a check is unknown, or there is nothing to audit, and
-    ValueError for a negative setting.
+    ValueError for a setting that is too small.
 
     Cost: one search for each mutant that the smallest check kills, and one per check for the
     others. Most mutants are compiled together. A protocol has about two mutants per line of its
     actions.
     """
     if min(max_faults, larger, states - 1, processes - 1) < 0:
-        raise ValueError("`max_faults` and `larger` must be at least 0, `states` and `processes` 1")
+        raise ValueError(
+            "`max_faults` and `larger` must be at least 0, and `states` and `processes` at least 1"
+        )
     file = file if isinstance(file, api.File) else api.load(file)
     file.require_checks()
     settings = AuditSettings(
@@ -238,7 +241,7 @@ class _Stages:
         except SpecError:  # the page then says that it has no result for the proofs
             return ()
         finally:
-            self.monitor.is_over()
+            self.monitor.is_over()  # records whether the proofs used up the time
 
 
 def _properties(outcomes: Sequence[Outcome], targets: Sequence[Target]) -> list[str]:
