@@ -371,8 +371,9 @@ class _Checker:
                 is_enumerated = Role.ENUMERATED in instance.influences[bound].roles
                 sizes[bound] = instance.larger(bound, min(needed, 256) if is_enumerated else needed)
             larger = instance.with_values(sizes)
-            if larger and self._attempt(larger, run, end.explained + 1).search.found:
-                return sizes
+            with suppress(EventBeyondBounds):  # the bound also raises the first key of a map
+                if larger and self._attempt(larger, run, end.explained + 1).search.found:
+                    return sizes
         return {}
 
     def _lift(self, bounds: dict[Bound, int]) -> bool:

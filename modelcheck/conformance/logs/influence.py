@@ -26,7 +26,7 @@ class Role(Enum):
     CHOICE      the end of the interval from which an action's parameter is chosen
     ENUMERATED  a domain that a quantifier or loop enumerates, or the keys of a map
     MEMBERS     the members of an `each` group or of a majority
-    RULE        any other place in a guard, an update or an initial value
+    RULE        a positive start of a range, or any other place in a guard, update or initial value
     PROPERTY    any other place in a property
     """
 
@@ -109,6 +109,9 @@ class Constants:
                 self._uses[_Use(Role.TYPE, where, part)] += 1
             elif isinstance(part, types.Map):
                 self._uses[_Use(Role.ENUMERATED, where, part.key)] += 1
+            if isinstance(part, types.Range) and part.low > 0:
+                # Raising the start of a range takes values away, so it does not lift a bound.
+                self._uses[_Use(Role.RULE, where, part.low)] += 1
 
     def _visit(self, node: Any, role: Role, limit: str | None = None) -> None:
         """Record the constants in a part of the model. `limit` is the enclosing `limit` guard."""

@@ -94,6 +94,32 @@ def test_a_bound_that_the_user_sets_is_never_a_rejection(conform: Conform) -> No
     assert needs(conform(model, UP * 6, settings=[("MAX", "5")])) == {"MAX": 10}
 
 
+WINDOW = """
+param N: int
+type Key = N..2 * N
+state
+  s
+    seen: map Key to bool = false
+    calls: 0..N = 0
+action see(k in Key)
+  GUARD
+  s.seen[k] := true
+  s.calls := s.calls + 1
+check small
+  N = 1
+  expect holds
+"""
+
+
+@pytest.mark.parametrize("after", [{}, {"s.seen": {"1": True}}])
+def test_a_parameter_that_also_starts_a_range_keeps_its_value(
+    conform: Conform, after: dict[str, Any]
+) -> None:
+    lines = [step("see", after, k=1)] * 2
+    assert needs(conform(WINDOW.replace("GUARD", "limit s.calls < N"), lines)) == {"N": 2}
+    assert conform(WINDOW.replace("GUARD", "when not s.seen[k]"), lines).verdict == "rejected"
+
+
 def test_a_range_that_no_parameter_ends_is_undecided(conform: Conform) -> None:
     model = counter("limit s.x < MAX", "0..2")
     assert conform(model, UP * 2).passed
