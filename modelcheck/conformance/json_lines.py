@@ -9,8 +9,8 @@ import stat
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Callable, Iterator
-from contextlib import nullcontext
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import nullcontext, suppress
 from typing import IO, Any, NamedTuple
 
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
@@ -191,6 +191,17 @@ class JsonLines:
         at = Label(_span(self.path, number, text, column, column + 1), f"byte {raw[position]:#x}")
         advice = "write the log as UTF-8, without compression"
         return SpecError([Diagnostic("not-utf8", "the file is not UTF-8 text", at, help=(advice,))])
+
+
+def distinct_files(paths: Iterable[str | os.PathLike[str]]) -> list[str]:
+    """Return the first path of each file. Reading a file twice would duplicate its events."""
+    first: dict[str, str] = {}
+    for each in paths:
+        identity = path = os.fspath(each)
+        with suppress(ValueError):  # `JsonLines` reports an invalid path
+            identity = path if path == "-" else os.path.realpath(path)
+        first.setdefault(identity, path)
+    return list(first.values())
 
 
 def _open_seekable(path: str) -> IO[bytes]:

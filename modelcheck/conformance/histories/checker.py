@@ -14,7 +14,7 @@ from modelcheck.conformance.histories.operations import Operation
 from modelcheck.conformance.histories.reading import Recording, read_history
 from modelcheck.conformance.histories.result import HistoryResult, HistoryVerdict, Violation
 from modelcheck.conformance.histories.search import Search
-from modelcheck.conformance.json_lines import JsonLines
+from modelcheck.conformance.json_lines import JsonLines, distinct_files
 from modelcheck.conformance.patterns import SystemNames, ValuePatterns
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
 from modelcheck.interpreter.frame import Failed
@@ -84,7 +84,7 @@ class HistoryChecker:
         """
         patterns = ValuePatterns(self._names)
         recordings = []
-        for path in dict.fromkeys(paths):
+        for path in distinct_files(paths):
             with JsonLines(path) as log:
                 recordings.append(read_history(log, self._claim.object, patterns))
         if separately or len(recordings) < 2:

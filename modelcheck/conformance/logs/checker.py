@@ -12,7 +12,7 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.conformance.broken_checks import BrokenCheck, checks_allowing
-from modelcheck.conformance.json_lines import JsonLines
+from modelcheck.conformance.json_lines import JsonLines, distinct_files
 from modelcheck.conformance.logs.bounds import UNBOUNDED, Bound, Instance, Kind, Request
 from modelcheck.conformance.logs.closest import dead_end
 from modelcheck.conformance.logs.events import EventBeyondBounds, EventParser, invalid_event
@@ -100,7 +100,7 @@ def conform(
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
     request = Request(loaded, check, tuple(settings), faults)
     with ExitStack() as stack:
-        opened = [stack.enter_context(JsonLines(path)) for path in paths]
+        opened = [stack.enter_context(JsonLines(path)) for path in distinct_files(paths)]
         checker = _Checker(request, list(unlogged), list(opaque), limits or Limits(), progress)
         return checker.run(opened)
 

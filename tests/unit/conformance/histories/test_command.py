@@ -51,6 +51,11 @@ def test_files_with_times_are_one_history(tmp_path: Path) -> None:
     assert "not linearizable at 1.jsonl:2" in stale.out
 
 
+def test_a_file_that_is_named_twice_is_read_once(tmp_path: Path) -> None:
+    (path,) = saved(tmp_path, write(1, time=1))
+    assert modelcheck.check_history(REGISTER, [path, f"{tmp_path}/./{path.name}"]).operations == 1
+
+
 @pytest.mark.parametrize(
     "lines",
     [

@@ -269,6 +269,13 @@ def test_each_key_is_a_run_of_its_own(conform: Conform) -> None:
     assert (result.verdict, result.key) == ("rejected", '"7"')
 
 
+def test_a_file_that_is_named_twice_is_read_once(conform: Conform, tmp_path: Path) -> None:
+    assert conform(counter("limit s.x < MAX"), [step("up", {"s.x": 1})]).events == 1
+    logs = [tmp_path / "log.jsonl", f"{tmp_path}/./log.jsonl"]
+    result = modelcheck.conform(tmp_path / "small.model", "small", logs)
+    assert (result.events, result.explained) == (1, 1)
+
+
 def test_an_undecided_key_does_not_hide_a_rejected_one(conform: Conform) -> None:
     undecided = step("write", v=9) | {"key": "a"}
     pinned = [("VALUES", "2")]
