@@ -14,6 +14,7 @@ from modelcheck.conformance.logs.result import (
     FaultSwitchedOff,
     LimitReached,
     LogResult,
+    Mismatch,
     NeedsSettings,
     Obstacle,
     OutOfOrder,
@@ -128,15 +129,17 @@ def _dead_end(result: LogResult, end: DeadEnd, width: int) -> Iterator[str]:
     if len(shown) > _MOST_VARIABLES:
         shown[_MOST_VARIABLES:] = [f"  and {len(shown) - _MOST_VARIABLES:,} more"]
     yield "\n".join([heading, *shown])
-    if reason := mismatch_text(end, width):
-        yield reason
+    if end.mismatch is not None:
+        yield _mismatch_text(end, end.mismatch, width)
+    elif not result.obstacles:
+        yield "no action is enabled"
 
 
-def mismatch_text(end: DeadEnd, width: int = WIDTH) -> str:
-    """Explain why the closest run cannot take the event; "" if there is nothing to show."""
-    match end.mismatch:
+def _mismatch_text(end: DeadEnd, mismatch: Mismatch, width: int) -> str:
+    """Explain why the closest run cannot take the event."""
+    match mismatch:
         case Disabled(action, attempts):
-            missing = _missing_argument(end.event, end.mismatch, width)
+            missing = _missing_argument(end.event, mismatch, width)
             return missing or reasons(action, end.state, attempts, width)
         case Differs(step, after, facts):
             rows = (
@@ -149,11 +152,9 @@ def mismatch_text(end: DeadEnd, width: int = WIDTH) -> str:
             text = "an opaque number is not in the order that the model gives it"
             return f"after {_call(step)}\n{_indented(text, width)}"
         case Violation():
-            return _violation(end.mismatch, width)
-        case None:
-            return "no action is enabled" if end.event.action is None else ""
+            return _violation(mismatch, width)
         case _:
-            assert_never(end.mismatch)
+            assert_never(mismatch)
 
 
 def _missing_argument(event: Event, disabled: Disabled, width: int) -> str:

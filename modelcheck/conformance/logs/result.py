@@ -77,7 +77,7 @@ class DeadEnd:
 
     explained  the number of events that the run explains
     steps      the last few steps of the run, which ends in `state`
-    mismatch   None if no action has a step that could fill a gap
+    mismatch   None if no action can fill a gap, or if only an obstacle keeps the run from going on
     others     the next events of other files, which the run cannot explain either
     """
 

@@ -329,6 +329,14 @@ def test_endless_unlogged_steps_are_undecided(conform: Conform) -> None:
     assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.STATES, 40),))
 
 
+def test_a_gap_that_the_search_did_not_try_is_not_blamed(conform: Conform) -> None:
+    model = "state\n  s\n    x: 0..9 = 0\naction put(n in 0..9)\n  s.x := n\n"
+    lines = [step("put"), {"step": "?"}]
+    result = conform(f"{model}check small\n  expect holds\n", lines, limits=Limits(states=5))
+    assert result.obstacles == (Stop(StopReason.STATES, 5),)
+    assert "no action is enabled" not in modelcheck.describe_logs(result)
+
+
 def test_an_interruption_says_how_far_the_search_got(conform: Conform) -> None:
     def stop(so_far: modelcheck.LogProgress) -> bool:
         return so_far.stage == "checking" and so_far.events > 1000
