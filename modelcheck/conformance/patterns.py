@@ -254,7 +254,7 @@ class ValuePatterns:
             if data == "null" or data.startswith("{"):
                 try:
                     data = json.loads(data)
-                except ValueError:
+                except (ValueError, RecursionError):
                     raise _mismatch(data, "a key written as JSON") from None
         value = _complete(self.pattern(key, data), data)
         if isinstance(self._names, SystemNames) and self._has_system_names(key):

@@ -284,6 +284,13 @@ def test_an_undecided_key_does_not_hide_a_rejected_one(conform: Conform) -> None
     assert conform(REGISTER, [undecided, bad], settings=pinned).verdict == "rejected"
 
 
+def test_a_deeply_nested_key_of_a_map_is_an_error(conform: Conform) -> None:
+    model = "state\n  s\n    m: map bool to bool = false\naction up\n  s.m[true] := true\n"
+    lines = [step("up", {"s.m": {'{"a":' * 20_000: True}})]
+    with pytest.raises(modelcheck.SpecError, match="a key written as JSON"):
+        conform(f"{model}check small\n  expect holds\n", lines)
+
+
 def test_a_sort_grows_with_the_names_but_never_shrinks(conform: Conform) -> None:
     many = conform(FENCED, [step("crash", n=f"web-{n}") for n in range(65)])
     assert many.passed and dict(many.model.settings)["Node"] == "65"
