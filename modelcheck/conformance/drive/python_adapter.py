@@ -55,7 +55,7 @@ class PythonAdapter:
         methods: dict[str, int | None] = {}
         for action in model.actions:
             name = method_name(action.name)
-            if hasattr(cls, name):
+            if name in dir(cls):  # `hasattr` would also find `register` of `abc.ABCMeta`
                 method = inspect.getattr_static(cls, name)
                 if method is not None and not callable(getattr(cls, name)):
                     raise self._invalid(f"has a `{name}` that is not a method", "rename it")

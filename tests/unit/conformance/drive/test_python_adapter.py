@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import abc
 import asyncio
 import signal
 import sqlite3
@@ -250,6 +251,12 @@ def test_a_coroutine_that_an_async_method_returns_is_awaited(lock: Path) -> None
         return work(self, c)
 
     assert modelcheck.drive(lock, "correct", variant(release=release), steps=50).status == "pass"
+
+
+def test_a_method_of_the_metaclass_is_not_taken_for_an_action(lock: Path) -> None:
+    lock.write_text(lock.read_text("utf-8").replace("release", "register"), "utf-8")
+    with pytest.raises(SpecError, match="does not handle `register`"):
+        modelcheck.drive(lock, "correct", abc.ABCMeta("Abstract", (Lock,), {}))
 
 
 def test_an_observation_with_a_cycle_is_an_error(lock: Path) -> None:
