@@ -146,7 +146,7 @@ class JsonLinesAdapter:
             raise AdapterFailure(Diagnostic("adapter-exited", headline, notes=notes), fatal=True)
         reply = self._decoded(line)
         self._in_step = True
-        if "error" in reply:
+        if reply.get("error") is not None:
             message = str(reply["error"])[:_LONGEST_EXCERPT]
             headline = f"`{fields.get('action', op)}` failed: {message}"
             place = Label(self.observation_place())

@@ -85,6 +85,10 @@ def test_a_correct_child_passes(folder: Path) -> None:
     assert [suites.get(key) for key in ("tests", "failures", "errors")] == ["1", "0", "0"]
 
 
+def test_an_error_of_null_is_no_error(folder: Path) -> None:
+    assert drive(folder, "if op == 'step': reply['error'] = None").code == 0
+
+
 def test_a_mismatch_is_reported_in_every_format(folder: Path) -> None:
     options = "--format", "json", "--junit", "out.xml", "--svg", "run.svg"
     ran = drive(folder, "if releases: holder = None", *options)
