@@ -74,11 +74,6 @@ class Line(NamedTuple):
     text: str
     data: dict[str, Any]
 
-    @property
-    def place(self) -> str:
-        """The file and the line number: `oak.jsonl:2`."""
-        return f"{self.path}:{self.number}"
-
     def label(self, subject: object = None, within: str | None = None) -> Label:
         """Build the label of a diagnostic about this line.
 

@@ -76,8 +76,9 @@ class StrayFields:
     def check_event(self, data: Mapping[str, Any]) -> None:
         """Check the ignored fields of a line whose `step`, `args` and `after` are valid."""
         missing = self._parameters.get(data["step"], set()).difference(data.get("args", ()))
-        for name in missing & data.keys() & {"key", "time"}:
-            raise _misplaced(name, f"a parameter of `{data['step']}`", "args", name)
+        for name in ("key", "time"):
+            if name in missing and name in data:
+                raise _misplaced(name, f"a parameter of `{data['step']}`", "args", name)
         if data.keys() <= _EVENT_FIELDS:
             return
         ignored = {name: value for name, value in data.items() if name not in _EVENT_FIELDS}

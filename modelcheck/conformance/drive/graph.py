@@ -120,8 +120,9 @@ class Graph:
     def edges(self, node: Node) -> dict[Input, Edge]:
         """Return the inputs that can be given in a state. The model predicts what each one does.
 
-        Left out are a disabled fault, an input that a `limit` or a runtime error stops, arguments
-        that do not exist such as a message that was never sent, and all that `only_if_enabled` has.
+        Left out are a disabled fault, a disabled action of `only_if_enabled`, an input that a
+        `limit` or a runtime error stops, and arguments that do not exist, such as a message that
+        was never sent.
         """
         edges = self._edges.get(node)
         if edges is None:

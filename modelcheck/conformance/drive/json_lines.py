@@ -54,7 +54,7 @@ class JsonLinesAdapter:
         self._last_line = ""
         self._can_start_in = False
         # False while a request has no valid reply. Later replies could not be told apart from it.
-        self._in_step = True
+        self._in_sync = True
 
     def interface(self, model: Model) -> Interface:
         """Greet the child, and return what it declares. Raises SpecError and AdapterFailure."""
@@ -114,7 +114,7 @@ class JsonLinesAdapter:
 
     def close(self) -> None:
         """Ask the child to stop the system of this run, unless it no longer answers."""
-        if self._in_step:
+        if self._in_sync:
             self._ask("close")
 
     def finish(self) -> None:
@@ -132,7 +132,7 @@ class JsonLinesAdapter:
         self._id += 1
         request = json.dumps({"id": self._id, "op": op, **fields})
         notes = (f"the request was {request[:_LONGEST_EXCERPT]}",)
-        self._in_step = False
+        self._in_sync = False
         try:
             line = self._child.ask(f"{request}\n".encode(), self._timeout)
         except TimeoutError:
@@ -145,7 +145,7 @@ class JsonLinesAdapter:
             headline = f"`{self._command}` {ending} before it answered `{op}`"
             raise AdapterFailure(Diagnostic("adapter-exited", headline, notes=notes), fatal=True)
         reply = self._decoded(line)
-        self._in_step = True
+        self._in_sync = True
         if reply.get("error") is not None:
             message = str(reply["error"])[:_LONGEST_EXCERPT]
             headline = f"`{fields.get('action', op)}` failed: {message}"
