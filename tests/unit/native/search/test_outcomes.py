@@ -31,7 +31,7 @@ LARGE = frozenset(
         "two_phase_classic-rm5",
         "flink_2pc_db-zombie",
         "voting-a3v2b2",
-        "kafka_txn-correct",
+        "kafka_late_requests-correct",
         "kafka_transactions-correct",
         "kafka_transactions-zombie_producer",
         "epoch_allocator-correct",
