@@ -5,7 +5,7 @@
 site_name: modelcheck
 site_description: Explores every state a protocol can reach, and shows the shortest way it goes wrong
 docs_dir: assets
-exclude_docs: "!.*"    # pages link to .ci/
+exclude_docs: "!.*"    # pages link to .ci/ and .github/
 site_dir: ../../build/site
 hooks: [hooks.py]
 watch: [.., ../../README.md]

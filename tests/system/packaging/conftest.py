@@ -16,7 +16,8 @@ def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
     copy = tmp_path_factory.mktemp("checkout") / "modelcheck"
     hidden = shutil.ignore_patterns("__pycache__", "*.egg-info", "*.pyc", "node_modules")
     copy.mkdir()
-    for name in ("modelcheck", "protocols", "specs", "docs", "editors", "examples", "tests", ".ci"):
+    folders = ("modelcheck", "protocols", "specs", "docs", "editors", "examples", "tests")
+    for name in (*folders, ".ci", ".github"):
         if (ROOT / name).is_dir():
             shutil.copytree(ROOT / name, copy / name, ignore=hidden)
     for path in ROOT.iterdir():

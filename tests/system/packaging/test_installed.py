@@ -184,6 +184,7 @@ def test_the_sdist_holds_everything_that_a_clone_needs(sdist: Path) -> None:
         "examples/sqlite_sink/bugs.toml",
         "modelcheck/parse/grammar.lark",
         ".ci/run",
+        ".github/workflows/nightly.yml",
         "CITATION.cff",
         "CONTRIBUTING.md",
         "SECURITY.md",

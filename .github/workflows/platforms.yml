@@ -1,5 +1,5 @@
-# A GitHub workflow: copy it to .github/workflows/. It installs the package on each system and
-# runs smoke.py. It has not run on GitHub yet.
+# Installs the package on each operating system and runs .ci/smoke.py.
+# This workflow is checked with actionlint, but it has not run on GitHub yet.
 name: platforms
 on: [push, pull_request]
 permissions:
@@ -15,8 +15,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
       - run: python -m pip install . pytest

@@ -1,0 +1,37 @@
+# Runs .ci/run on every pull request and on every push to main.
+# This workflow is checked with actionlint, but it has not run on GitHub yet.
+name: ci
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      # The tests are developed on Debian 12. Steps in a container run as root, which .ci/run
+      # needs to install Debian packages.
+      image: python:3.11-bookworm
+      # --init reaps the orphaned processes of tests that kill a command. Ray keeps its objects in
+      # shared memory. Docker's seccomp profile forbids `setarch -R`, which the sanitizer tests use.
+      options: --init --shm-size=2g --security-opt seccomp=unconfined
+    steps:
+      - uses: actions/checkout@v6
+      # The checkout belongs to the runner's user, not to root, and one test clones it.
+      - run: git config --global --add safe.directory '*'
+      # Debian 12 has Node.js 18, but vsce, which packs the VS Code extension, needs 20.
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      # .ci/run installs actionlint and Neovim with micromamba.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      # modelcheck reads these two variables, so they would change the reports that tests compare.
+      - run: |
+          unset GITHUB_WORKSPACE GITHUB_STEP_SUMMARY
+          bash .ci/run

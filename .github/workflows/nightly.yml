@@ -1,0 +1,35 @@
+# Runs every test once a night, with one job for each test directory. It installs the newest
+# versions of the Python dependencies, so that we notice a release that breaks modelcheck.
+# This workflow is checked with actionlint, but it has not run on GitHub yet.
+name: nightly
+on:
+  schedule:
+    - cron: "23 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        directory: [cases, differential, fuzz, protocols, system, unit]
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    # The container and the steps are those of ci.yml, which explains them.
+    container:
+      image: python:3.11-bookworm
+      options: --init --shm-size=2g --security-opt seccomp=unconfined
+    steps:
+      - uses: actions/checkout@v6
+      - run: git config --global --add safe.directory '*'
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: |
+          unset GITHUB_WORKSPACE GITHUB_STEP_SUMMARY
+          bash .ci/run --full --unpinned tests/${{ matrix.directory }}
