@@ -1,0 +1,1 @@
+"""The tests of modelcheck. README.md describes the directories, commands and conventions."""

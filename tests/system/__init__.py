@@ -1,0 +1,9 @@
+"""Tests of the whole product: command line, editors, packaging, website, documentation and Ray.
+
+Three files check the repository itself:
+
+- `test_architecture.py` checks the imports between packages. For a new one, update the table in
+  `docs/explanation/reading.md`.
+- `test_vocabulary.py` lists the words that messages and pages should not use.
+- `test_workflows.py` checks the workflows in `.github/`.
+"""

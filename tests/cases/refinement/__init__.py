@@ -1,0 +1,1 @@
+"""Refinement of one protocol by another."""

@@ -1,0 +1,1 @@
+"""Liveness, fairness and deadlock, compared with a brute-force search of small graphs."""

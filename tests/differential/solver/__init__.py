@@ -1,0 +1,5 @@
+"""The solver's encoding and the bounded search.
+
+The encoding must agree with the reference engine on both concrete and symbolic states
+(`agreement.py`). A new operation needs a mutant in `mutants.py`.
+"""

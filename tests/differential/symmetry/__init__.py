@@ -1,0 +1,1 @@
+"""Symmetry reduction: known numbers of orbits, and comparisons with the reference engine."""

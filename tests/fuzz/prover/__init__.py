@@ -7,4 +7,8 @@ oracle                                            searches its instances of size
 provers                                           runs the prover on it
 comparison                                        compares the two
 faults                                            bugs of the encoding that must be noticed
+
+Add each new construct to the generator. The seeds 1 to 1400 give over 5,000 goals and take about
+ten minutes. The command prints each disagreement with its model; save that model as
+`tests/cases/solver_*.model`.
 """

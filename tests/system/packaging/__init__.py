@@ -1,0 +1,1 @@
+"""The contents of the wheel and the sdist, start-up, and terminals."""

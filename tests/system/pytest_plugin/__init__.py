@@ -1,0 +1,1 @@
+"""The pytest plugin. Each test runs pytest in a small project."""

@@ -1,0 +1,1 @@
+"""Searches on a real Ray cluster, if the `cluster` extra is installed."""

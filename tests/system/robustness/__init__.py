@@ -1,0 +1,4 @@
+"""Handling of bad input, limits and interruptions.
+
+If you add a place where a model's expressions are evaluated, add a model to `endless.py`.
+"""

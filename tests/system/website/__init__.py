@@ -1,0 +1,1 @@
+"""The website: a strict build, and a real browser."""

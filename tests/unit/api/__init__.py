@@ -1,0 +1,1 @@
+"""The Python API: access to states and traces by name, the public types, and the doctests."""

@@ -1,1 +1,5 @@
-"""Tests of `modelcheck audit`."""
+"""Tests of `modelcheck audit`, on small models whose mutants are worked out by hand.
+
+Fault tolerance is compared with a search of every budget. Mutants that are compiled together are
+compared with the same mutants compiled alone.
+"""

@@ -1,0 +1,1 @@
+"""`conform --object`: random histories are compared with a search that tries every order."""

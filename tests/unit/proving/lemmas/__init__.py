@@ -1,0 +1,4 @@
+"""Lemma inference.
+
+Add a new kind of atom to `EVERYTHING` in `files.py`, whose clauses are printed and parsed again.
+"""
