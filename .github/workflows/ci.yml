@@ -31,7 +31,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      # modelcheck reads these two variables, so they would change the reports that tests compare.
-      - run: |
-          unset GITHUB_WORKSPACE GITHUB_STEP_SUMMARY
-          bash .ci/run
+      - run: bash .ci/run

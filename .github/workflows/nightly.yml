@@ -30,6 +30,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - run: |
-          unset GITHUB_WORKSPACE GITHUB_STEP_SUMMARY
-          bash .ci/run --full --unpinned tests/${{ matrix.directory }}
+      - run: bash .ci/run --full --unpinned tests/${{ matrix.directory }}

@@ -34,7 +34,7 @@ def test_the_nightly_workflow_has_a_job_for_each_test_directory() -> None:
     with_tests = {path.relative_to(tests).parts[0] for path in tests.rglob("test_*.py")}
     job = job_of("nightly.yml")
     assert job["strategy"]["matrix"]["directory"] == sorted(with_tests - {"node_modules"})
-    command = job["steps"][-1]["run"].splitlines()[-1]
+    command = job["steps"][-1]["run"]
     assert command == "bash .ci/run --full --unpinned tests/${{ matrix.directory }}"
 
 
@@ -42,6 +42,6 @@ def test_the_nightly_workflow_differs_from_ci_only_in_the_arguments_of_the_scrip
     ci, nightly = job_of("ci.yml"), job_of("nightly.yml")
     assert nightly["container"] == ci["container"]
     assert nightly["steps"][:-1] == ci["steps"][:-1]
-    script = ci["steps"][-1]["run"].rstrip()
-    assert script.endswith("bash .ci/run")
+    script = ci["steps"][-1]["run"]
+    assert script == "bash .ci/run"
     assert nightly["steps"][-1]["run"].startswith(script)

@@ -2,7 +2,7 @@
 
     python -m tests.differential.native.reached
 
-The models are like those that `pytest --full` compares, and their code is written as it is there.
+The models are like those that the nightly tests compare, and their code is written as it is there.
 A branch is reached when code is written by it; that says nothing of whether the code is run.
 Branches that only refuse a model, or state what cannot be, are not counted.
 """
