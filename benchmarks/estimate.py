@@ -22,6 +22,7 @@ from unittest.mock import patch
 from attrs import frozen
 
 from modelcheck import api
+from modelcheck.model.settings import Settings
 from modelcheck.native.search import breadth_first
 from modelcheck.results.estimate import LEAST_LEVELS, WEIGHTS, Estimate, estimate, signs
 
@@ -80,7 +81,7 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
         counts.setdefault(search, [(0, 0)]).append(so_far)
 
     file = api.load(str(DATA.parent.parent / row["file"]))
-    check = file.instance(row["check"], list(row["settings"].items()))
+    check = file.instance(row["check"], Settings.from_text(row["settings"].items()))
     with (
         patch.object(breadth_first, "_LOG_CAPACITY", 1),  # the kernel returns after each level
         patch.object(breadth_first.Search, "_count_level", note),

@@ -45,6 +45,7 @@ if TYPE_CHECKING:
     from modelcheck.diagnostics import Diagnostic, SpecError
     from modelcheck.model.limits import Limits, Stop, StopReason
     from modelcheck.model.model import Check, Model
+    from modelcheck.model.settings import Settings
     from modelcheck.report.advice import describe_advice
     from modelcheck.report.reasons import reason_text
     from modelcheck.results.advice import Advice
@@ -78,6 +79,7 @@ __all__ = [
     "ProofStatus",
     "PropertyResult",
     "Record",
+    "Settings",
     "Snapshot",
     "SpecError",
     "Stats",
@@ -117,6 +119,7 @@ _HOME = {
     "describe_advice": "modelcheck.report.advice",
     "Check": "modelcheck.model.model",
     "Model": "modelcheck.model.model",
+    "Settings": "modelcheck.model.settings",
     "PropertyResult": "modelcheck.results.outcome",
     "Outcome": "modelcheck.results.outcome",
     "Stats": "modelcheck.results.outcome",

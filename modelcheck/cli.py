@@ -571,7 +571,7 @@ def conform(
     does, 2 if a log is invalid, and 3 if the search was incomplete. See `modelcheck explain logs`.
     """
     if object is not None:
-        if any(given.values()) or options.settings or options.faults is not None:
+        if any(given.values()) or options.settings:
             others = "-D, --without, --faults, --unlogged and --opaque"
             raise click.UsageError(f"{others} apply to a check, and --object uses none")
         _conform_object(options, out, object, arguments, svg, separately)
@@ -702,7 +702,7 @@ def prove(options: Options, out: Console, selected: Selection, **how: Any) -> No
 
     bound = how.pop("bound")
     how["seconds"] = how.pop("query_seconds")
-    if bound is None and options.faults is not None:
+    if bound is None and options.settings.sets_faults:
         raise click.UsageError("`--faults` needs `--bounded`: a proof uses the file's budgets")
     if bound is not None and how["certificate"] is not None:
         raise click.UsageError("`--certificate` cannot be combined with `--bounded`")

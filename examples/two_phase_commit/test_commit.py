@@ -18,4 +18,5 @@ def system(bug, postgres, second_postgres):
 
 
 def test_two_phase_commit_follows_its_model(system):
-    modelcheck.drive("commit/two_phase", "correct", CommitAdapter, *system, faults="reboot=1")
+    one_reboot = modelcheck.Settings(budgets={"reboot": 1})
+    modelcheck.drive("commit/two_phase", "correct", CommitAdapter, *system, settings=one_reboot)

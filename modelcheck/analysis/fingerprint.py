@@ -9,6 +9,7 @@ from typing import Any
 from attrs import fields
 
 from modelcheck.model.model import Check
+from modelcheck.model.settings import Settings
 from modelcheck.source import Documented, Span
 
 PLAIN = (type(None), bool, int, float, str)
@@ -57,6 +58,8 @@ def _content(part: Any) -> tuple[object, ...]:
     """
     if isinstance(part, tuple):
         return part
+    if isinstance(part, Settings):
+        return (str(part),)
     if isinstance(part, Check):
         return part.name, part.model, part.expectations, part.span
     return tuple([getattr(part, name) for name in _field_names(part.__class__)])

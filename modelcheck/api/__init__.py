@@ -30,7 +30,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty, has_only_scenarios
-from modelcheck.model.settings import LINES, WITHOUT, option_words, setting_text, with_sizes
+from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source, Span
@@ -184,33 +184,30 @@ class File:
 
     @_rejecting_long_chains()
     def instance(
-        self,
-        name: str,
-        settings: Sequence[tuple[str, str]] = (),
-        faults: str | None = None,
-        shown: Sequence[str] = (),
-        without: Sequence[str] = (),
+        self, name: str, settings: SettingsLike = None, *, shown: Sequence[str] = ()
     ) -> Check:
-        """Instantiate the check `name`, overriding settings or fault budgets. Raises SpecError.
+        """Instantiate the check `name`, overriding some of its settings. Raises SpecError.
 
-        settings  parameters and sorts by name, each with a value as the file would write it
-        faults    budgets as `--faults` takes them: "crash=1,suspect=any", or "none"
+        settings  parameters and sorts by name, each with a number, a Boolean or the text of an
+                  expression; or `Settings`, which can also remove rules and set fault budgets
         shown     expressions that traces show beside the state; they may name members, `n1.role`
-        without   rules to leave out; the same as the setting `("fenced", "without")`
+
+        Raises TypeError if `settings` has another shape, and ValueError if it has restrictions.
 
         >>> file = load("fencing/fenced_leader")
-        >>> smaller = file.instance("fenced", [("Node", "1")], faults="crash=1")
-        >>> smaller.model.settings
-        (('Node', '1'), ('MAX_TOKEN', '2'), ('MAX_VALUE', '2'), ('faults', 'crash = 1'))
+        >>> file.instance("fenced", {"Node": 1}).model.settings.values
+        {'Node': 1, 'MAX_TOKEN': 2, 'MAX_VALUE': 2}
+        >>> print(file.instance("fenced", Settings(budgets={"crash": 1})).model.settings)
+        Node = 2, MAX_TOKEN = 2, MAX_VALUE = 2, faults crash = 1
         """
-        from modelcheck.parse.fragments import parse_budgets, parse_term
-        from modelcheck.resolve.instance import Overrides, instantiate
+        from modelcheck.api.settings import as_overrides
+        from modelcheck.parse.fragments import parse_term
+        from modelcheck.resolve.instance import instantiate
 
         self._info(name)
-        given = _settings([*settings, *((rule, WITHOUT) for rule in without)])
-        budgets = None if faults is None else parse_budgets(faults, f"--faults {faults}")
+        overrides = as_overrides(Settings.of(settings))
         terms = tuple((text, parse_term(text, f"--show {text}")) for text in shown)
-        return instantiate(self.resolved, name, Overrides(given, budgets, terms))
+        return instantiate(self.resolved, name, evolve(overrides, shown=terms))
 
     @property
     def rules(self) -> tuple[str, ...]:
@@ -233,18 +230,18 @@ class File:
 
         return rule_guards(self.resolved.module)
 
-    def axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
+    def axes(self, settings: SettingsLike = None) -> tuple[Axis, ...]:
         """Return the axes of the file's matrix that `settings` does not fix. Raises SpecError.
 
-        >>> [axis.name for axis in load("streams/exactly_once_matrix").axes([("SINK", "Plain")])]
+        >>> [axis.name for axis in load("streams/exactly_once_matrix").axes({"SINK": "Plain"})]
         ['MECHANISM', 'DETERMINISTIC']
         """
         from modelcheck.resolve.axes import axes
 
-        given = dict(settings)
+        given = Settings.of(settings).names
         return tuple(axis for axis in axes(self.resolved) if axis.name not in given)
 
-    def matrix_axes(self, settings: Sequence[tuple[str, str]] = ()) -> tuple[Axis, ...]:
+    def matrix_axes(self, settings: SettingsLike = None) -> tuple[Axis, ...]:
         """Return the matrix axes like `axes`; raise SpecError if the matrix is empty or too large.
 
         >>> len(load("streams/exactly_once_matrix").matrix_axes())
@@ -263,8 +260,7 @@ class File:
         self,
         name: str,
         place: Sequence[str],
-        settings: Sequence[tuple[str, str]] = (),
-        faults: str | None = None,
+        settings: SettingsLike = None,
     ) -> Cell:
         """Return the matrix cell for `place`, which has one value per axis. Raises SpecError.
 
@@ -276,14 +272,13 @@ class File:
         >>> cell.check.name, cell.named
         ('spark_plain', True)
         """
-        return self.cells(name, place, settings, faults)[0]
+        return self.cells(name, place, settings)[0]
 
     def cells(
         self,
         name: str,
         place: Sequence[str],
-        settings: Sequence[tuple[str, str]] = (),
-        faults: str | None = None,
+        settings: SettingsLike = None,
     ) -> tuple[Cell, ...]:
         """Return the matrix cells for `place`, one for each matching check. Raises SpecError.
 
@@ -297,47 +292,51 @@ class File:
         from modelcheck.resolve.axes import set_apart
         from modelcheck.results.matrix import Cell
 
-        here = {**dict(self._info(name).settings), **dict(settings)}
-        here |= zip((axis.name for axis in self.axes(settings)), place, strict=True)
-        wanted = set_apart(self.resolved, here.items())
+        given = Settings.of(settings)
+        axes = (axis.name for axis in self.axes(given))
+        own_settings = self._info(name).settings
+        overrides = given | Settings.from_text(zip(axes, place, strict=True))
+        wanted = set_apart(self.resolved, own_settings | overrides.excluding_faults())
         # A check without an `expect` line is not searched, so it has no verdict for a cell.
         searched = (e for e in self.checks if not has_only_scenarios(e.expectations))
         own = [e.name for e in searched if set_apart(self.resolved, e.settings) == wanted]
         # The check's own `faults`, `init` and `constraint` lines apply anyway.
-        replaced = tuple((key, value) for key, value in here.items() if key not in LINES)
-        if own and not faults:
+        replaced = evolve(own_settings.excluding_faults(), restrictions={}) | overrides
+        if own and not given.sets_faults:
             own.sort(key=lambda each: each != name)
             return tuple(Cell(tuple(place), self.instance(each, replaced), True) for each in own)
-        check = evolve(self.instance(name, replaced, faults), expectations=(ExpectHolds(),))
+        check = evolve(self.instance(name, replaced), expectations=(ExpectHolds(),))
         return (Cell(tuple(place), check, False),)
 
-    def unchanged_checks(
-        self, settings: Sequence[tuple[str, str]] = (), faults: str | None = None
-    ) -> tuple[str, ...]:
-        """The names of the checks that already have these settings; none if `faults` is given.
+    def unchanged_checks(self, settings: SettingsLike = None) -> tuple[str, ...]:
+        """The names of the checks that already have these settings; none if they set faults.
 
         Values are compared as they are written.
 
-        >>> load("streams/exactly_once_matrix").unchanged_checks([("EVENTS", "7")])
+        >>> load("streams/exactly_once_matrix").unchanged_checks({"EVENTS": 7})
         ('larger',)
         """
         from modelcheck.resolve.axes import set_apart
 
+        given = Settings.of(settings)
+        if given.sets_faults:
+            return ()
+
         def is_unchanged(check: CheckInfo) -> bool:
-            replaced = {**dict(check.settings), **dict(settings)}.items()
+            replaced = check.settings | given
             return set_apart(self.resolved, replaced) == set_apart(self.resolved, check.settings)
 
-        return () if faults else tuple(each.name for each in self.checks if is_unchanged(each))
+        return tuple(check.name for check in self.checks if is_unchanged(check))
 
     def prove(
         self,
         name: str | None = None,
         settings: ProofOptions | None = None,
-        replaced: Sequence[tuple[str, str]] = (),
+        replaced: SettingsLike = None,
     ) -> tuple[ProofResult, ...]:
         """Run the proof `name`, or all proofs, and return their results. Raises SpecError.
 
-        replaced  parameters and sorts by name, each with a value as the file would write it
+        replaced  settings as for `instance`; fault budgets raise ValueError
 
         >>> (result,) = load("tests/unit/solver/models/lock_server.model").prove()
         >>> result.status.value, result.proof.general
@@ -346,37 +345,22 @@ class File:
         return prove(self, name, settings, replaced=replaced)
 
 
-def _settings(written: Sequence[tuple[str, str]]) -> tuple[tree.Setting, ...]:
-    """Parse settings that are given as (name, value) strings. Raises SpecError."""
-    from modelcheck.parse.fragments import parse_settings
-
-    return tuple(
-        setting
-        for left, right in written
-        for setting in parse_settings(
-            setting_text(left, right), " ".join(option_words(left, right))
-        )
-    )
-
-
 @_rejecting_long_chains()
 def interpreted_instance(
     file: File,
     name: str,
-    settings: Sequence[tuple[str, str]],
-    faults: str | None,
+    settings: Settings,
     capacities: Mapping[Inferred, int],
 ) -> Check:
     """Instantiate a check for the interpreter alone, without the native engine's size limits.
 
     capacities  the sizes of inferred bounds; those that are missing get a default
     """
-    from modelcheck.parse.fragments import parse_budgets
-    from modelcheck.resolve.instance import Overrides, instantiate
+    from modelcheck.api.settings import as_overrides
+    from modelcheck.resolve.instance import instantiate
 
     file._info(name)
-    budgets = None if faults is None else parse_budgets(faults, f"--faults {faults}")
-    overrides = Overrides(_settings(settings), budgets, interpreted=True)
+    overrides = evolve(as_overrides(settings), interpreted=True)
     return instantiate(file.resolved, name, overrides, dict(capacities))
 
 
@@ -565,8 +549,7 @@ def advise(
     file: File,
     name: str,
     *,
-    settings: Sequence[tuple[str, str]] = (),
-    faults: str | None = None,
+    settings: SettingsLike = None,
     seconds: float | None = None,
 ) -> Advice:
     """Measure which variables multiply the states of a check, and which data is dead and when.
@@ -575,8 +558,8 @@ def advise(
     instance is analysed. This takes a few searches, and up to a millisecond per reduced state.
     Raises SpecError.
 
-    settings, faults  as for `File.instance`
-    seconds           a time limit, after which the result has no model and no findings
+    settings  as for `File.instance`
+    seconds   a time limit, after which the result has no model and no findings
 
     >>> advice = advise(load("fencing/fenced_leader"), "fenced")
     >>> advice.states, advice.dead
@@ -584,10 +567,10 @@ def advise(
     """
     from modelcheck.checking.advice.advise import advise
 
-    def resized(sizes: dict[str, int]) -> Check:
-        return file.instance(name, *with_sizes(settings, faults, sizes))
+    def resized(sizes: Settings) -> Check:
+        return file.instance(name, Settings.of(settings) | sizes)
 
-    return advise(resized({}), resized, Deadline(seconds))
+    return advise(resized(Settings()), resized, Deadline(seconds))
 
 
 @_rejecting_long_chains()
@@ -629,22 +612,26 @@ def prove(
     name: str | None = None,
     settings: ProofOptions | None = None,
     progress: Callable[[str], None] | None = None,
-    replaced: Sequence[tuple[str, str]] = (),
+    replaced: SettingsLike = None,
     early: Callable[[ProofResult], None] | None = None,
 ) -> tuple[ProofResult, ...]:
     """Run a file's proof `name`, or all its proofs, and return the results. Raises SpecError.
 
-    replaced  parameters and sorts by name, each with a value as the file would write it; a name
-              in the proof's `for any` line is then fixed to this value
+    replaced  settings as for `File.instance`; a name in the proof's `for any` line is then fixed.
+              Fault budgets raise ValueError, because a proof uses those of the file
     progress  called with what is being done, in a few words
     early     called with counterexamples to induction, before lemmas are looked for
     """
+    from modelcheck.api.settings import as_overrides
     from modelcheck.proving.prove import prove
     from modelcheck.report.usage_errors import no_proofs
     from modelcheck.resolve.proof import check_scopes, instances, open_proof
     from modelcheck.solver.queries import ProofOptions
 
-    others = _settings(replaced)
+    overrides = as_overrides(Settings.of(replaced))
+    if overrides.faults is not None:
+        raise ValueError("a proof uses the fault budgets of the file; they cannot be overridden")
+    others = overrides.settings
     names = [each.name for each in file.proofs]
     if name is not None and name not in names:
         from modelcheck.report.usage_errors import unknown_proof

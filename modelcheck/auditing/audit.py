@@ -23,6 +23,7 @@ from modelcheck.auditing.workers import Monitor, Workers
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import ExpectProperty, Invariant
+from modelcheck.model.settings import Settings
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import VIOLATED, Outcome
@@ -216,7 +217,7 @@ class _Stages:
             first = min(
                 each.violations, key=lambda v: (v.name not in audit.properties, v.steps is None)
             )
-            check = self.file.instance(first.check, without=[each.mutant.rule])
+            check = self.file.instance(first.check, Settings(rules={each.mutant.rule: False}))
             if any(first.name == scenario.name for scenario in check.model.scenarios):
                 continue
             # This ends where the search of the mutant found the violation, or earlier.

@@ -13,7 +13,7 @@ from modelcheck import api
 from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.auditing import equivalence
 from modelcheck.auditing.mutants import Mutant, Mutation
-from modelcheck.auditing.result import Sizes, Violation
+from modelcheck.auditing.result import Violation
 from modelcheck.auditing.rewriting import Separated
 from modelcheck.auditing.switch import Switched, with_switch
 from modelcheck.checking.engines import search
@@ -32,6 +32,7 @@ from modelcheck.model.model import (
     ExpectProperty,
     Model,
 )
+from modelcheck.model.settings import Settings
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.shared_code import SharedCode
@@ -86,7 +87,7 @@ class Target:
     generated: int = 0
     actions: frozenset[str] = frozenset()
     has_liveness: bool = True
-    sizes: Sizes = ()
+    sizes: Settings = Settings()
     has_unread_ghosts: bool = False
 
     @classmethod
@@ -168,7 +169,8 @@ class Bench:
     def check_of(self, index: int | None, target: Target) -> Check:
         """Instantiate a mutant, or for None the unchanged protocol. Raises SpecError."""
         rule = None if index is None else self.mutants[index].rule
-        return instance(self._resolved(index), target.check, target.sizes, [rule] if rule else [])
+        removed = Settings(rules={rule: False} if rule else {})
+        return self._resolved(index).instance(target.check, target.sizes | removed)
 
     def can_share(self, group: Group) -> bool:
         """Return true if the resolver accepts these mutants behind a switch."""
@@ -182,9 +184,9 @@ class Bench:
         tree = with_switch(self._tree, [self.mutants[each] for each in group])
         return api.load_parsed(self.file.resolved.source, tree)
 
-    def _switch(self, group: Group, check: str, sizes: Sizes) -> Switched | None:
+    def _switch(self, group: Group, check: str, sizes: Settings) -> Switched | None:
         try:
-            return Switched(instance(self._together(group), check, sizes))
+            return Switched(self._together(group).instance(check, sizes))
         except SpecError:  # one of the mutants is rejected at these sizes
             return None
 
@@ -336,18 +338,6 @@ class Bench:
 def _with_bounds(check: Check, bounds: dict[Inferred, int]) -> Model:
     """The model of a check with these sizes of its inferred bounds. Raises SpecError."""
     return check.resized(dict(bounds)) if bounds and check.resized else check.model
-
-
-def instance(file: api.File, name: str, sizes: Sizes, without: Sequence[str] = ()) -> Check:
-    """Instantiate a check with other sorts, parameters and fault budgets. Raises SpecError."""
-    settings = [(key, str(size)) for key, size in sizes if not is_budget(key)]
-    faults = ",".join(f"{key}={size}" for key, size in sizes if is_budget(key))
-    return file.instance(name, settings, faults or None, without=without)
-
-
-def is_budget(size: str) -> bool:
-    """Return true if the name of a size is that of a fault, and not of a sort or parameter."""
-    return not size[0].isupper()
 
 
 def _without_traces(states: int, code: SharedCode | None) -> SearchOptions:

@@ -9,7 +9,6 @@ from itertools import groupby
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.auditing.bench import instance, is_budget
 from modelcheck.auditing.mutants import Mutant
 from modelcheck.auditing.never_lost import never_lost
 from modelcheck.auditing.result import Audit, Fate, Finding, LargerInstance, MutantResult, Violation
@@ -19,7 +18,7 @@ from modelcheck.diagnostics import Diagnostic, Label, Severity
 from modelcheck.lint.accepted import Acceptance, acceptance_of, acceptances
 from modelcheck.lint.hollow import hollow_warnings, idle_rule
 from modelcheck.lint.vacuity import file_warnings
-from modelcheck.model.settings import left_out
+from modelcheck.model.settings import Settings
 from modelcheck.parse import tree
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.source import Span, one_line
@@ -118,7 +117,7 @@ def _by_acceptance(id: str, results: Iterable[MutantResult]) -> Iterable[list[Mu
 
 def _has_control(audit: Audit, rule: str) -> bool:
     """Return true if a check removes the rule; it may then matter together with other settings."""
-    return any((rule, "without") in each.check.model.settings for each in audit.outcomes)
+    return any(rule in outcome.check.model.settings.removed_rules for outcome in audit.outcomes)
 
 
 def _needed_only_in_a_control(audit: Audit, mutant: Mutant) -> Diagnostic | None:
@@ -129,7 +128,7 @@ def _needed_only_in_a_control(audit: Audit, mutant: Mutant) -> Diagnostic | None
     rule = mutant.rule
     if rule is None:
         return None
-    removed = {e.check.name: set(left_out(e.check.model.settings)) for e in audit.outcomes}
+    removed = {e.check.name: set(e.check.model.settings.removed_rules) for e in audit.outcomes}
     # A control that also removes other rules than an audited check may fail because of those.
     controls = [removed[each] | {rule} for each in audit.audited if rule not in removed[each]]
     for outcome in (each for each in audit.outcomes if removed[each.check.name] in controls):
@@ -183,15 +182,15 @@ def _failing_instances(audit: Audit) -> Iterator[Diagnostic]:
     reported = set()
     for larger in audit.larger:
         # That a design fails with more faults is its fault tolerance, not a weakness of the check.
-        if larger.check in reported or any(is_budget(name) for name, _ in larger.sizes):
+        if larger.check in reported or larger.sizes.budgets:
             continue
         if not larger.violations:
             continue
-        settings = instance(audit.file, larger.check, larger.sizes).model.settings
+        settings = audit.file.instance(larger.check, larger.sizes).model.settings
         if unknown := list(_not_in_a_check(larger, settings, audit)):
             reported.add(larger.check)
             span = next(each.span for each in audit.file.checks if each.name == larger.check)
-            options = [word for name, size in larger.sizes for word in ("-D", f"{name}={size}")]
+            options = larger.sizes.arguments()
             yield Diagnostic(
                 "check-too-small",
                 f"`{larger.check}` holds only because it is too small",
@@ -202,16 +201,16 @@ def _failing_instances(audit: Audit) -> Iterator[Diagnostic]:
 
 
 def _not_in_a_check(
-    larger: LargerInstance, settings: Sequence[tuple[str, str]], audit: Audit
+    larger: LargerInstance, settings: Settings, audit: Audit
 ) -> Iterator[Violation]:
     """The violations of an instance that the file does not already show at the raised sizes.
 
     A check shows one if it differs from the instance at most in other sizes and in its faults.
     """
-    free = {*audit.file[larger.check].growth().sizes, "faults"} - dict(larger.sizes).keys()
+    free = audit.file[larger.check].growth().sizes.values.keys() - larger.sizes.values.keys()
 
-    def fixed(all_settings: Iterable[tuple[str, str]]) -> set[tuple[str, str]]:
-        return {each for each in all_settings if each[0] not in free}
+    def fixed(all_settings: Settings) -> Settings:
+        return all_settings.excluding(free).excluding_faults()
 
     same = [each for each in audit.outcomes if fixed(each.check.model.settings) == fixed(settings)]
     return (v for v in larger.violations if not any(e[v.name].verdict in VIOLATED for e in same))

@@ -29,7 +29,7 @@ def record(audit: Audit) -> dict[str, Any]:
         "larger_instances": [
             {
                 "check": each.check,
-                "sizes": dict(each.sizes),
+                "sizes": each.sizes.numbers,
                 "finished": each.finished,
                 "violations": list(map(_violation, each.violations)),
                 "unfinished_mutants": each.unfinished,
@@ -91,7 +91,7 @@ def _mutant(result: MutantResult) -> dict[str, Any]:
         "violations": list(map(_violation, result.violations)),
         "lost_failures": list(map(_violation, result.lost)),
         "errors": list(result.errors),
-        "larger": larger and {"sizes": dict(larger.sizes), **_violation(larger.violation)},
+        "larger": larger and {"sizes": larger.sizes.numbers, **_violation(larger.violation)},
     }
 
 

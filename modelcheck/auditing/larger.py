@@ -14,18 +14,18 @@ from math import inf
 
 from attrs import evolve
 
-from modelcheck.auditing.bench import Bench, Effort, Target, instance
+from modelcheck.auditing.bench import Bench, Effort, Target
 from modelcheck.auditing.fates import Examined, group_of
 from modelcheck.auditing.result import (
     AuditSettings,
     LargerInstance,
     LargerViolation,
-    Sizes,
     Violation,
 )
 from modelcheck.auditing.workers import Workers
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import ERROR_KINDS, Check
+from modelcheck.model.settings import Settings
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.results.outcome import VIOLATED, Verdict
 
@@ -87,7 +87,7 @@ def _larger_targets(bench: Bench, targets: Sequence[Target], steps: int) -> Iter
     for target in (each for each in targets if each.claims):
         for sizes in _raised(checks[target.check].growth().sizes, steps):
             try:
-                identity = _identity(instance(bench.file, target.check, sizes), target)
+                identity = _identity(bench.file.instance(target.check, sizes), target)
             except SpecError:  # an axiom or the type of a parameter rules these sizes out
                 continue
             if identity not in seen:
@@ -97,15 +97,18 @@ def _larger_targets(bench: Bench, targets: Sequence[Target], steps: int) -> Iter
 
 def _identity(check: Check, target: Target) -> object:
     model = check.model
-    settings = frozenset(each for each in model.settings if each[0] != "faults")
+    settings = model.settings.excluding_faults()
     budgets = tuple(each.at_most for each in model.actions)
     return settings, budgets, target.claims, model.init, model.constraint
 
 
-def _raised(sizes: dict[str, int], steps: int) -> Iterator[Sizes]:
+def _raised(sizes: Settings, steps: int) -> Iterator[Settings]:
+    numbers = sizes.numbers
     for total in range(1, steps + 1):
-        for names in combinations_with_replacement(sizes, total):
-            yield tuple((name, sizes[name] + by) for name, by in Counter(names).items())
+        for names in combinations_with_replacement(numbers, total):
+            yield sizes.changes_to(
+                {name: numbers[name] + by for name, by in Counter(names).items()}
+            )
 
 
 def _search_protocol(
@@ -118,7 +121,7 @@ def _search_protocol(
     # The limit of a search counts the states before symmetry reduction.
     most = states * target.states // target.stored
     try:
-        outcome = bench.verdicts(instance(bench.file, target.check, target.sizes), most)
+        outcome = bench.verdicts(bench.file.instance(target.check, target.sizes), most)
     except (SpecError, OutOfTime, MemoryError):
         return skipped, None
     # A `reachable` property or another missed goal may be tied to the sizes of its check.

@@ -11,6 +11,7 @@ from modelcheck.api import File
 from modelcheck.auditing.mutants import Mutant
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
+from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome, PropertyKind, PropertyResult, Verdict
 from modelcheck.results.proof import ProofResult
 
@@ -135,15 +136,14 @@ class Violation:
         return cls(result.name, result.kind, result.verdict, result.steps, check)
 
 
-Sizes: TypeAlias = tuple[tuple[str, int], ...]
-"""The sorts, parameters and fault budgets in which an instance is larger than its check."""
-
-
 @frozen
 class LargerViolation:
-    """A violation that needs a larger instance than any check has."""
+    """A violation that needs a larger instance than any check has.
 
-    sizes: Sizes
+    sizes  the sorts, parameters and fault budgets in which the instance is larger than its check
+    """
+
+    sizes: Settings
     violation: Violation
 
 
@@ -185,7 +185,7 @@ class LargerInstance:
     """
 
     check: str
-    sizes: Sizes
+    sizes: Settings
     finished: bool
     violations: tuple[Violation, ...] = ()
     unfinished: int = 0

@@ -31,10 +31,8 @@ from modelcheck.auditing.result import (
     Tolerance,
 )
 from modelcheck.model.model import Action, Model, Property, Reachable
-from modelcheck.model.settings import left_out
 from modelcheck.report import summary
 from modelcheck.report.finding_picture import picture_of_finding
-from modelcheck.report.words import settings
 from modelcheck.results.outcome import (
     KINDS,
     VIOLATED,
@@ -112,7 +110,7 @@ def _outcome(audit: Audit, check: str) -> Outcome:
 
 def _sizes(model: Model) -> str:
     """The settings of a check without its fault budgets, as the end of a sentence."""
-    text = settings(each for each in model.settings if each[0] != "faults")
+    text = str(model.settings.excluding_faults())
     return f" with `{text}`" if text else ""
 
 
@@ -324,7 +322,7 @@ def _checks_table(outcomes: Sequence[Outcome]) -> Table:
     rows = [
         [
             [Text(f"`{each.check.name}`")],
-            [Text(settings(each.check.model.settings) or "none"), *_budgets(each.check.model)],
+            [Text(str(each.check.model.settings) or "none"), *_budgets(each.check.model)],
             [Text(summary.result_text(each), "plain" if each.as_expected else "bad")],
         ]
         for each in outcomes
@@ -341,7 +339,9 @@ def _budgets(model: Model) -> list[Text]:
 def _proof_of(audit: Audit, name: str) -> ProofResult | None:
     """A successful proof of a property for the protocol with all its named rules, or None."""
     proved = (
-        e for e in audit.proofs if e.status is ProofStatus.PROVED and not left_out(e.proof.settings)
+        e
+        for e in audit.proofs
+        if e.status is ProofStatus.PROVED and not e.proof.settings.removed_rules
     )
     return next(
         (e for e in proved if any(name in line.argument.names for line in e.goal_results)), None
@@ -351,7 +351,7 @@ def _proof_of(audit: Audit, name: str) -> ProofResult | None:
 def _scope(result: ProofResult) -> str:
     proof = result.proof
     general = f" for any {_codes(proof.general)}" if proof.general else ""
-    fixed = settings(each for each in proof.settings if each[0] != "faults")
+    fixed = str(proof.settings)
     faults = (each for each in proof.model.actions if each.fault and each.at_most is not None)
     budgets = ", ".join(f"{each.name} = {each.at_most}" for each in faults)
     return general + (f" with `{fixed}`" if fixed else "") + (budgets and f", up to `{budgets}`")
@@ -389,7 +389,9 @@ def _rules(audit: Audit) -> Iterator[Block]:
         yield Heading(f"`{rule}`", 3)
         yield Text(f"Line {line}: `{words.code_of(audit, line)}`", "soft")
         yield Text(f"Without this rule: {words.fate_text(audit, result)}.")
-        controls = (e.check for e in audit.outcomes if left_out(e.check.model.settings) == (rule,))
+        controls = (
+            e.check for e in audit.outcomes if e.check.model.settings.removed_rules == (rule,)
+        )
         yield from (
             Text(f"The check `{e.name}` explains: {prose(e.doc)}") for e in controls if e.doc
         )

@@ -16,7 +16,7 @@ def single_members(file: tree.File, models: Sequence[Model]) -> Iterator[Diagnos
     """
     declarations = (each for each in file.declarations if isinstance(each, tree.Sort))
     for sort in (name for each in declarations for name in each.names):
-        if all(dict(model.settings).get(sort.name) in ("0", "1") for model in models):
+        if all(model.settings.values.get(sort.name) in (0, 1) for model in models):
             yield Diagnostic(
                 "check-too-small",
                 f"no check has more than one `{sort.name}`",

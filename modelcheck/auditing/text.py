@@ -7,7 +7,7 @@ from itertools import groupby
 
 from modelcheck.auditing import words
 from modelcheck.auditing.result import Audit, Frontier, Tolerance
-from modelcheck.auditing.tolerance import budgets_text
+from modelcheck.auditing.tolerance import budget_settings
 from modelcheck.report import fairness, snippet, summary
 from modelcheck.report.status import INDENT
 from modelcheck.text import WIDTH, clipped, visible, wrap, wrap_values
@@ -76,7 +76,7 @@ def _frontier(audit: Audit, tolerance: Tolerance, frontier: Frontier, width: int
         if result is not None and result.trace is not None and result.trace.steps:
             steps = ", ".join(each.action.call(each.arguments) for each in result.trace.steps)
             yield from (hang + e for e in wrap_values(clipped(steps, 400), width - len(hang)))
-        options = ["--faults", budgets_text(tolerance.faults, breach.budgets)]
+        options = budget_settings(tolerance.faults, breach.budgets).arguments()
         yield hang + words.trace_command(audit, tolerance.check, frontier.name, options)
     for budgets in frontier.undecided:
         text = (

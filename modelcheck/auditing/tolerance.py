@@ -24,6 +24,7 @@ from modelcheck.auditing.result import AuditSettings, Breach, Budgets, Frontier,
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Action, Check, ExpectHolds, Invariant, Reachable
+from modelcheck.model.settings import Settings
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
@@ -35,10 +36,9 @@ Point: TypeAlias = tuple[int, ...]
 """A combination of budgets, as an index into the levels of each fault."""
 
 
-def budgets_text(faults: Sequence[str], budgets: Budgets) -> str:
-    """Format budgets as `--faults` takes them: `crash=1,suspect=any`."""
-    pairs = zip(faults, budgets, strict=True)
-    return ",".join(f"{name}={'any' if budget is None else budget}" for name, budget in pairs)
+def budget_settings(faults: Sequence[str], budgets: Budgets) -> Settings:
+    """Return the settings that give each of the faults its budget."""
+    return Settings(budgets=dict(zip(faults, budgets, strict=True)))
 
 
 def tolerance_of(bench: Bench, base: Outcome, settings: AuditSettings) -> Tolerance | None:
@@ -63,7 +63,7 @@ def tolerance_of(bench: Bench, base: Outcome, settings: AuditSettings) -> Tolera
         if bench.is_over():
             return None
         try:
-            return how(bench.file.instance(check, faults=budgets_text(varied, budgets(point))))
+            return how(bench.file.instance(check, budget_settings(varied, budgets(point))))
         except (SpecError, OutOfTime, MemoryError):  # a number may keep growing with more faults
             return None
 

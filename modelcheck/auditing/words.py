@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 
 from modelcheck import shipped
-from modelcheck.auditing.bench import is_budget
 from modelcheck.auditing.mutants import Mutant, Mutation
 from modelcheck.auditing.result import (
     Audit,
@@ -16,11 +15,11 @@ from modelcheck.auditing.result import (
     Frontier,
     LargerInstance,
     MutantResult,
-    Sizes,
     Tolerance,
     Violation,
 )
 from modelcheck.model.model import ERROR_KINDS, Invariant
+from modelcheck.model.settings import Settings
 from modelcheck.report.words import finding
 from modelcheck.results.outcome import VIOLATED, PropertyResult, Verdict
 from modelcheck.text import command_line, plural
@@ -35,10 +34,11 @@ _FATES = {
 _TOLERATED = "tolerated"
 
 
-def sizes_text(sizes: Sizes) -> str:
+def sizes_text(sizes: Settings) -> str:
     """Format the sizes of a larger instance as a check sets them: `Node = 3, faults crash = 2`."""
     return ", ".join(
-        f"{'faults ' if is_budget(name) else ''}{name} = {size}" for name, size in sizes
+        f"{'faults ' if name in sizes.budgets else ''}{name} = {size}"
+        for name, size in sizes.numbers.items()
     )
 
 

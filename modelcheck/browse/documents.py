@@ -15,7 +15,6 @@ from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Action, Check, ExpectHolds
-from modelcheck.model.settings import is_rule
 from modelcheck.model.statements import Effect
 from modelcheck.model.terms import Function
 from modelcheck.model.values import show
@@ -64,7 +63,7 @@ def run_document(
         "title": finding.title if finding else f"{check.name} after {plural(picture.last, 'step')}",
         "file": shipped.called(file.path),
         "check": check.name,
-        "settings": words.settings(model.settings),
+        "settings": str(model.settings),
         "about": prose(check.doc if finding else None) or prose(file.about),
         "finding": finding and asdict(finding),
         "loop": picture.loop,
@@ -142,20 +141,18 @@ def _others(
     file: api.File, check: Check, trace: Trace, get_check: Callable[[str], Check]
 ) -> Iterator[Document]:
     """Yield the trace as replayed in the file's other checks, those expected to hold first."""
-    ours = dict(check.model.settings)
+    ours = check.model.settings.phrases()
     rows = 0
     for info in sorted(file.checks, key=lambda each: each.expectations != (ExpectHolds(),)):
         with contextlib.suppress(SpecError):
             other = get_check(info.name)
             if (result := compared(check.model, trace, other)) is None:
                 continue
-            theirs = dict(other.model.settings)
+            theirs = other.model.settings.phrases()
             (sentences, run) = result
-            differing = [
-                words.settings([each]) for each in theirs.items() if each not in ours.items()
-            ]
+            differing = [phrase for name, phrase in theirs.items() if phrase != ours.get(name)]
             differing += [
-                f"with {name}" if is_rule(name) else f"{name} at the default"
+                f"with {name}" if name in check.model.settings.rules else f"{name} at the default"
                 for name in ours
                 if name not in theirs
             ]
@@ -183,7 +180,7 @@ def matrix_document(file: api.File, matrix: Matrix) -> Document:
         "title": f"{called}: {tables.cells_that_hold(matrix)}",
         "file": called,
         "about": prose(file.about),
-        "settings": words.settings(matrix.common),
+        "settings": str(matrix.common),
         "axes": [asdict(axis) for axis in matrix.axes],
         "cells": [_cell(matrix, cell, outcome) for cell, outcome in matrix.cells],
     }
@@ -196,13 +193,14 @@ def _cell(matrix: Matrix, cell: Cell, outcome: Outcome) -> Document:
     if result is None:
         return entry
     holding = (tables.at(matrix, other) for other, o in matrix.cells if o.verdict == "holds")
-    changes = ([each for each in place if each not in here] for place in holding)
+    own = here.phrases().values()
+    changes = ([new for new in place.phrases().values() if new not in own] for place in holding)
     picture = result.trace and picture_of_finding(cell.check.model, result)
     return entry | {
         "check": cell.check.name,
         "property": result.name,
-        "settings": words.settings(here),
+        "settings": str(here),
         "about": prose(cell.check.doc if cell.named else None),
-        "repairs": [words.settings(each) for each in changes if len(each) == 1],
-        "svgs": [svg(picture, words.settings(here), None)] if picture else [],
+        "repairs": [change[0] for change in changes if len(change) == 1],
+        "svgs": [svg(picture, str(here), None)] if picture else [],
     }

@@ -5,13 +5,13 @@ from __future__ import annotations
 from modelcheck.model.model import Model
 from modelcheck.model.types import Union
 from modelcheck.model.variables import Variable
-from modelcheck.report import words
 from modelcheck.report.trace.cells import lanes
 
 
 def hints(model: Model) -> dict[str, str]:
     """Return a valid example for the fields `set`, `faults` and `show`; "" if there is none."""
-    sizes = [(name, value) for name, value in model.settings if name[0].isupper()]
+    phrases = model.settings.phrases()
+    sizes = (phrases[name] for name in model.settings.values)
     faults = (f"{action.name} = 1" for action in model.actions if action.fault)
     # A lane such as `Process 2` has no name that an expression could use.
     variables = (
@@ -21,7 +21,7 @@ def hints(model: Model) -> dict[str, str]:
         for slot in lane.slots
     )
     return {
-        "set": words.settings(sizes[:1]),
+        "set": next(sizes, ""),
         "faults": next(faults, ""),
         "show": next(variables, ""),
     }

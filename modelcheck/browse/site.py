@@ -23,6 +23,7 @@ from urllib.parse import parse_qs
 from attrs import evolve
 
 from modelcheck import api, shipped
+from modelcheck.api.settings import read_options
 from modelcheck.browse.documents import matrix_document, run_document
 from modelcheck.browse.hints import hints
 from modelcheck.browse.outline import outline
@@ -113,12 +114,13 @@ class Site:
     ) -> Document:
         """Build the page data for the `run` route, and add the server-only data to `live`."""
         left, _, right = parameters.get("set", "").partition("=")
-        settings = [(left.strip(), right.strip())] if left.strip() else []
+        definitions = [(left.strip(), right.strip())] if left.strip() else []
         name = parameters.get("check") or next(iter(file), "")
         as_written = self._checks[parameters["file"]]
         with contextlib.suppress(SpecError):  # reported below, unless the settings avoid the error
             live["hints"] = hints(as_written(name).model)
-        check = file.instance(name, settings, parameters.get("faults") or None, shown)
+        settings = read_options(definitions, parameters.get("faults") or None)
+        check = file.instance(name, settings, shown=shown)
         result = title = None
         if "then" not in parameters:
             outcome = self._outcome(parameters["file"], check)

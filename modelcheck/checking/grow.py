@@ -13,6 +13,7 @@ from operator import ge
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION
+from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import LargerInstances, Outcome, Sizes, Verdict
 
 LEAST_SECONDS_TO_TRY = 0.1
@@ -20,14 +21,14 @@ LEAST_SECONDS_TO_TRY = 0.1
 
 
 def grow(
-    first: Outcome, seconds: float, search: Callable[[dict[str, int], float], Outcome]
+    first: Outcome, seconds: float, search: Callable[[Settings, float], Outcome]
 ) -> LargerInstances:
     """Search ever larger instances of a check that holds, for at most `seconds`.
 
     search  called with the sizes that differ and a time limit; may raise SpecError
     """
     growth = first.check.growth()
-    given = growth.sizes
+    given = growth.sizes.numbers
     deadline = Deadline(seconds)
     start = tuple(given.values())
     failed = None
@@ -40,7 +41,7 @@ def grow(
         if left <= LEAST_SECONDS_TO_TRY:
             break
         *_, sizes = heapq.heappop(waiting)
-        changed = {name: n for name, n in zip(given, sizes, strict=True) if n != given[name]}
+        changed = growth.sizes.changes_to(dict(zip(given, sizes, strict=True)))
         try:
             outcome = search(changed, round(left / 2 if waiting else left, 1))
         except SpecError as error:
@@ -60,7 +61,7 @@ def grow(
                     heapq.heappush(waiting, (sum(larger), max(held[e] for e in below), larger))
     top = (e for e in held if e != start and held.keys().isdisjoint(_neighbours(e, 1)))
     frontier = tuple(sorted(top, key=lambda e: -held[e]))
-    return LargerInstances(tuple(given), frontier, failed, tuple(skipped), growth.left_alone)
+    return LargerInstances(growth.sizes, frontier, failed, tuple(skipped), growth.left_alone)
 
 
 def _neighbours(sizes: Sizes, by: int) -> Iterator[Sizes]:

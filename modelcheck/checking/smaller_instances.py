@@ -6,7 +6,7 @@ finishes in a few searches, which matters: each is compiled anew.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from math import inf
 from time import monotonic
 
@@ -17,6 +17,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Clock, Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.model import Check, ExpectCount, ExpectProperty, ExpectScenario
+from modelcheck.model.settings import Settings
 from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
 
@@ -40,7 +41,7 @@ def is_too_large(outcome: Outcome) -> bool:
 def largest_that_fits(
     first: Outcome,
     limits: Limits,
-    search: Callable[[dict[str, int], Limits], Proposal],
+    search: Callable[[Settings, Limits], Proposal],
     clock: Clock = monotonic,
 ) -> SmallerInstances:
     """Find the largest smaller instance of an unfinished check that fits the limits.
@@ -66,7 +67,8 @@ def largest_that_fits(
         except SpecError:
             tried = None
         if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
-            if instances.fits is None and sizes.keys() - plain:  # a type may need its whole range
+            # A type may need its whole range.
+            if instances.fits is None and sizes.values.keys() - plain.values.keys():
                 row = list(candidates(plain)) or row
         elif INTERRUPTION in tried.outcome.limits:
             break
@@ -94,21 +96,21 @@ def _allowance(first: Outcome, limits: Limits) -> Limits:
     return evolve(limits, seconds=min(seconds, inf if limits.seconds is None else limits.seconds))
 
 
-def candidates(given: Mapping[str, int]) -> Iterator[dict[str, int]]:
+def candidates(given: Settings) -> Iterator[Settings]:
     """Yield ever smaller instances, each as the sizes that differ from `given`.
 
     The largest size is reduced first; among equal sizes, a sort is reduced last. No size goes below
     two, since a single member interacts with nobody, but a fault budget may go down to one.
     """
-    sizes = dict(given)
+    sizes = given.numbers
 
     def spare(name: str) -> int:
-        return sizes[name] - (2 if name[0].isupper() else 1)
+        return sizes[name] - (1 if name in given.budgets else 2)
 
     while high := [name for name in sizes if spare(name) > 0]:
         name = max(high, key=lambda each: (spare(each), each.isupper() or each.islower()))
         sizes[name] -= max(1, sizes[name] // 6)
-        yield {name: n for name, n in sizes.items() if n != given[name]}
+        yield given.changes_to(sizes)
 
 
 def at_any_size(check: Check) -> Check:

@@ -19,7 +19,6 @@ from modelcheck.commands.settings import Options
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
-from modelcheck.report import words
 from modelcheck.results.outcome import Outcome
 
 _SECONDS = 30.0
@@ -53,8 +52,8 @@ class Browsing:
                     "file": shipped.called(own[0].as_posix()),
                     "check": check,
                     "property": name,
-                    "set": words.settings(self.options.settings),
-                    "faults": self.options.faults,
+                    "set": str(self.options.settings.excluding_faults()),
+                    "faults": self.options.settings.faults_argument,
                 }
                 address += f"run?{urlencode({key: value for key, value in keys.items() if value})}"
                 address += "" if at is None else f"#{at}"

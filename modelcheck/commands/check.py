@@ -40,6 +40,7 @@ from modelcheck.lint.lint import no_fairness
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds, ExpectScenario
+from modelcheck.model.settings import Settings
 from modelcheck.report import cross_check, simulation, summary
 from modelcheck.report.advice import advice_lines, has_findings
 from modelcheck.report.larger_instances import larger_instances_lines
@@ -137,8 +138,8 @@ class Checking:
         """Search smaller instances, and show the largest that finishes."""
         name = first.check.name
 
-        def attempt(sizes: dict[str, int], limits: Limits) -> Proposal:
-            options = self.options.with_sizes(sizes)
+        def attempt(sizes: Settings, limits: Limits) -> Proposal:
+            options = self.options.with_settings(sizes)
             options = options.with_search(limits=limits, checkpoint=None, cluster=None)
             outcome = _search_resized(options, file, name, at_any_size)
             command = ["modelcheck", "check", shipped.called(file.path), name, *options.words]
@@ -152,9 +153,9 @@ class Checking:
         """Analyse the state space. Unless the user has asked, print only what was found."""
         from modelcheck.checking.advice.advise import advise
 
-        def resized(sizes: dict[str, int]) -> Check:
-            options = self.options.with_sizes(sizes)
-            return file.instance(first.check.name, options.settings, options.faults)
+        def resized(sizes: Settings) -> Check:
+            options = self.options.with_settings(sizes)
+            return file.instance(first.check.name, options.settings)
 
         interruption.start_item(None)  # running out of time here must not change the exit code
         deadline = Deadline(self.options.limits.seconds).interrupted_by(lambda: interruption.came)
@@ -171,10 +172,10 @@ class Checking:
         """Search larger instances, and print their results."""
         name, options = first.check.name, self.options
 
-        def larger(sizes: dict[str, int], seconds: float) -> Outcome:
+        def larger(sizes: Settings, seconds: float) -> Outcome:
             nonlocal options
             limits = evolve(self.options.limits, seconds=seconds)
-            options = self.options.with_sizes(sizes).with_search(limits=limits)
+            options = self.options.with_settings(sizes).with_search(limits=limits)
             return _search_resized(options, file, name, _expecting_to_hold)
 
         grown = grow(first, seconds, larger)
@@ -300,7 +301,7 @@ class Checking:
             if names and each.name not in names:
                 continue
             with self.out.guarded(f"code of {each.name} of {file.path}"):
-                check = file.instance(each.name, self.options.settings, self.options.faults)
+                check = file.instance(each.name, self.options.settings)
                 comment = ";" if what == "ir" else "#"
                 self.out.printer.show(f"{comment} {visible(shipped.called(file.path))} {each.name}")
                 self.out.printer.show(show(check))
@@ -337,7 +338,7 @@ def _search_resized(
     adapt    replaces the expectations that are about the original sizes
     """
     interruption.start_item(options.limits.seconds)
-    check = adapt(file.instance(name, options.settings, options.faults))
+    check = adapt(file.instance(name, options.settings))
     should_hold = ExpectHolds() in expectations.wanted(check.expectations)
     until = (ANY_VIOLATION,) if should_hold else ()
     label = f"{name} {' '.join(options.words)}"

@@ -49,7 +49,6 @@ def check_logs(
                 unlogged=_names(unlogged),
                 opaque=_names(opaque),
                 settings=options.settings,
-                faults=options.faults,
                 limits=options.limits,
                 progress=advance,
             )

@@ -14,10 +14,11 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import terminal_width
 from modelcheck.conformance.drive import report
-from modelcheck.conformance.drive.driver import Subject, drive_adapter
+from modelcheck.conformance.drive.driver import drive_adapter
 from modelcheck.conformance.drive.json_lines import child_adapter
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.drive.settings import Settings
+from modelcheck.conformance.drive.subject import Subject
 from modelcheck.report.ci import cases
 from modelcheck.report.status import Status
 from modelcheck.text import visible
@@ -47,7 +48,7 @@ def drive_command(
     # `--seconds` is the budget of the runs. It must not cut off shrinking or the report.
     out.seconds = None
     out.start_item()
-    subject = Subject(file, check, options.settings, options.faults)
+    subject = Subject(file, check, options.settings)
     with out.guarded(f"driving {check} of {file.path}"):
         subject.check()  # an error in the model is reported before anything is started
         with child_adapter(command, settings.timeout) as adapter:

@@ -20,7 +20,6 @@ from modelcheck.lazy_attrs import define
 from modelcheck.report import markup, violation
 from modelcheck.report import matrix as tables
 from modelcheck.report.status import Columns, Status
-from modelcheck.report.words import settings
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
@@ -57,7 +56,7 @@ class MatrixSearch:
                     interruption.leave()
                     self.out.start_item()
                     with self.out.guarded(f"cell {', '.join(place)} of {file.path}"):
-                        for cell in file.cells(name, place, options.settings, options.faults):
+                        for cell in file.cells(name, place, options.settings):
                             cells.append((cell, self._searched(cell)))
                 # Without any cell the command has already failed, and there is no table to show.
                 for other in self._outside_table(file, cells) if cells else ():
@@ -73,7 +72,7 @@ class MatrixSearch:
     def _outside_table(self, file: api.File, cells: Sequence[tuple[Cell, Outcome]]) -> list[str]:
         """The checks that apply to this command line but belong to no cell."""
         done = {cell.check.name for cell, _ in cells if cell.named}
-        unchanged = file.unchanged_checks(self.options.settings, self.options.faults)
+        unchanged = file.unchanged_checks(self.options.settings)
         return [name for name in unchanged if name not in done]
 
     def _searched(self, cell: Cell) -> Outcome:
@@ -89,7 +88,7 @@ class MatrixSearch:
             self.out.files[file.path] = {"matrix": tables.record(matrix)}
             return
         called, markdown = shipped.called(file.path), self.out.format == "markdown"
-        head = f"{called}: {settings(matrix.common)}" if matrix.common else called
+        head = f"{called}: {matrix.common}" if matrix.common else called
         self.out.say(f"# {markup.plain(head)}" if markdown else visible(head))
         width = terminal_width()
         self.out.say_apart(tables.markdown(matrix) if markdown else tables.table(matrix, width))
@@ -132,14 +131,14 @@ class MatrixSearch:
         place = tables.at(matrix, cell)
         options, check = self.options, cell.check.name
         if not cell.named:
-            options, check = evolve(options, settings=(*options.settings, *place)), name
+            options, check = options.with_settings(place), name
         text = violation.report(
             outcome,
             result,
             command=options.command(path, check, result.name),
             width=terminal_width(),
         )
-        title = settings(place)
+        title = str(place)
         if self.out.format == "markdown":
             self.out.say_apart(f"## {markup.plain(title)}\n\n{markup.code_block(text)}")
         else:

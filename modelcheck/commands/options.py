@@ -17,12 +17,14 @@ from modelcheck.commands.interruption import TimeUp, interruption
 from modelcheck.commands.terminal import NOT_DECIDED, Printer, complain
 
 if TYPE_CHECKING:
+    from modelcheck.commands.console import Console
+    from modelcheck.model.settings import Settings
     from modelcheck.native.options import SearchOptions
 
 Command: TypeAlias = Callable[..., object]
 
 
-def _settings(
+def _definitions(
     _: click.Context, __: click.Parameter, values: tuple[str, ...]
 ) -> tuple[tuple[str, str], ...]:
     pairs = []
@@ -97,7 +99,7 @@ class Bytes(click.ParamType):  # type: ignore[type-arg]
 
 _SHARED = (
     click.option(
-        "-D", "settings", multiple=True, metavar="NAME=VALUE", callback=_settings,
+        "-D", "definitions", multiple=True, metavar="NAME=VALUE", callback=_definitions,
         help="Set a parameter or the size of a sort, as in `-D Node=3`. May be repeated. "
         "The file's expectations still apply.",
     ),
@@ -290,6 +292,21 @@ def _take_search_options(given: dict[str, Any]) -> SearchOptions:
     return options
 
 
+def _read_settings(
+    definitions: tuple[tuple[str, str], ...], faults: str | None, out: Console
+) -> Settings | None:
+    """Read `-D`, `--without` and `--faults`. Report an error in them, and return None then."""
+    from modelcheck.api.settings import read_options
+    from modelcheck.diagnostics import SpecError
+
+    try:
+        return read_options(definitions, faults)
+    except SpecError:
+        with out.guarded("reading the options"):  # so that JSON output has the diagnostics too
+            raise
+        return None
+
+
 def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Command]:
     """Give a command the shared options of these names, or all except those in `but`.
 
@@ -306,8 +323,9 @@ def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Comman
             from modelcheck.commands.console import Console
             from modelcheck.commands.settings import Options, take_fields
 
-            for rule in given.pop("without", ()):
-                given["settings"] += ((rule, "without"),)
+            removed = ((rule, "without") for rule in given.pop("without", ()))
+            definitions = (*given.pop("definitions", ()), *removed)
+            faults = given.pop("faults", None)
             search = _take_search_options(given)
             options = Options(search, **take_fields(Options, given))
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
@@ -319,7 +337,9 @@ def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Comman
             try:
                 with interruption.within(given.pop("total_seconds", None)), closing(out):
                     if out.empty_reports():
-                        command(options, out, **given)
+                        settings = _read_settings(definitions, faults, out)
+                        if settings is not None:
+                            command(options.with_settings(settings), out, **given)
             except TimeUp as stopped:
                 complain(str(stopped))
                 out.codes.append(NOT_DECIDED)

@@ -70,7 +70,7 @@ def of_check(options: Options, path: str, outcome: Outcome, code: int) -> Case:
     case = cases.of_check(path, outcome, STATUS[code], "; ".join(messages))
     if grown is not None and grown.failed is not None:
         sizes, outcome = grown.failed
-        options = options.with_sizes(dict(zip(grown.names, sizes, strict=True)))
+        options = options.with_settings(grown.settings(sizes))
     command = partial(options.command_for, shipped.called(path), outcome)
     return cases.with_violations(case, outcome, command)
 

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import sys
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any, Literal, TypeAlias
 
 from attrs import evolve, fields_dict
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
-from modelcheck.model.settings import option_words, with_sizes
+from modelcheck.model.settings import Settings
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Origin, Outcome
 from modelcheck.text import command_line
@@ -27,8 +27,7 @@ class Options:
     """The parsed command-line options that apply to every check of a command.
 
     search    the options of every search
-    settings  replaced parameters and sorts, as written: ("Node", "3")
-    faults    replaced fault budgets, as written, None to keep the file's
+    settings  what `-D`, `--without` and `--faults` override
     vacuity   what to do about what never came up in the checks that ran; None: warn, if these are
               all checks of the file as it is written
     shown     expressions that traces show beside the state
@@ -37,8 +36,7 @@ class Options:
     """
 
     search: SearchOptions
-    settings: tuple[tuple[str, str], ...] = ()
-    faults: str | None = None
+    settings: Settings = Settings()
     stats: bool = False
     vacuity: Vacuity | None = None
     cross_check: bool = False
@@ -54,7 +52,7 @@ class Options:
     @property
     def as_written(self) -> bool:
         """True if the command line overrides no setting and no fault budget."""
-        return not self.settings and self.faults is None
+        return not self.settings
 
     @property
     def allows_workers(self) -> bool:
@@ -69,17 +67,15 @@ class Options:
     @property
     def words(self) -> list[str]:
         """The overridden settings and fault budgets, as command-line arguments."""
-        words = [word for each in self.settings for word in option_words(*each)]
-        return words if self.faults is None else [*words, "--faults", self.faults]
+        return self.settings.arguments()
 
     def with_search(self, **changes: Any) -> Options:
         """A copy in which some fields of `search` are replaced."""
         return evolve(self, search=evolve(self.search, **changes))
 
-    def with_sizes(self, sizes: Mapping[str, int]) -> Options:
-        """Return a copy that overrides the given sort sizes, parameters and fault budgets."""
-        settings, faults = with_sizes(self.settings, self.faults, sizes)
-        return evolve(self, settings=settings, faults=faults)
+    def with_settings(self, settings: Settings) -> Options:
+        """Return a copy that also overrides the given settings."""
+        return evolve(self, settings=self.settings | settings)
 
     def command(self, path: str, check: str, name: str, verb: str = "trace") -> str:
         """Return the shell command that shows a property's trace again with these options."""

@@ -82,7 +82,7 @@ class Tracing:
             return
         called, picture = shipped.called(file.path), self._picture(check, traced[0])
         if self.svg:
-            subtitle = f"{called} {check.name}  {words.settings(self.options.settings)}".rstrip()
+            subtitle = f"{called} {check.name}  {self.options.settings.excluding_faults()}".rstrip()
             write_file(self.svg, svg(picture, subtitle, self.theme, fold=not self.full))
         if self.html:
             command = self.options.command(called, check.name, traced[0].name, "browse")

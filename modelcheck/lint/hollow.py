@@ -18,7 +18,7 @@ from modelcheck.model.model import (
     StepProperty,
     has_only_scenarios,
 )
-from modelcheck.model.settings import WITH, WITHOUT, is_rule, left_out, setting_text
+from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Term
 from modelcheck.results.expectations import matters
@@ -79,12 +79,8 @@ def _cannot_fail(name: str, model: Model) -> bool:
 
 
 def _why_it_cannot_fail(outcomes: Sequence[Outcome]) -> str:
-    sizes = dict.fromkeys(
-        ", ".join(
-            setting_text(*each) for each in outcome.check.model.settings if each[0][0].isupper()
-        )
-        for outcome in outcomes
-    )
+    models = (outcome.check.model for outcome in outcomes)
+    sizes = dict.fromkeys(str(Settings(model.settings.values)) for model in models)
     if not any(sizes):
         return "no protocol could violate it"
     shown = "; ".join(list(sizes)[:3]) + ("; ..." if len(sizes) > 3 else "")
@@ -96,7 +92,9 @@ def _idle_rules(
 ) -> Iterator[Diagnostic]:
     """Yield a warning for each named rule whose guards are true in every state of their types."""
     for name, lines in guards.items():
-        models = [e.check.model for e in outcomes if name not in left_out(e.check.model.settings)]
+        models = [
+            e.check.model for e in outcomes if name not in e.check.model.settings.removed_rules
+        ]
         if models and all(_is_never_false(line, model) for model in models for line in lines):
             yield idle_rule(
                 name, lines[0], "its condition is true in every state that the types allow"
@@ -134,9 +132,9 @@ def _is_inside(span: Span, outer: Span) -> bool:
 def _redundant_controls(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
     """Yield a warning for each check with `without` whose results occur with the rules too."""
     for control in outcomes:
-        removed = set(left_out(control.check.model.settings))
+        removed = set(control.check.model.settings.removed_rules)
         for base in outcomes:
-            kept = set(left_out(base.check.model.settings))
+            kept = set(base.check.model.settings.removed_rules)
             is_base = kept < removed and _other_settings(base) == _other_settings(control)
             if is_base and (failures := _shared_failures(control, base)):
                 rules = listing(sorted(removed - kept))
@@ -154,10 +152,10 @@ def _redundant_controls(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
                 break
 
 
-def _other_settings(outcome: Outcome) -> list[tuple[str, str]]:
+def _other_settings(outcome: Outcome) -> Settings:
     """The settings of a check apart from its named rules."""
     settings = outcome.check.model.settings
-    return sorted(e for e in settings if not (is_rule(e[0]) and e[1] in (WITH, WITHOUT)))
+    return settings.excluding(settings.rules)
 
 
 def _shared_failures(control: Outcome, base: Outcome) -> list[str]:

@@ -74,7 +74,8 @@ def _values(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[tuple[str
     name = symbol.name.text
     for check in analysis.file.checks if analysis.file else ():
         if kind in ("parameter", "sort"):
-            yield from ((check.name, f"{name} = {v}") for n, v in check.settings if n == name)
+            if name in check.settings.values:
+                yield check.name, check.settings.phrases()[name]
         elif model := analysis.models.get(check.name):
             starts = {at for _, at in symbol.places}
             found = {

@@ -15,6 +15,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.removed_rules import RemovedRule
 from modelcheck.model.scenario import Scenario
+from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import Binder, Domain, Term
 from modelcheck.model.types import Type
@@ -295,7 +296,7 @@ class History:
 class Model:
     """A protocol with all sizes and parameters set: the input of every engine.
 
-    settings    the settings of the check, as shown beside a verdict: ("Node", "2"), ("MAX", "3")
+    settings    the settings of the check, as they are shown beside a verdict
     owners      groups in the order of the file: the lanes of a trace
     variables   in the order of the file; a State has one entry for each, then one for each
                 bounded fault, then one for the history, if there is one
@@ -317,7 +318,7 @@ class Model:
     """
 
     name: str
-    settings: tuple[tuple[str, str], ...]
+    settings: Settings
     owners: tuple[Owner, ...] = field(repr=False)
     variables: tuple[Variable, ...] = field(repr=False)
     initial: tuple[Initial, ...] = field(repr=False)
@@ -444,7 +445,7 @@ class Growth:
     left_alone  the number parameters that are not known to be upper bounds
     """
 
-    sizes: dict[str, int]
+    sizes: Settings
     left_alone: tuple[str, ...] = ()
 
 
@@ -466,6 +467,6 @@ class Check(Documented):
     resized: Callable[[dict[Inferred, int]], Model] | None = field(
         default=None, eq=False, repr=False
     )
-    sizes: Callable[..., dict[str, int]] = field(default=lambda **_: {}, eq=False, repr=False)
-    growth: Callable[[], Growth] = field(default=lambda: Growth({}), eq=False, repr=False)
+    sizes: Callable[..., Settings] = field(default=lambda **_: Settings(), eq=False, repr=False)
+    growth: Callable[[], Growth] = field(default=lambda: Growth(Settings()), eq=False, repr=False)
     removed: tuple[RemovedRule, ...] = field(default=(), eq=False, repr=False)

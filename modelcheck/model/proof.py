@@ -17,6 +17,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.rank import Ranking
+from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Function, Parameter, Term
 from modelcheck.source import Documented, Spanned
 
@@ -83,7 +84,7 @@ class Proof(Documented):
     general   the names of the sorts and parameters that the proof generalises, as written
     sorts     those of them that are sorts
     truths    those of them that are Boolean parameters
-    settings  the other settings, as written: ("MAX", "3")
+    settings  the other settings, as written
     fixed     the variables of `model` that stand for parameters, by position
     numbers   the numeric parameters that are left open
     checked   the sizes and values that each check of the file sets
@@ -97,7 +98,7 @@ class Proof(Documented):
 
     name: str
     general: tuple[str, ...]
-    settings: tuple[tuple[str, str], ...]
+    settings: Settings
     model: Model = field(repr=False)
     axioms: tuple[Axiom, ...] = field(repr=False)
     arguments: tuple[Argument, ...] = field(repr=False)

@@ -1,44 +1,251 @@
-"""The settings of a check as pairs of strings: `("Node", "2")`, `("fenced", "without")`."""
+"""The settings of a check or proof: sizes and parameters, named rules, and fault budgets."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+import re
+from collections.abc import Container, Iterable, Mapping
+from typing import Any, TypeAlias
+
+from attrs import evolve, field
+
+from modelcheck.lazy_attrs import frozen
+
+SettingValue: TypeAlias = int | bool | str
+"""A number, a Boolean, or any other expression as a file would write it: `"Plain"`, `"{1, 2}"`."""
 
 WITH, WITHOUT = "with", "without"
-"""The two values of a setting that switches a named rule on or off."""
+"""The keywords that keep and remove a named rule."""
 
 LINES = ("faults", "init", "constraint")
-"""The settings that are whole lines of a check; the value is the rest of the line."""
+"""The keywords of the other lines of a check. `Settings.written` uses them as names."""
+
+
+def _copied(given: Mapping[str, Any]) -> Mapping[str, Any]:
+    if not isinstance(given, Mapping):
+        raise TypeError(f"expected a mapping from names to values, found {given!r}")
+    return dict(given)
+
+
+@frozen(eq=False, repr=False)
+class Settings:
+    """What a check or proof sets, or what a caller overrides in one. Immutable and hashable.
+
+    values        the sizes of sorts and the values of parameters, by name
+    rules         for each named rule that is mentioned, False to remove it or True to keep it
+    budgets       how often each fault may happen; None is any number of times
+    other_faults  False disables the faults that `budgets` does not list, as `faults only ...` and
+                  `faults none` do
+    restrictions  the text of a check's `init` and `constraint` lines, by keyword. They describe a
+                  check, and cannot be overridden
+    order         the order in which values and rules are shown; by default the values come first
+
+    Raises TypeError for a field of another shape. Names and expressions are only validated when
+    the settings are applied to a file. Expressions are compared by their text.
+
+    >>> settings = Settings({"Node": 3}, rules={"fenced": False}, budgets={"crash": 1})
+    >>> print(settings)
+    Node = 3, without fenced, faults crash = 1
+    >>> (settings | Settings({"Node": 2})).values
+    {'Node': 2}
+    """
+
+    values: Mapping[str, SettingValue] = field(factory=dict, converter=_copied)
+    rules: Mapping[str, bool] = field(factory=dict, converter=_copied, kw_only=True)
+    budgets: Mapping[str, int | str | None] = field(factory=dict, converter=_copied, kw_only=True)
+    other_faults: bool = field(default=True, kw_only=True)
+    restrictions: Mapping[str, str] = field(factory=dict, converter=_copied, kw_only=True)
+    order: tuple[str, ...] = field(default=(), kw_only=True)
+
+    def __attrs_post_init__(self) -> None:
+        expected = (
+            (self.values, int | str, "a number, a Boolean or the text of an expression"),
+            (self.rules, bool, "True or False"),
+            (self.budgets, int | str | None, "a number, None or the text of an expression"),
+        )
+        for given, allowed, description in expected:
+            for name, value in given.items():
+                if not isinstance(value, allowed):
+                    raise TypeError(f"`{name}` must be set to {description}, not {value!r}")
+
+    @classmethod
+    def of(cls, given: Settings | Mapping[str, SettingValue] | None) -> Settings:
+        """Convert the argument of a public function: a mapping gives `values`, None nothing."""
+        return given if isinstance(given, Settings) else cls({} if given is None else given)
+
+    @classmethod
+    def from_text(cls, written: Iterable[tuple[str, str]]) -> Settings:
+        """Read values and rules from (name, text) pairs; the last pair for a name counts.
+
+        This is for text from outside: a file, the command line, or a place in a matrix.
+
+        >>> Settings.from_text([("Node", "3"), ("fenced", "without")])
+        Settings({'Node': 3}, rules={'fenced': False})
+        """
+        texts = dict(written)
+        rules = {
+            name: text == WITH
+            for name, text in texts.items()
+            if is_rule(name) and text in (WITH, WITHOUT)
+        }
+        values = {name: value_from_text(text) for name, text in texts.items() if name not in rules}
+        return cls(values, rules=rules, order=tuple(texts))
+
+    # --- queries --------------------------------------------------------------------
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The names of the values and rules, in the order in which they are shown."""
+        names = dict.fromkeys((*self.order, *self.values, *self.rules))
+        return tuple(name for name in names if name in self.values or name in self.rules)
+
+    @property
+    def removed_rules(self) -> tuple[str, ...]:
+        """The names of the rules that are removed."""
+        return tuple(name for name, is_kept in self.rules.items() if not is_kept)
+
+    @property
+    def sets_faults(self) -> bool:
+        """True if there is a budget, or if faults are disabled."""
+        return bool(self.budgets) or not self.other_faults
+
+    @property
+    def numbers(self) -> dict[str, int]:
+        """The values and then the budgets that are plain numbers, by name."""
+        both = (*self.values.items(), *self.budgets.items())
+        return {name: value for name, value in both if type(value) is int}
+
+    def __bool__(self) -> bool:
+        return bool(self.values or self.rules or self.sets_faults or self.restrictions)
+
+    # Comparing the text keeps `1` and `true` apart, which are equal in Python.
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Settings) and self.written() == other.written()
+
+    def __hash__(self) -> int:
+        return hash(frozenset(self.written().items()))
+
+    # --- other settings -------------------------------------------------------------
+
+    def __or__(self, other: Settings) -> Settings:
+        """Return these settings overridden by `other`. A name keeps its place in the order."""
+        # `faults only ...` and `faults none` replace all earlier budgets.
+        inherited = self.budgets if other.other_faults else {}
+        return Settings(
+            {**self.values, **other.values},
+            rules={**self.rules, **other.rules},
+            budgets={**inherited, **other.budgets},
+            other_faults=self.other_faults and other.other_faults,
+            restrictions={**self.restrictions, **other.restrictions},
+            order=tuple(dict.fromkeys((*self.names, *other.names))),
+        )
+
+    def excluding(self, names: Container[str]) -> Settings:
+        """Return a copy that does not mention the values and rules with these names."""
+        return evolve(
+            self,
+            values={name: value for name, value in self.values.items() if name not in names},
+            rules={name: is_kept for name, is_kept in self.rules.items() if name not in names},
+        )
+
+    def excluding_faults(self) -> Settings:
+        """Return a copy that says nothing about faults."""
+        return evolve(self, budgets={}, other_faults=True)
+
+    def changes_to(self, numbers: Mapping[str, int]) -> Settings:
+        """Return the overrides that give some of these values and budgets other numbers.
+
+        >>> Settings({"Node": 2}, budgets={"crash": 1}).changes_to({"Node": 2, "crash": 2})
+        Settings(budgets={'crash': 2})
+        """
+
+        def changed(old: Mapping[str, object]) -> dict[str, int]:
+            return {
+                name: numbers[name] for name in old if numbers.get(name, old[name]) != old[name]
+            }
+
+        return Settings(changed(self.values), budgets=changed(self.budgets))
+
+    # --- text -----------------------------------------------------------------------
+
+    def written(self) -> dict[str, str]:
+        """Return the text of each setting by name, as JSON output has it.
+
+        >>> Settings({"FAST": True}, rules={"fenced": False}, other_faults=False).written()
+        {'FAST': 'true', 'fenced': 'without', 'faults': 'none'}
+        """
+        texts = {name: value_text(value) for name, value in self.values.items()}
+        texts |= {name: WITH if is_kept else WITHOUT for name, is_kept in self.rules.items()}
+        faults = {"faults": self._budgets_text(" = ", ", ")} if self.sets_faults else {}
+        return {**{name: texts[name] for name in self.names}, **faults, **self.restrictions}
+
+    def phrases(self) -> dict[str, str]:
+        """Return each setting by name in the syntax of a check: `Node = 2`, `without fenced`."""
+
+        def phrase(name: str, text: str) -> str:
+            if name in self.values:
+                return f"{name} = {text}"
+            return f"{text} {name}" if name in self.rules else f"{name} {text}"
+
+        return {name: phrase(name, text) for name, text in self.written().items()}
+
+    def __str__(self) -> str:
+        return ", ".join(self.phrases().values())
+
+    def __repr__(self) -> str:
+        keywords = {"rules": self.rules, "budgets": self.budgets, "restrictions": self.restrictions}
+        arguments = [repr(self.values)] if self.values else []
+        arguments += (f"{keyword}={value!r}" for keyword, value in keywords.items() if value)
+        arguments += [] if self.other_faults else ["other_faults=False"]
+        return f"Settings({', '.join(arguments)})"
+
+    def arguments(self) -> list[str]:
+        """Return the command-line arguments that select these values, rules and budgets.
+
+        >>> Settings({"Node": 3}, budgets={"crash": 1, "suspect": None}).arguments()
+        ['-D', 'Node=3', '--faults', 'crash=1,suspect=any']
+        """
+        written, removed = self.written(), self.removed_rules
+        words = []
+        for name in self.names:
+            words += ["--without", name] if name in removed else ["-D", f"{name}={written[name]}"]
+        return [*words, "--faults", self.faults_argument] if self.sets_faults else words
+
+    @property
+    def faults_argument(self) -> str:
+        """The budgets as `--faults` takes them; "" if nothing is said about faults."""
+        return self._budgets_text("=", ",")
+
+    def _budgets_text(self, equals: str, comma: str) -> str:
+        listed = comma.join(
+            f"{fault}{equals}{value_text(budget)}" for fault, budget in self.budgets.items()
+        )
+        if self.other_faults:
+            return listed
+        return f"only {listed}" if listed else "none"
+
+
+SettingsLike: TypeAlias = Settings | Mapping[str, SettingValue] | None
+"""What public functions accept: `{"Node": 3}` is short for `Settings({"Node": 3})`."""
 
 
 def is_rule(name: str) -> bool:
-    """Return true if the setting with this name switches a named rule on or off."""
+    """Return true if a name has the form of a named rule. Sorts and parameters are capitalised."""
     return not name[:1].isupper() and name not in LINES
 
 
-def setting_text(name: str, value: str) -> str:
-    """Format a setting in the syntax of a `check` block: `Node = 2`, `without fenced`."""
-    if name in LINES:
-        return f"{name} {value}"
-    return f"{value} {name}" if is_rule(name) and value in (WITH, WITHOUT) else f"{name} = {value}"
+def value_from_text(text: str) -> SettingValue:
+    """Convert a literal to its number or Boolean, and return any other expression unchanged.
+
+    A spelling that `value_text` would not give back, such as `007`, stays text. So does a number
+    that is far too long for the language, which the parser reports.
+    """
+    if re.fullmatch(r"0|-?[1-9][0-9]{0,19}", text):
+        return int(text)
+    return {"true": True, "false": False}.get(text, text)
 
 
-def left_out(settings: Iterable[tuple[str, str]]) -> tuple[str, ...]:
-    """Return the names of the named rules that the settings remove with `without`."""
-    return tuple(name for name, value in settings if is_rule(name) and value == WITHOUT)
-
-
-def option_words(name: str, value: str) -> list[str]:
-    """Return the command-line arguments that select a setting: `-D Node=2`, `--without r`."""
-    return ["--without", name] if left_out([(name, value)]) else ["-D", f"{name}={value}"]
-
-
-def with_sizes(
-    settings: Iterable[tuple[str, str]], faults: str | None, sizes: Mapping[str, int]
-) -> tuple[tuple[tuple[str, str], ...], str | None]:
-    """Return the settings and fault budgets with other sizes for sorts, parameters and faults."""
-    given = {name: str(size) for name, size in sizes.items() if name[0].isupper()}
-    budgets = [f"{name}={size}" for name, size in sizes.items() if name not in given]
-    return tuple((dict(settings) | given).items()), ",".join(
-        filter(None, [faults, *budgets])
-    ) or None
+def value_text(value: SettingValue | None) -> str:
+    """Format a value or a fault budget as a file writes it."""
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    return "any" if value is None else str(value)

@@ -55,11 +55,8 @@ def cross_check(
 
 def _is_instance(model: Model, proof: Proof) -> bool:
     """Return true if the model is one of the instances that the proof covers."""
-    apart = {*proof.general, "faults"}
-    own, others = (
-        {name: value for name, value in each if name not in apart}
-        for each in (model.settings, proof.settings)
-    )
+    own = model.settings.excluding(proof.general).excluding_faults()
+    others = proof.settings.excluding(proof.general)
     return own == others and _happens_no_more_often(model, proof.model)
 
 

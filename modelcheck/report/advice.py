@@ -53,7 +53,7 @@ def advice_lines(advice: Advice, width: int | None) -> list[str]:
 def _paragraphs(advice: Advice) -> list[tuple[str, str]]:
     if advice.model is None:
         return [("", "no advice: found no instance that is small enough to analyse in time")]
-    sizes = ", ".join(f"{name} = {size}" for name, size in advice.sizes.items())
+    sizes = ", ".join(f"{name} = {size}" for name, size in advice.sizes.numbers.items())
     instance = f"the {plural(advice.states, 'state')}" + (f" with {sizes}" if sizes else "")
     if not has_findings(advice):
         return [("", f"no advice: found nothing to remove from {instance}")]
@@ -112,7 +112,7 @@ def advice_as_json(advice: Advice) -> dict[str, Any] | None:
         for each in advice.multipliers
     ]
     return {
-        "sizes": advice.sizes,
+        "sizes": advice.sizes.numbers,
         "distinct": advice.states,
         "dead": dead,
         "variables": multipliers,

@@ -15,7 +15,6 @@ from modelcheck.analysis.fairness_instances import checks_liveness, promises
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.model.model import Model, Refinement
-from modelcheck.model.settings import left_out
 from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.values import show
 from modelcheck.report import summary
@@ -108,8 +107,8 @@ def check(outcome: Outcome) -> dict[str, Any]:
         "unmet_expectations": [
             mismatch(expected, came) for expected, came in outcome.unmet_expectations
         ],
-        "settings": dict(model.settings),
-        "without": list(left_out(model.settings)),
+        "settings": model.settings.written(),
+        "without": list(model.settings.removed_rules),
         "complete": outcome.complete,
         "distinct": stats.distinct,
         "generated": stats.generated,
@@ -356,7 +355,7 @@ def _smaller(smaller: SmallerInstances) -> dict[str, Any]:
     def proposed(each: Proposal | None) -> dict[str, Any] | None:
         if each is None:
             return None
-        return {"sizes": each.sizes, "command": each.command, "check": check(each.outcome)}
+        return {"sizes": each.sizes.numbers, "command": each.command, "check": check(each.outcome)}
 
     return {
         "tried": smaller.tried,

@@ -12,7 +12,7 @@ from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import busy_lanes, footnotes, heading, left_out
 from modelcheck.report.violation import by_trace, violation
-from modelcheck.report.words import finding, settings
+from modelcheck.report.words import finding
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.recorded import Recorded, Run
 from modelcheck.text import command_line, plural, visible
@@ -30,7 +30,7 @@ def pages(
     parts = [f"# {plain(file)}: {check.name}"]
     if check.doc:
         parts.append(paragraph(check.doc))
-    parts.append(f"{paragraph(about)}  \n{_code(settings(check.model.settings))}")
+    parts.append(f"{paragraph(about)}  \n{_code(str(check.model.settings))}")
     for group in by_trace(findings):
         picture = picture_of_finding(check.model, group[0])
         name = f"{check.name}.{group[0].name}.svg" if made else f"{check.name}.svg"

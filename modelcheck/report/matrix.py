@@ -13,9 +13,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from modelcheck.model.settings import Settings
 from modelcheck.report import json_output, summary
 from modelcheck.report.status import Columns, Status, result_line
-from modelcheck.report.words import beside, relevant_results, settings
+from modelcheck.report.words import beside, relevant_results
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible, wrap_values
@@ -73,10 +74,10 @@ def record(matrix: Matrix) -> dict[str, Any]:
     """The matrix as plain data; see docs/reference/json.md."""
     return {
         "axes": [{"name": axis.name, "values": list(axis.values)} for axis in matrix.axes],
-        "settings": dict(matrix.common),
+        "settings": matrix.common.written(),
         "cells": [
             {
-                "place": dict(at(matrix, cell)),
+                "place": at(matrix, cell).written(),
                 "in_file": cell.named,
                 **json_output.check(outcome),
                 # A cell without a check has no expectation to pass or fail.
@@ -88,9 +89,9 @@ def record(matrix: Matrix) -> dict[str, Any]:
     }
 
 
-def at(matrix: Matrix, cell: Cell) -> list[tuple[str, str]]:
-    """Return the (axis name, value) pairs of a matrix cell."""
-    return [(axis.name, value) for axis, value in zip(matrix.axes, cell.place, strict=True)]
+def at(matrix: Matrix, cell: Cell) -> Settings:
+    """Return the values that the axes have in a matrix cell."""
+    return Settings.from_text(zip((axis.name for axis in matrix.axes), cell.place, strict=True))
 
 
 def nearest(outcome: Outcome) -> PropertyResult | None:
@@ -128,7 +129,7 @@ def _across(matrix: Matrix) -> list[list[str]]:
 def _listed(matrix: Matrix, width: int) -> Iterator[str]:
     """Yield the axis values of each cell, and its verdict below them."""
     for cell, outcome in matrix.cells:
-        yield from wrap_values(settings(at(matrix, cell)), width, _GAP)
+        yield from wrap_values(str(at(matrix, cell)), width, _GAP)
         yield f"    {result_text(cell, outcome)}"
 
 

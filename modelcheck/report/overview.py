@@ -5,16 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from modelcheck.model.model import Expectation
+from modelcheck.model.settings import Settings
 from modelcheck.report.proof import claim
-from modelcheck.report.words import expectation, settings
+from modelcheck.report.words import expectation
 from modelcheck.text import visible
 
 
 def overview(
     path: str,
     protocol: str | None,
-    checks: Sequence[tuple[str, Sequence[Expectation], Sequence[tuple[str, str]]]],
-    proofs: Sequence[tuple[str, Sequence[str], Sequence[tuple[str, str]]]] = (),
+    checks: Sequence[tuple[str, Sequence[Expectation], Settings]],
+    proofs: Sequence[tuple[str, Sequence[str], Settings]] = (),
 ) -> str:
     """Format the listing of a specification file, with one line for each check and each proof.
 
@@ -23,11 +24,11 @@ def overview(
     """
     lines = [f"{visible(path)}  {protocol or '(library)'}"]
     rows = [
-        (name, "expect " + ", ".join(map(expectation, expected)), settings(pairs))
-        for name, expected, pairs in checks
+        (name, "expect " + ", ".join(map(expectation, expected)), str(settings))
+        for name, expected, settings in checks
     ]
     expects = max((len(expected) for _, expected, _ in rows), default=0)
-    rows += [(f"proof {name}", claim(general, pairs), "") for name, general, pairs in proofs]
+    rows += [(f"proof {name}", claim(general, settings), "") for name, general, settings in proofs]
     names = max((len(name) for name, _, _ in rows), default=0)
     lines += [
         f"  {name.ljust(names)}  {expected.ljust(expects)}  {set_}".rstrip()

@@ -17,7 +17,7 @@ from attrs import evolve
 from modelcheck.diagnostics import listing
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
-from modelcheck.model.settings import is_rule, setting_text
+from modelcheck.model.settings import Settings
 from modelcheck.model.statements import CallOperation
 from modelcheck.model.values import State, show
 from modelcheck.model.visit import walk
@@ -159,12 +159,11 @@ def title(proof: Proof) -> str:
     return f"{proof.name} {claim(proof.general, proof.settings)}".rstrip()
 
 
-def claim(general: Sequence[str], settings: Sequence[tuple[str, str]]) -> str:
+def claim(general: Sequence[str], settings: Settings) -> str:
     """Format the instances that a proof covers: `for any Node, MAX, with LIMIT = 3`."""
     parts = [f"for any {', '.join(general)}"] if general else []
-    values = [each for each in settings if not is_rule(each[0])]
-    parts += [f"with {instance(values)}"] if values else []
-    return ", ".join([*parts, *(setting_text(*each) for each in settings if each not in values)])
+    parts += [f"with {Settings(settings.values)}"] if settings.values else []
+    return ", ".join([*parts, *Settings(rules=settings.rules).phrases().values()])
 
 
 def instance(sizes: Iterable[tuple[str, str]]) -> str:

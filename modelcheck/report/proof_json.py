@@ -31,7 +31,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "status": status_of(proof_result).value,
         "verdict": verdict(proof_result),
         "for_any": list(proof.general),
-        "settings": dict(proof.settings),
+        "settings": proof.settings.written(),
         "axioms": [each.name for each in proof.axioms],
         "assumptions": assumptions(proof),
         "nonvacuous_instance": None if proof_result.alive is None else dict(proof_result.alive),

@@ -42,7 +42,7 @@ def write(file: str, about: str, outcome: Outcome, findings: Sequence[PropertyRe
         "about": about,
         "check": check.name,
         "story": check.doc or "",
-        "settings": dict(check.model.settings),
+        "settings": check.model.settings.written(),
         "expected": [expectation(each) for each in check.expectations],
         "findings": [_finding(outcome, each) for each in findings],
     }

@@ -27,7 +27,6 @@ from modelcheck.report.words import (
     few,
     finding,
     relevant_results,
-    settings,
     unmet,
 )
 from modelcheck.results.expectations import is_listed, wanted
@@ -46,7 +45,7 @@ def line(sampled: SimulationResult, width: int | None = None) -> str:
     width  the column at which to wrap; None for no wrapping
     """
     outcome = sampled.outcome
-    status, instance = Status.of(outcome.as_expected), settings(outcome.check.model.settings)
+    status, instance = Status.of(outcome.as_expected), str(outcome.check.model.settings)
     text = result_line(status, outcome.check.name, result_text(sampled), instance, width=width)
     return "\n".join([text, *action_lines(sampled), *remarks(outcome)])
 

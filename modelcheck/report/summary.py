@@ -21,7 +21,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT, UNALIGNED, Columns, Status, result_line
-from modelcheck.report.words import beside, few, finding, relevant_results, settings, unmet
+from modelcheck.report.words import beside, few, finding, relevant_results, unmet
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.text import plural, visible
@@ -87,7 +87,7 @@ def line(outcome: Outcome, columns: Columns = UNALIGNED, width: int | None = Non
 
     width  the column at which to wrap; None for a single line
     """
-    status, instance = Status.of(outcome.as_expected), settings(outcome.check.model.settings)
+    status, instance = Status.of(outcome.as_expected), str(outcome.check.model.settings)
     return result_line(status, outcome.check.name, result_text(outcome), instance, columns, width)
 
 
@@ -97,7 +97,7 @@ def stopped_line(outcome: Outcome, width: int | None = None) -> str:
     The check's expectations are ignored, because the question is not whether they are met.
     """
     parts = [stopped_by(outcome.limits)] if outcome.limits else []
-    text, instance = "; ".join([*parts, counts(outcome)]), settings(outcome.check.model.settings)
+    text, instance = "; ".join([*parts, counts(outcome)]), str(outcome.check.model.settings)
     return result_line(Status.UNDECIDED, outcome.check.name, text, instance, width=width)
 
 

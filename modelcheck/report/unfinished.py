@@ -60,7 +60,7 @@ def smaller_instances_lines(first: Outcome, smaller: SmallerInstances) -> list[s
 
 
 def _proposed(each: Proposal, does: str, details: str) -> list[str]:
-    sizes = ", ".join(f"{name} = {size}" for name, size in each.sizes.items())
+    sizes = ", ".join(f"{name} = {size}" for name, size in each.sizes.numbers.items())
     return [f"a smaller instance {does}, with {sizes}: {details}", f"  {each.command}"]
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import assert_never
 
 from modelcheck.model.model import (
@@ -14,7 +14,6 @@ from modelcheck.model.model import (
     ExpectProperty,
     ExpectScenario,
 )
-from modelcheck.model.settings import setting_text
 from modelcheck.report.reasons import reason_text
 from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict, by_cause
@@ -41,11 +40,6 @@ def expectation(expected: Expectation) -> str:
             return f"{name} holds"
         case _:
             assert_never(expected)
-
-
-def settings(pairs: Iterable[tuple[str, str]]) -> str:
-    """Format the settings of a check: `Node = 2, without fenced, faults crash = 1`."""
-    return ", ".join(setting_text(*each) for each in pairs)
 
 
 def finding(result: PropertyResult) -> str:

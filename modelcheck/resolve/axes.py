@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from modelcheck.diagnostics import Collector
-from modelcheck.model.settings import WITH, WITHOUT
+from modelcheck.model.settings import WITH, WITHOUT, Settings
 from modelcheck.model.types import Type
 from modelcheck.model.values import cardinality, is_finite, show, values_of
 from modelcheck.parse import tree
@@ -53,16 +51,18 @@ def _is_listable(type_: Type) -> bool:
     return is_finite(type_) and cardinality(type_) <= _MOST_VALUES
 
 
-def set_apart(
-    file: ResolvedFile, settings: Iterable[tuple[str, str]]
-) -> frozenset[tuple[str, str]]:
+def set_apart(file: ResolvedFile, settings: Settings) -> frozenset[tuple[str, str]]:
     """Return the (name, value text) settings that differ from the defaults of the file."""
     defaults = {
         (each.name, each.default.span.text)
         for each in _parameters(file)
         if each.default is not None
     }
-    return frozenset(settings) - defaults - {(name, WITH) for name in file.table.rules}
+    return (
+        frozenset(settings.written().items())
+        - defaults
+        - {(name, WITH) for name in file.table.rules}
+    )
 
 
 def _parameters(file: ResolvedFile) -> list[ParameterEntity]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable
 from functools import cached_property
 from typing import Literal, TypeAlias, assert_never
@@ -13,17 +12,16 @@ from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.lazy_attrs import define
 from modelcheck.model import model as core
 from modelcheck.model.scenario import scenario_name
-from modelcheck.model.settings import WITH, is_rule
+from modelcheck.model.settings import WITH, Settings, is_rule
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import properties_of
 from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
+from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.source import Span
 
 Kind: TypeAlias = Literal["safety", "reachable", "liveness", "refines"]
 """The category of a property, which determines the verdicts that a check may expect of it."""
-
-NO_FAULTS = "none"
 
 
 @define(eq=False)
@@ -256,13 +254,10 @@ class CheckTable:
         inherited = {} if check.like is None else self.settings(self.checks[check.like.name])
         return changed(inherited, check.settings)
 
-    def written_settings(self, check: tree.Check) -> tuple[tuple[str, str], ...]:
-        """Return a check's settings, fault budgets and restrictions as (name, source text)."""
-        shown = [(name, each.value.span.text) for name, each in self.settings(check).items()]
-        faults = self.faults(check)
-        if faults is not None:
-            shown.append(("faults", shown_budgets(faults)))
-        return (*shown, *self.written_restrictions(check))
+    def written_settings(self, check: tree.Check) -> Settings:
+        """Return a check's own and inherited settings, fault budgets and restrictions."""
+        settings = self.settings(check).values()
+        return settings_of(settings, self.faults(check), self.restrictions(check))
 
     def restrictions(self, check: tree.Check) -> list[tree.Restriction]:
         """Return a check's `init` and `constraint` lines.
@@ -272,13 +267,6 @@ class CheckTable:
         inherited = [] if check.like is None else self.restrictions(self.checks[check.like.name])
         own = {each.word for each in check.restrictions}
         return [*(each for each in inherited if each.word not in own), *check.restrictions]
-
-    def written_restrictions(self, check: tree.Check) -> Iterable[tuple[str, str]]:
-        """Return a check's `init` and `constraint` lines as (keyword, source text) pairs."""
-        texts = defaultdict[str, list[str]](list)
-        for each in self.restrictions(check):
-            texts[each.word].append(" ".join(each.condition.span.text.split()))
-        return ((word, "; ".join(lines)) for word, lines in texts.items())
 
     def faults(self, check: tree.Check) -> tuple[tree.Budget, ...] | None:
         """Return a check's own or inherited fault budgets: () for `faults none`, None if unset."""
@@ -305,17 +293,6 @@ def _verdict(expected: tree.ExpectProperty) -> Span:
     """Return the span of the expected verdict after the property's name: `fails in 3 steps`."""
     after = Span(expected.span.source, expected.path[-1].span.end, expected.span.end)
     return Span(after.source, after.end - len(after.text.lstrip()), after.end)
-
-
-def shown_budgets(budgets: tuple[tree.Budget, ...]) -> str:
-    """Format fault budgets as source text, such as `crash = 2, suspect = any` or `none`."""
-    if not budgets:
-        return NO_FAULTS
-    prefix = "only " if any(each.only for each in budgets) else ""
-    return prefix + ", ".join(
-        f"{each.fault.name} = {'any' if each.bound is None else each.bound.span.text}"
-        for each in budgets
-    )
 
 
 def _expectation(each: tree.Expectation) -> core.Expectation:

@@ -22,6 +22,7 @@ from modelcheck.diagnostics import (
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model import terms as core
 from modelcheck.model.model import Expectation
+from modelcheck.model.settings import Settings
 from modelcheck.model.types import Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
@@ -35,6 +36,7 @@ from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.proof_table import ProofTable
 from modelcheck.resolve.scenarios import scenarios_of, terms_in
+from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.names import (
     FormEntity,
     GroupEntity,
@@ -67,14 +69,14 @@ Names: TypeAlias = Callable[[str, str], Sequence[str]]
 class CheckInfo:
     """The summary of a `check` block: its name, doc comment, expectations and settings.
 
-    settings  (name, source text of the value), including those inherited through `like`
+    settings  as written, including those inherited through `like`
     """
 
     name: str
     doc: str | None
     span: Span = field(repr=False)
     expectations: tuple[Expectation, ...]
-    settings: tuple[tuple[str, str], ...]
+    settings: Settings
 
 
 @frozen
@@ -82,14 +84,14 @@ class ProofInfo:
     """The summary of a `proof` block: its name, doc comment and settings.
 
     general   the names of the sorts and parameters that it leaves open with `for any`
-    settings  (name, source text of the value)
+    settings  as written
     """
 
     name: str
     doc: str | None
     span: Span = field(repr=False)
     general: tuple[str, ...]
-    settings: tuple[tuple[str, str], ...]
+    settings: Settings
 
 
 @frozen
@@ -171,7 +173,7 @@ def _proof_info(proof: tree.Proof) -> ProofInfo:
         proof.doc,
         proof.name.span,
         tuple(each.name for each in proof.generalised),
-        tuple((each.name.name, each.value.span.text) for each in proof.settings),
+        settings_of(proof.settings),
     )
 
 

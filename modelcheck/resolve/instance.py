@@ -11,12 +11,13 @@ from modelcheck.diagnostics import Collector, Diagnostic, SpecError
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.capacities import MODERATE, SIZES, Inferred
 from modelcheck.model.model import Action, Check, Model, Property
+from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Let, Number, Term, Truth
 from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
 from modelcheck.model.values import show
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import validate_axioms, validate_choices
-from modelcheck.resolve.checks import changed, shown_budgets
+from modelcheck.resolve.checks import changed
 from modelcheck.resolve.declarations.protocol import Budgets, Protocol
 from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.expressions.terms import Elaborator
@@ -24,6 +25,7 @@ from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.inferred_ranges import with_inferred_ranges
 from modelcheck.resolve.instantiate import SETTING, Closing
 from modelcheck.resolve.scenarios import scenarios_of
+from modelcheck.resolve.settings import excludes_other_faults, settings_of
 from modelcheck.resolve.sizes import growth_of, sizes_of
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Bound, Scope, Site
@@ -31,7 +33,7 @@ from modelcheck.resolve.symbols.scope import Bound, Scope, Site
 
 @frozen
 class Overrides:
-    """Command-line values that override the settings of a check.
+    """What overrides the settings of a check, as syntax.
 
     settings  values of parameters, sorts and named rules
     faults    budgets that replace the file's; empty for `none`, None if not given
@@ -85,7 +87,7 @@ def instantiate(
         made,
         model=evolve(made.model, inferred=tuple(used)),
         resized=lambda sizes: instantiate(file, name, overrides, sizes).model,
-        sizes=lambda **how: dict(sizes_of(made.model, closing, **how)),
+        sizes=lambda **how: sizes_of(made.model, closing, **how),
         growth=lambda: growth_of(made.model, closing, file.table.restrictions(declared)),
     )
 
@@ -169,20 +171,19 @@ class _Instance:
         """Elaborate the protocol and build the check; `terms` are expressions to show in traces."""
         self.closing.everything()
         self.collector.raise_if_errors()
-        budgets, shown = self.budgets()
+        budgets, written_budgets = self.budgets()
         self.collector.raise_if_errors()
         protocol = Protocol(self.module, self.terms, self.collector, budgets, refine=self.refine)
         protocol.elaborate()
-        protocol.restrict(self.file.table.restrictions(self.declared))
+        restrictions = self.file.table.restrictions(self.declared)
+        protocol.restrict(restrictions)
         self.collector.raise_if_errors()
         validate_axioms(protocol.axioms, self.collector)
         if not self.terms.types.interpreted:
             validate_choices(protocol.properties, self.collector)
         self.collector.raise_if_errors()
-        settings = [(name, each.value.span.text) for name, each in self.closing.settings.items()]
-        if shown:
-            settings.append(("faults", shown))
-        model = protocol.model((*settings, *self.file.table.written_restrictions(self.declared)))
+        settings = settings_of(self.closing.settings.values(), written_budgets, restrictions)
+        model = protocol.model(settings)
         model = evolve(model, shown=tuple((text, self.shown(term, model)) for text, term in terms))
         model = evolve(model, scenarios=scenarios_of(self.declared, protocol))
         if any(each.for_proofs for each in model.variables):
@@ -217,7 +218,7 @@ class _Instance:
             protocol = Protocol(self.module, closing.terms, errors, budgets, formulas=False)
             protocol.elaborate()
             errors.raise_if_errors()
-            return protocol.model(()).actions
+            return protocol.model(Settings()).actions
         except SpecError:
             return ()
 
@@ -244,23 +245,23 @@ class _Instance:
 
     # --- faults ---------------------------------------------------------------------
 
-    def budgets(self) -> tuple[Budgets | None, str]:
-        """Return the fault budgets that replace the file's, and their text for display."""
+    def budgets(self) -> tuple[Budgets | None, list[tree.Budget] | None]:
+        """Return the fault budgets that replace the file's, evaluated and as written."""
         own = self.file.table.faults(self.declared)
         over = self.over
         if own is None and over is None:
-            return None, ""
-        if _excludes_others(over):
+            return None, None
+        if excludes_other_faults(over):
             own = over
             over = None
-        only = _excludes_others(own)
+        only = excludes_other_faults(own)
         replaced = {each.fault.name: each for each in over or ()}
         written = [*(b for b in own or () if b.fault.name not in replaced), *replaced.values()]
         faults = (name for name, action in self.module.actions.items() if action.fault)
         budgets: dict[str, int | None] = dict.fromkeys(faults if only else (), 0)
         for each in written:
             self._budget(each, budgets)
-        return budgets, shown_budgets(tuple(evolve(each, only=only) for each in written))
+        return budgets, [evolve(budget, only=only) for budget in written]
 
     def _budget(self, budget: tree.Budget, budgets: dict[str, int | None]) -> None:
         if not self.file.table.validate_fault_name(budget.fault, self.collector):
@@ -281,8 +282,3 @@ class _Instance:
             )
             return
         budgets[budget.fault.name] = bound
-
-
-def _excludes_others(budgets: tuple[tree.Budget, ...] | None) -> bool:
-    """Return true for `faults none` and `faults only ...`, which disable unlisted faults."""
-    return budgets is not None and all(each.only for each in budgets)

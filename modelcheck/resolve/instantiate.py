@@ -10,7 +10,6 @@ from modelcheck.diagnostics import Collector, Diagnostic, Label
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
 from modelcheck.model.model import Initial
-from modelcheck.model.settings import left_out, setting_text
 from modelcheck.model.subtypes import always_fits
 from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Set, Sort, Type
 from modelcheck.model.values import Value, misfit
@@ -21,6 +20,7 @@ from modelcheck.resolve.declarations.state import evaluate, shown_misfit
 from modelcheck.resolve.expressions.binders import subsets_of
 from modelcheck.resolve.expressions.context import bare
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.intervals import exactly, is_number, narrowed
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.resolve.symbols.scope import Scope, Site
@@ -72,8 +72,7 @@ class Closing:
             bool(self.general),
             isinstance(self.declared, tree.Proof),
         )
-        written = ((name, each.value.span.text) for name, each in self.settings.items())
-        self.terms.without = {self.module: left_out(written)}
+        self.terms.without = {self.module: settings_of(self.settings.values()).removed_rules}
 
     def everything(self) -> None:
         """Compute the size of every sort and the value of every parameter of the file."""
@@ -89,9 +88,7 @@ class Closing:
         block = self.declared.span
         if span is None or span.source is not block.source or _inside(span, block):
             return found
-        shown = ", ".join(
-            setting_text(name, each.value.span.text) for name, each in self.settings.items()
-        )
+        shown = settings_of(self.settings.values())
         if not shown:
             return found
         note = f"in {self._block}, with {shown}"

@@ -10,7 +10,7 @@ from attrs import evolve
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import ExpectProperty
 from modelcheck.model.proof import CheckScope, Instances, Proof
-from modelcheck.model.settings import LINES, WITH, left_out
+from modelcheck.model.settings import LINES, WITH, Settings
 from modelcheck.parse import tree
 from modelcheck.resolve.file import CheckInfo, ResolvedFile
 from modelcheck.resolve.instance import sizes_and_budgets
@@ -26,10 +26,7 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
     others  settings that override the proof's; the names that they set are no longer left open
     """
     proof = elaborate_proof(file.module, file.proof_table, name, None, others)
-    checked = (
-        tuple((key, int(text)) for key, text in each.settings if text.removeprefix("-").isdecimal())
-        for each in file.checks
-    )
+    checked = (tuple(check.settings.excluding_faults().numbers.items()) for check in file.checks)
     return evolve(proof, checked=tuple(dict.fromkeys(checked)))
 
 
@@ -47,21 +44,23 @@ def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:
         if isinstance(entity, ParameterEntity) and entity.default is not None
     }
 
-    def variant(settings: Sequence[tuple[str, str]]) -> set[tuple[str, str]]:
-        values = (defaults | dict(settings)).items()
+    def variant(settings: Settings) -> set[tuple[str, str]]:
+        values = (defaults | settings.written()).items()
         return {(n, text) for n, text in values if n not in (*open_names, *LINES) and text != WITH}
 
     def differences(check: CheckInfo) -> int:
         return len(variant(check.settings) ^ variant(proof.settings))
 
-    removed = set(left_out(proof.settings))
+    removed = set(proof.settings.removed_rules)
     scopes = []
     for check in sorted(file.checks, key=differences):
         try:
             values, budgets = sizes_and_budgets(file, check.name)
         except SpecError:
             continue
-        is_alike = not differences(check) or (removed and removed == set(left_out(check.settings)))
+        is_alike = not differences(check) or (
+            removed and removed == set(check.settings.removed_rules)
+        )
         expected = (each for each in check.expectations if isinstance(each, ExpectProperty))
         failures = frozenset(each.name for each in expected if is_alike and each.verdict == "fails")
         sizes = {name: values[name] for name in proof.general if name in values}

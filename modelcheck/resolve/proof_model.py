@@ -11,6 +11,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
+from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Function, Parameter
 from modelcheck.model.types import Bool
 from modelcheck.model.visit import walk
@@ -22,6 +23,7 @@ from modelcheck.resolve.expressions.calls import function, parameter_types
 from modelcheck.resolve.instance import enlarge_for_constant
 from modelcheck.resolve.instantiate import Closing
 from modelcheck.resolve.proof_table import ProofTable
+from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, SortEntity
 
 _MOST_CHOICES = 1 << 16
@@ -119,7 +121,7 @@ class _Proving:
         return Proof(
             self.declared.name.name,
             general,
-            tuple((each.name.name, each.value.span.text) for each in self.declared.settings),
+            settings_of(self.declared.settings),
             model,
             tuple(protocol.axioms),
             arguments,
@@ -164,9 +166,8 @@ class _Proving:
         return isinstance(self.closing.terms.types.of(entity.type, entity.module), Bool)
 
     def _model(self, protocol: Protocol) -> Model:
-        sizes = [(name, str(size)) for name, size in self.closing.sizes.items()]
-        written = [(n, each.value.span.text) for n, each in self.closing.settings.items()]
-        model = protocol.model((*sizes, *written))
+        written = settings_of(self.closing.settings.values())
+        model = protocol.model(Settings(self.closing.sizes) | written)
         if not self.finite:
             return model
         reading = validate_axioms(protocol.axioms, self.collector)

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Sequence
 
 from modelcheck.model import terms as core
 from modelcheck.model.model import Growth, Model
+from modelcheck.model.settings import Settings
 from modelcheck.model.types import Sort
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import Part, parts_of
@@ -15,12 +16,12 @@ from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity,
 from modelcheck.resolve.upper_bounds import upper_bounds
 
 
-def sizes_of(model: Model, closing: Closing, *, ranges: bool = False) -> Iterator[tuple[str, int]]:
-    """Yield (name, value) for each sort size, bounding parameter and fault budget of a model.
+def sizes_of(model: Model, closing: Closing, *, ranges: bool = False) -> Settings:
+    """Return the sort sizes, bounding parameters and fault budgets of a model, as numbers.
 
     A budget of 0 is left out, because it is meant to switch the fault off.
 
-    ranges  also yield the parameters that are upper bounds of range types
+    ranges  also return the parameters that are upper bounds of range types
     """
     return _sizes(model, closing, _size_names(closing.module, ranges))
 
@@ -48,8 +49,9 @@ def growth_of(model: Model, closing: Closing, restrictions: Sequence[tree.Restri
     bounds |= _size_names(module, ranges=False)
     while sources := _names([derived[name] for name in bounds & derived.keys()]) - bounds:
         bounds |= sources
-    sizes = dict(_sizes(model, closing, bounds - derived.keys()))
-    left_alone = (n for n in module.upper if n in numbers and n not in sizes and n not in derived)
+    sizes = _sizes(model, closing, bounds - derived.keys())
+    others = numbers.keys() - sizes.values.keys() - derived.keys()
+    left_alone = (name for name in module.upper if name in others)
     return Growth(sizes, tuple(left_alone))
 
 
@@ -62,16 +64,18 @@ def _written_value(parameter: ParameterEntity, closing: Closing) -> tree.Term | 
     return parameter.default if setting is None else setting.value
 
 
-def _sizes(model: Model, closing: Closing, named: Container[str]) -> Iterator[tuple[str, int]]:
-    """Yield the sizes of sorts, the number parameters among `named`, and the fault budgets."""
+def _sizes(model: Model, closing: Closing, named: Container[str]) -> Settings:
+    """Return the sizes of sorts, the number parameters among `named`, and the fault budgets."""
+    values = {}
     for name, entity in closing.module.upper.items():
         if isinstance(sort := closing.sorts.get(name), Sort) and sort.size:
-            yield name, sort.size
+            values[name] = sort.size
         elif isinstance(entity, ParameterEntity) and name in named:
             value = closing.values[entity]
             if isinstance(value, core.Number):
-                yield name, value.value
-    yield from ((each.name, each.at_most) for each in model.actions if each.at_most)
+                values[name] = value.value
+    budgets = {action.name: action.at_most for action in model.actions if action.at_most}
+    return Settings(values, budgets=budgets)
 
 
 def _size_names(module: Module, ranges: bool) -> set[str]:

@@ -12,6 +12,7 @@ from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
+from modelcheck.model.settings import Settings
 from modelcheck.model.types import Map, Type
 from modelcheck.model.values import Value
 from modelcheck.model.variables import Variable
@@ -96,7 +97,7 @@ class Advice:
     """
 
     model: Model | None = field(default=None, repr=False)
-    sizes: dict[str, int] = field(factory=dict)
+    sizes: Settings = field(factory=Settings)
     states: int = 0
     multipliers: tuple[Multiplier, ...] = ()
     dead: tuple[DeadData, ...] = ()

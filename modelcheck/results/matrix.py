@@ -8,6 +8,7 @@ from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
+from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome
 
 _WORST_FIRST = (False, None, True)
@@ -78,7 +79,6 @@ class Matrix:
         return [*(outcome for cell, outcome in self.cells if cell.named), *self.others]
 
     @property
-    def common(self) -> tuple[tuple[str, str], ...]:
-        """The (name, value) settings that all cells of the matrix share."""
-        names = {axis.name for axis in self.axes}
-        return tuple(each for each in self.cells[0][0].check.model.settings if each[0] not in names)
+    def common(self) -> Settings:
+        """The settings that all cells of the matrix share."""
+        return self.cells[0][0].check.model.settings.excluding({axis.name for axis in self.axes})

@@ -27,6 +27,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
+from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.values import Value
@@ -428,7 +429,7 @@ Sizes: TypeAlias = tuple[int, ...]
 class LargerInstances:
     """The results of repeating a check with larger sizes (`--grow`).
 
-    names       the sorts, parameters and faults that were raised, in the order of every `Sizes`
+    start       the sorts, parameters and faults that were raised, with their values in the check
     frontier    the maximal instances that hold, those with the most states first
     failed      the smallest instance that fails, with its outcome
     skipped     the instances without a verdict, each with an error message or its unfinished
@@ -436,11 +437,20 @@ class LargerInstances:
     left_alone  the numeric parameters that were not raised
     """
 
-    names: tuple[str, ...]
+    start: Settings
     frontier: tuple[Sizes, ...]
     failed: tuple[Sizes, Outcome] | None
     skipped: tuple[tuple[Sizes, str | Outcome], ...]
     left_alone: tuple[str, ...] = ()
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The names of what was raised, in the order of every `Sizes`."""
+        return tuple(self.start.numbers)
+
+    def settings(self, sizes: Sizes) -> Settings:
+        """Return the overrides that select an instance, including the sizes that are unchanged."""
+        return self.start | self.start.changes_to(dict(zip(self.names, sizes, strict=True)))
 
 
 @frozen
@@ -451,7 +461,7 @@ class Proposal:
     command  the command line that repeats the search
     """
 
-    sizes: dict[str, int]
+    sizes: Settings
     command: str
     outcome: Outcome
 

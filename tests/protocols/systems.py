@@ -80,7 +80,9 @@ def _checked_sizes(file: api.File, properties: tuple[str, ...]) -> list[str]:
     declared = {each.name for each in file[checks[0].name].model.properties}
     assert set(properties) <= declared, f"{file.path} lacks one of {properties}"
     sizes = (
-        ", ".join(f"{name}={value}" for name, value in each.settings if value.isdigit())
+        ", ".join(
+            f"{name}={value}" for name, value in each.settings.written().items() if value.isdigit()
+        )
         for each in checks
     )
     return list(dict.fromkeys(sizes))
@@ -101,7 +103,7 @@ def _proved_sizes(file: api.File, properties: tuple[str, ...]) -> list[str]:
     for proof in file.proofs:
         lines = open_proof(file.resolved, proof.name).arguments
         if set(properties) <= {goal.name for line in lines for goal in line.goals}:
-            fixed = ", ".join(f"{name}={value}" for name, value in proof.settings)
+            fixed = ", ".join(f"{name}={value}" for name, value in proof.settings.written().items())
             texts.append(", ".join(proof.general) + (f" (with {fixed})" if fixed else ""))
     return texts
 

@@ -6,10 +6,9 @@ shows about the safety of the observed variables also holds for the detailed che
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 import pytest
 
+from modelcheck.model.settings import SettingsLike
 from tests.markers import nightly_if
 
 from .matrix_rows import (
@@ -67,7 +66,7 @@ def pair_id(pair: Pair) -> str:
     return f"{cell}-{check}"
 
 
-def compared(pair: Pair, settings: Sequence[tuple[str, str]] = ()) -> Comparison:
+def compared(pair: Pair, settings: SettingsLike = None) -> Comparison:
     row, check, cell = pair
     detailed = load(row.file).instance(check, settings, shown=[row.done, *row.observed.values()])
     abstract = load(MATRIX).instance(cell, shown=["done", *row.observed])
@@ -86,13 +85,13 @@ def test_the_detailed_model_refines_its_row(pair: Pair) -> None:
 @pytest.mark.parametrize(("pair", "action"), BROKEN, ids=[pair_id(pair) for pair, _ in BROKEN])
 def test_a_broken_variant_does_not_refine_the_row(pair: Pair, action: str) -> None:
     # MillWheel's broken variants have one event, which alone would keep them from matching.
-    unmatched = compared(pair, [("EVENTS", "2")] if pair[0] is MILLWHEEL else []).unmatched
+    unmatched = compared(pair, {"EVENTS": 2} if pair[0] is MILLWHEEL else {}).unmatched
     assert unmatched is not None
     assert unmatched[-1] == action
 
 
 def test_every_row_has_a_refining_model_and_a_broken_variant() -> None:
     matrix = load(MATRIX)
-    mechanisms = {check.name: dict(check.settings)["MECHANISM"] for check in matrix.checks}
+    mechanisms = {check.name: check.settings.values["MECHANISM"] for check in matrix.checks}
     assert {mechanisms[cell] for _, _, cell in REFINING} == set(mechanisms.values())
     assert {mechanisms[cell] for (_, _, cell), _ in BROKEN} == set(mechanisms.values())

@@ -12,10 +12,10 @@ from functools import cache
 from typing import Any
 
 import pytest
+from attrs import evolve
 
 from modelcheck import api
 from modelcheck.model.model import ExpectProperty
-from modelcheck.model.settings import LINES
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.proof import open_proof
@@ -74,7 +74,7 @@ def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> Non
     excluded = {each.name for each in proof.model.actions if each.at_most == 0}
     if any(each.name in excluded and each.at_most != 0 for each in file[check].model.actions):
         pytest.skip("the check enables a fault that the proof assumes not to happen")
-    switches = [each for each in info.settings if each[0] not in (*proof.general, *LINES)]
+    switches = evolve(info.settings.excluding(proof.general).excluding_faults(), restrictions={})
 
     (result,) = api.prove(file, proof.name, replaced=switches)
 

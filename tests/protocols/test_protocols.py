@@ -13,6 +13,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.model import ExpectError, ExpectHolds, ExpectProperty
+from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import VIOLATED
 from tests import corpus, declared
 
@@ -64,7 +65,7 @@ def test_the_larger_instance_comes_out_as_the_file_expects(file: str) -> None:
 def test_without_faults_nothing_fails_but_what_is_listed_with_a_reason(file: str) -> None:
     failing = set()
     for check, name in failures(file):
-        found = api.check(load(file).instance(check, faults="none"))[name]
+        found = api.check(load(file).instance(check, Settings(other_faults=False)))[name]
         if found.verdict in VIOLATED:
             failing.add((file, check, name))
     assert failing == {each for each in FAULTLESS if each[0] == file}

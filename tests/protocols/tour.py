@@ -53,10 +53,10 @@ def table(command: str) -> str:
     """What a `matrix` command prints; a cell that fails links to its record, if it has one."""
     name = shlex.split(command)[1]
     file = load(name)
-    places = product(*(axis.values for axis in file.matrix_axes(())))
+    places = product(*(axis.values for axis in file.matrix_axes()))
 
     def linked(cell: re.Match[str]) -> str:
-        check = file.cell(file.checks[0].name, next(places), (), None)
+        check = file.cell(file.checks[0].name, next(places))
         record = f"../../counterexamples/{name}/{check.check.name}.json"
         return f"[{cell[0]}]({record})" if check.named and cell[0] != "holds" else cell[0]
 

@@ -20,6 +20,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, Model
+from modelcheck.model.settings import Settings
 from modelcheck.model.stopping import OutOfTime, polling, stopping_when
 from modelcheck.model.types import Sort
 from modelcheck.model.values import State, cardinality
@@ -44,7 +45,7 @@ _MOST_FINDINGS = 4
 
 def advise(
     check: Check,
-    resized: Callable[[dict[str, int]], Check],
+    resized: Callable[[Settings], Check],
     deadline: Deadline,
     first: Outcome | None = None,
 ) -> Advice:
@@ -98,8 +99,8 @@ def _is_too_large(outcome: Outcome, most_stored: int) -> bool:
 
 
 def _smaller_instance(
-    first: Outcome, resized: Callable[[dict[str, int]], Check], most: int, deadline: Deadline
-) -> tuple[dict[str, int], Outcome] | None:
+    first: Outcome, resized: Callable[[Settings], Check], most: int, deadline: Deadline
+) -> tuple[Settings, Outcome] | None:
     """Bisect for the largest instance within the limits that has all behaviour seen in `first`."""
     row, found = list(candidates(first.check.sizes(ranges=True))), None
     for _ in range(_MOST_TRIES):
@@ -147,7 +148,7 @@ def _analyse(outcome: Outcome, original: Model | None, deadline: Deadline) -> Ad
     if original is not None and refutation.alive:
         _test_at_full_size(refutation, _as_searched(original))
     dead = _most_effective(model, refutation, table)
-    return Advice(outcome.check.model, {}, len(table), tuple(multipliers), dead)
+    return Advice(outcome.check.model, Settings(), len(table), tuple(multipliers), dead)
 
 
 def _stored_states(model: Model, symmetry: bool, deadline: Deadline) -> list[State]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 
 from attrs import evolve
@@ -20,8 +20,8 @@ from modelcheck.conformance.drive.report import full_text
 from modelcheck.conformance.drive.result import Coverage, DriveResult
 from modelcheck.conformance.drive.run import Session
 from modelcheck.conformance.drive.settings import Settings
+from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
-from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.report.trace.cells import lanes
@@ -37,27 +37,6 @@ _MOST_STATES_TO_SCAN = 10_000
 
 _SEARCH_STATES = 1_000_000
 """The limit of the native searches for counterexamples and capacities."""
-
-
-@frozen
-class Subject:
-    """The check to drive, with the overrides that also apply to the file's broken checks."""
-
-    file: api.File
-    name: str
-    settings: Sequence[tuple[str, str]] = ()
-    faults: str | None = None
-
-    def check(self) -> Check:
-        """Instantiate the check. Raises SpecError."""
-        return self.file.instance(self.name, self.settings, self.faults)
-
-    def other(self, name: str, sizes: Sequence[tuple[str, str]] = ()) -> Check | None:
-        """Instantiate another check of the file; None if the overrides do not apply to it."""
-        settings = list((dict(sizes) | dict(self.settings)).items())
-        with suppress(SpecError):
-            return self.file.instance(name, settings, self.faults)
-        return None
 
 
 def drive_adapter(
@@ -93,9 +72,8 @@ def drive_adapter(
         raise SpecError([failure.diagnostic]) from failure.__cause__
     except RunFailed as failed:
         result = DriveResult(check, "fail", session.runs, session.steps, session.refusals, 0.0)
-        sorts = _sort_sizes(check)
         failure_found = diagnose(
-            failed.run, subject.file, check.name, lambda name: subject.other(name, sorts), width
+            failed.run, subject.file, check.name, lambda name: subject.other(name, check), width
         )
         result = evolve(result, failure=failure_found)
     result = evolve(result, seconds=time.monotonic() - began)
@@ -108,12 +86,6 @@ def _with_enough_capacity(check: Check) -> Check:
         with suppress(SpecError):  # steps that exceed the first guess are reported as left out
             return api.check(check, Limits(states=_SEARCH_STATES), keep_going=True, threads=1).check
     return check
-
-
-def _sort_sizes(check: Check) -> list[tuple[str, str]]:
-    """Return the settings of a check that are sizes of sorts; parameters are in capitals."""
-    sizes = check.sizes()
-    return [(n, value) for n, value in check.model.settings if n in sizes and not n.isupper()]
 
 
 def _counterexamples(subject: Subject, not_found: list[str]) -> Iterator[Trace]:

@@ -14,12 +14,14 @@ from typing import TypedDict, Unpack
 from modelcheck import api
 from modelcheck.api.readable import describe
 from modelcheck.conformance.drive.calls import Caller
-from modelcheck.conformance.drive.driver import Subject, drive_adapter
+from modelcheck.conformance.drive.driver import drive_adapter
 from modelcheck.conformance.drive.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.report import picture
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.drive.settings import Cover, Settings
+from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import SpecError
+from modelcheck.model.settings import SettingsLike
 
 _WIDTH = 76
 """The width of reports: pytest puts four characters before each line of an exception."""
@@ -60,8 +62,7 @@ class DriveOptions(TypedDict, total=False):
     seed: int
     patience: float
     timeout: float
-    settings: Sequence[tuple[str, str]]
-    faults: str | None
+    settings: SettingsLike
     svg: str | os.PathLike[str] | None
 
 
@@ -87,8 +88,7 @@ def drive(
     seed      for the random choices among the optional goals (default 0)
     patience  the seconds to wait for a fair step of `by_itself` (default 2)
     timeout   the seconds that one call of the adapter may take (default 30)
-    settings  parameters and sorts to override, as for `File.instance`
-    faults    fault budgets to override, such as "crash=1"
+    settings  parameters, sorts, rules and fault budgets to override, as for `File.instance`
     svg       a file to which the picture of a failed run is written
 
     Raises `Mismatch` if the system differs from the model, or a step raises or hangs; `Undecided`
@@ -144,12 +144,12 @@ def _run(
 ) -> DriveResult:
     __tracebackhide__ = True
     others = options.copy()
-    overrides, faults = others.pop("settings", ()), others.pop("faults", None)
+    overrides = others.pop("settings", None)
     svg = others.pop("svg", None)
     settings = Settings(**others)  # type: ignore[misc]
     settings.validate()
     try:
-        subject = Subject(api.load(path), check, overrides, faults)
+        subject = Subject(api.load(path), check, overrides)
         with closing(Caller(settings.timeout, loop)) as caller:
             connection = PythonAdapter(adapter, arguments, caller)
             result = drive_adapter(subject, connection, settings, width=_WIDTH, on_step=on_step)

@@ -8,7 +8,7 @@ from typing import Any
 from attrs import asdict, evolve
 
 from modelcheck.conformance.drive.result import Coverage, DriveResult, FailedRun
-from modelcheck.report import json_output, snippet, words
+from modelcheck.report import json_output, snippet
 from modelcheck.report.status import INDENT, Status, result_line
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding
@@ -23,7 +23,7 @@ _WIDEST_RESULT_LINE = 80
 
 def full_text(result: DriveResult, width: int) -> str:
     """Format the result line, followed by the coverage or by the failed run."""
-    settings = words.settings(result.check.model.settings)
+    settings = str(result.check.model.settings)
     status = Status(result.status)
     line_width = min(width, _WIDEST_RESULT_LINE)
     line = result_line(status, result.check.name, verdict(result), settings, width=line_width)

@@ -10,7 +10,7 @@ What happens to it depends on where else it has an effect (see `influence.py`):
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from enum import Enum, auto
 from functools import cached_property
 from typing import NamedTuple, TypeAlias
@@ -23,6 +23,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model import terms, types
 from modelcheck.model.capacities import AMPLE, Inferred
 from modelcheck.model.model import Action, Check, ExpectProperty, Invariant, Model, StepProperty
+from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Bind, Guard
 from modelcheck.reference.semantics import without_budgets
 from modelcheck.results.expectations import matters
@@ -48,15 +49,14 @@ class Kind(Enum):
 class Request(NamedTuple):
     """The check that the user has asked for.
 
-    settings  those of `-D` and `--without`
+    settings  those of `-D`, `--without` and `--faults`
     sorts     the sizes that follow from the names in the logs
     """
 
     file: File
     check: str
-    settings: Sequence[tuple[str, str]] = ()
-    faults: str | None = None
-    sorts: Sequence[tuple[str, str]] = ()
+    settings: Settings = Settings()
+    sorts: Settings = Settings()
 
 
 class Instance:
@@ -68,12 +68,10 @@ class Instance:
     def __init__(self, request: Request, raised: Mapping[Bound, int]) -> None:
         self.request = request
         self.raised = dict(raised)
-        numbers = {name: str(size) for name, size in raised.items() if isinstance(name, str)}
+        numbers = {name: size for name, size in raised.items() if isinstance(name, str)}
         inferred = {each: size for each, size in raised.items() if isinstance(each, Inferred)}
-        settings = dict(request.sorts) | dict(request.settings) | numbers
-        self.check = interpreted_instance(
-            request.file, request.check, list(settings.items()), request.faults, inferred
-        )
+        settings = request.sorts | request.settings | Settings(numbers)
+        self.check = interpreted_instance(request.file, request.check, settings, inferred)
         self.checked = _checked_model(self.check)
 
     def with_values(self, values: Mapping[Bound, int]) -> Instance | None:
@@ -88,9 +86,8 @@ class Instance:
         """The values of the parameters that may be bounds, and of the inferred bounds."""
         sizes = self.check.sizes(ranges=True) | self.check.growth().sizes
         sorts = {name for name, is_sort in self.request.file.resolved.unset.items() if is_sort}
-        values: dict[Bound, int] = {
-            name: size for name, size in sizes.items() if name[0].isupper() and name not in sorts
-        }
+        parameters = sizes.excluding(sorts).excluding_faults().numbers
+        values = dict[Bound, int](parameters.items())
         for each in self.check.model.inferred:
             values[each] = AMPLE[each.kind]
         return values | self.raised
@@ -116,7 +113,7 @@ class Instance:
 
     def is_set_by_user(self, bound: Bound) -> bool:
         """Return true if the bound was given with `-D`."""
-        return bound in dict(self.request.settings)
+        return bound in self.request.settings.values
 
     def kind(self, bound: Bound) -> Kind:
         """Classify one of `influences`."""

@@ -37,6 +37,7 @@ from modelcheck.conformance.patterns import Patterns
 from modelcheck.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.types import Range, Type
 
@@ -72,8 +73,7 @@ def conform(
     *,
     unlogged: Iterable[str] = (),
     opaque: Iterable[str] = (),
-    settings: Sequence[tuple[str, str]] = (),
-    faults: str | None = None,
+    settings: SettingsLike = None,
     limits: Limits | None = None,
     progress: Callable[[LogProgress], object] | None = None,
 ) -> LogResult:
@@ -84,8 +84,8 @@ def conform(
     logs      files of JSON lines, each in the order in which its events took effect
     unlogged  the actions that may happen without a line; "all" stands for every action
     opaque    the number types whose values the system picks, so that only their order is compared
-    settings  parameters and sorts, as for `File.instance`; these are not lifted
-    faults    budgets, as for `File.instance`; only whether a budget is 0 matters
+    settings  as for `File.instance`. These parameters and sorts are not lifted, and of a fault
+              budget it only matters whether it is 0
     limits    `seconds` for the whole call, and `states` held in memory at once (default 100,000)
     progress  is called many times a second; if it returns true, the verdict is "undecided"
 
@@ -98,7 +98,7 @@ def conform(
     """
     loaded = file if isinstance(file, api.File) else api.load(os.fspath(file))
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
-    request = Request(loaded, check, tuple(settings), faults)
+    request = Request(loaded, check, Settings.of(settings))
     with ExitStack() as stack:
         opened = [stack.enter_context(JsonLines(path)) for path in distinct_files(paths)]
         checker = _Checker(request, list(unlogged), list(opaque), limits or Limits(), progress)
@@ -201,8 +201,8 @@ class _Checker:
 
         A sort never shrinks: a member that has logged nothing still counts for a quorum.
         """
-        sizes = instance.check.sizes()
-        sorts = []
+        sizes = instance.check.sizes().numbers
+        sorts = {}
         for sort, names in self._survey.names.by_sort().items():
             if len(names) <= sizes.get(sort, 0):
                 continue
@@ -213,8 +213,8 @@ class _Checker:
                 note = f"the names include {', '.join(names[: sizes[sort] + 1][-5:])}"
                 advice = f"correct the names, or leave out `-D {sort}={sizes[sort]}`"
                 raise SpecError([Diagnostic("log-option", headline, notes=(note,), help=(advice,))])
-            sorts.append((sort, str(len(names))))
-        return instance.request._replace(sorts=tuple(sorts))
+            sorts[sort] = len(names)
+        return instance.request._replace(sorts=Settings(sorts))
 
     # --- the verdict ---
 
@@ -403,7 +403,7 @@ class _Checker:
 
         def allows(name: str) -> bool:
             with suppress(SpecError, EventBeyondBounds):  # its sizes do not fit the logs
-                own = Instance(request._replace(check=name, sorts=()), {})
+                own = Instance(request._replace(check=name, sorts=Settings()), {})
                 # The other check may use a removed bound in another way, so it is analysed anew.
                 grown: dict[Bound, int] = {
                     b: size for b, size in raised.items() if size != UNBOUNDED

@@ -30,7 +30,7 @@ def record(result: LogResult) -> dict[str, Any]:
             "check": result.check.name,
             "status": report.STATUS[result.verdict].value,
             "verdict": result.verdict,
-            "settings": {n: v for n, v in result.model.settings if n not in result.removed},
+            "settings": result.model.settings.excluding(result.removed).written(),
             "removed_bounds": list(result.removed),
             "members": result.members,
             "events": result.events,

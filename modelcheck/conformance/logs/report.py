@@ -28,7 +28,6 @@ from modelcheck.diagnose.blame import blame
 from modelcheck.diagnose.disabled import NothingToChoose, furthest
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import Model
-from modelcheck.model.settings import setting_text
 from modelcheck.model.types import Bag, Range, Seq, Set
 from modelcheck.model.values import State, naming_members, show, values_of
 from modelcheck.report.reasons import stopped_by
@@ -57,8 +56,8 @@ def describe_logs(result: LogResult, *, width: int = WIDTH) -> str:
 def line(result: LogResult, width: int | None = None) -> str:
     """Format the result line. With a `width` it is wrapped."""
     settings = ", ".join(
-        f"any {name}" if name in result.removed else setting_text(name, value)
-        for name, value in result.model.settings
+        f"any {name}" if name in result.removed else phrase
+        for name, phrase in result.model.settings.phrases().items()
         if name not in ("faults", "constraint")
     )
     status = STATUS[result.verdict]
@@ -194,7 +193,7 @@ def notes(result: LogResult) -> Iterator[tuple[str, str]]:
         at = "" if event is None else f" at {event.place}"
         yield "note", f"another run was abandoned because {violation.name} fails{at}"
     if end is not None:
-        sizes = result.check.sizes()
+        sizes = result.check.sizes().numbers
         for sort, names in result.members.items():
             if len(names) < sizes.get(sort, 0):
                 counts = f"the logs name {len(names)} of the {sizes[sort]} members of `{sort}`"

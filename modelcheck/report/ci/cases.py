@@ -119,7 +119,7 @@ def of_check(path: str, outcome: Outcome, status: Status, result_text: str) -> C
     result_text  the result as the check's line in the log states it
     """
     check = outcome.check
-    phrases = [result_text, words.settings(check.model.settings), *summary.remarks(outcome)]
+    phrases = [result_text, str(check.model.settings), *summary.remarks(outcome)]
     description = "; ".join(each.strip() for each in phrases if each)
     return evolve(
         plain(path, check.name, check.span, status, description), seconds=outcome.stats.seconds

@@ -19,6 +19,7 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.model import Action, Claim, History, Model, Property
 from modelcheck.model.proof import Axiom
+from modelcheck.model.settings import Settings
 from modelcheck.model.types import Nothing, Type
 from modelcheck.model.visit import dependence, walk
 from modelcheck.parse import tree
@@ -369,7 +370,7 @@ class Protocol:
         held = [term for each in self.actions if self.only is None and (term := _held_back(each))]
         return core.Or((*held, *filter(None, [self.stops]))) if held else self.stops
 
-    def model(self, settings: tuple[tuple[str, str], ...]) -> Model:
+    def model(self, settings: Settings) -> Model:
         """Assemble the `Model`; the counters of bounded faults are placed after the variables."""
         position = len(self.module.variables)
         actions: list[Action] = []

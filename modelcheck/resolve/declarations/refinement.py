@@ -16,6 +16,7 @@ from modelcheck.analysis.equations import any_value
 from modelcheck.diagnostics import Collector, Label, SpecError, did_you_mean, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.model import Property, Refinement
+from modelcheck.model.settings import Settings
 from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
@@ -96,7 +97,7 @@ def refine(
     return Refinement(
         name,
         # The abstract protocol's history of calls is not part of the mapping.
-        evolve(abstract.model(()), history=None, equations=()),
+        evolve(abstract.model(Settings()), history=None, equations=()),
         mapping,
         declared.liveness,
         doc=declared.doc,

@@ -151,7 +151,7 @@ check again like more
   expect Any holds
 """
     )
-    settings = {name: dict(file[name].model.settings) for name in file}
+    settings = {name: file[name].model.settings.written() for name in file}
     assert settings["same"] == settings["base"]
     assert settings["again"]["MAX"] == "3" and settings["again"]["ON"] == "true"
     budgets = {name: file[name].model.actions[1].at_most for name in file}
@@ -173,7 +173,7 @@ check second
 def test_a_default_may_read_parameters_and_a_setting_of_the_command_line_wins() -> None:
     file = loaded(FILE + "\ncheck a\n  Node = 1, MAX = 2\n  expect Any holds\n")
     assert file["a"].model.actions[1].at_most == 2
-    given = file.instance("a", settings=[("MAX", "4"), ("CAP", "0"), ("Node", "2")])
+    given = file.instance("a", settings={"MAX": 4, "CAP": 0, "Node": 2})
     assert api.check(given, keep_going=True).stats.distinct == 25
 
 

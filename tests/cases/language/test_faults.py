@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
+from modelcheck.api.settings import read_options
 
 from .small import counts, loaded, refused, run, verdicts
 
@@ -90,7 +91,9 @@ stops when true
 def test_budgets_of_the_command_line_override_those_of_a_check() -> None:
     file = loaded(climb(" at most 1", "faults slip = 1, fall = 0\n  expect Top holds"))
     sizes = {
-        given: api.check(file.instance("only", faults=given), keep_going=True).stats.distinct
+        given: api.check(
+            file.instance("only", read_options((), given)), keep_going=True
+        ).stats.distinct
         for given in ("none", "slip=0", "slip=1", "slip=2,fall=any", "slip=any")
     }
     assert sizes == {"none": 4, "slip=0": 4, "slip=1": 8, "slip=2,fall=any": 12, "slip=any": 4}

@@ -10,6 +10,7 @@ from click.testing import CliRunner
 from modelcheck import api
 from modelcheck.checking.grow import grow
 from modelcheck.cli import program
+from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome
 
 from .written import comes_out, load
@@ -63,7 +64,7 @@ def test_the_states_at_each_limit_are_counted() -> None:
 
 
 def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:
-    outcome = api.check(load(EPOCHS).instance("crashing", [("MAX", "3")]))
+    outcome = api.check(load(EPOCHS).instance("crashing", {"MAX": 3}))
     assert outcome["Far"].steps == 1 and not any(
         "Far" in each.headline for each in outcome.warnings
     )
@@ -107,9 +108,8 @@ def test_the_smallest_larger_instance_that_fails_is_shown(tmp_path: Path) -> Non
 def test_the_frontier_has_only_what_was_searched_to_its_end() -> None:
     file = api.load_source(api.decode("t.model", GROWS.encode()))
 
-    def search(sizes: dict[str, int], _: float) -> Outcome:
-        settings = [(name, str(size)) for name, size in sizes.items() if name != "crash"]
-        check = file.instance("c", settings, f"crash={sizes.get('crash', 1)}")
+    def search(sizes: Settings, _: float) -> Outcome:
+        check = file.instance("c", Settings(budgets={"crash": 1}) | sizes)
         return api.check(check, api.Limits(states=9), "reference")
 
     grown = grow(api.check(file["c"]), 1000, search)

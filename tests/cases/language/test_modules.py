@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api, conform
+from modelcheck.model.settings import Settings
 from tests.command import run
 
 from .small import beside
@@ -448,7 +449,7 @@ check c
   N = 2
   expect holds
 """)
-    assert file["c"].growth().sizes == {"N": 2}
+    assert file["c"].growth().sizes == Settings({"N": 2})
     assert api.check(file["c"]).as_expected
 
 

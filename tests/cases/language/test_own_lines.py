@@ -6,6 +6,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.checking.fairness_needed import with_fairness_needed
+from modelcheck.model.settings import Settings
 
 from .written import comes_out, load, refusal
 
@@ -43,8 +44,11 @@ def test_a_check_has_its_own_beginning_faults_and_constraint() -> None:
     file = load(OWN)
     cut = api.check(file["cut"])
     assert (cut.stats.distinct, cut.as_expected) == (2, None)
-    assert dict(cut.check.model.settings)["init"] == "s.x >= 1"
-    assert api.check(file.instance("all", faults="only jump = 1")).verdict == "holds"
+    assert cut.check.model.settings.written()["init"] == "s.x >= 1"
+    assert (
+        api.check(file.instance("all", Settings(budgets={"jump": 1}, other_faults=False))).verdict
+        == "holds"
+    )
 
 
 TURNS = """

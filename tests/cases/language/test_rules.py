@@ -10,6 +10,7 @@ from click.testing import CliRunner
 
 from modelcheck import api
 from modelcheck.cli import program
+from modelcheck.model.settings import Settings
 
 from .written import comes_out, load, refusal
 
@@ -72,7 +73,7 @@ def test_nothing_relies_on_what_a_rule_binds(guard: str) -> None:
 def test_python_and_the_matrix_know_them() -> None:
     file = load(RULES)
     assert file.rules == ("logged", "forgets", "low", "capped", "marks", "idles", "early")
-    assert api.check(file.instance("all", without=["capped"])).stats.distinct == 6
+    assert api.check(file.instance("all", Settings(rules={"capped": False}))).stats.distinct == 6
     assert file.cell("all", ["without"]).check.name == "uncapped"
     assert file.cell("all", ["with"]).check.name == "all"
 
@@ -91,4 +92,4 @@ def test_the_command_line_knows_them(tmp_path: Path) -> None:
 def test_a_proof_fails_without_its_rule() -> None:
     file = load(RULES + "invariant Low\n  s.x < 2\nproof P\n  Low by induction\n")
     assert file.prove()[0].status.value == "proved"
-    assert file.prove(replaced=[("capped", "without")])[0].status.value != "proved"
+    assert file.prove(replaced=Settings(rules={"capped": False}))[0].status.value != "proved"

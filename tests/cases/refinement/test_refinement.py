@@ -39,10 +39,10 @@ def test_a_protocol_refines_its_specification(path: Path, check: str, abstract: 
 
 def test_the_voting_that_tiny_paxos_refines_refines_consensus_itself() -> None:
     tiny = modelcheck.load(PAXOS_TINY)["a3v2b1"].model
-    same = modelcheck.load(VOTING).instance("a3v2b2", [("LAST", "1")])
+    same = modelcheck.load(VOTING).instance("a3v2b2", {"LAST": 1})
     assert (
-        dict(same.model.settings)
-        == dict(tiny.settings)
+        same.model.settings.written()
+        == tiny.settings.written()
         == {
             "Acceptor": "3",
             "Value": "2",

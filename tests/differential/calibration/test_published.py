@@ -18,6 +18,7 @@ import pytest
 
 import modelcheck
 from modelcheck.model.model import ExpectCount
+from modelcheck.model.settings import Settings
 from tests.differential.twins.encode import neutral_graph, whole
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -118,7 +119,9 @@ def test_the_fenced_leader_shows_its_two_sanity_checks_after_five_and_six_steps(
 
 @pytest.mark.parametrize("check", ["fenced", "read_before_fence", "reused_token"])
 def test_without_faults_the_fenced_leader_has_13_states_and_loses_nothing(check: str) -> None:
-    outcome = modelcheck.check(modelcheck.load(FENCED).instance(check, faults="none"))
+    outcome = modelcheck.check(
+        modelcheck.load(FENCED).instance(check, Settings(other_faults=False))
+    )
     assert outcome.complete
     assert outcome.stats.distinct == 13
     assert outcome["NoLostUpdate"].verdict is modelcheck.Verdict.HOLDS

@@ -144,7 +144,7 @@ def test_edges_give_way_to_memory_that_is_needed(monkeypatch: pytest.MonkeyPatch
 
 
 def test_a_memory_limit_keeps_fewer_edges(kept: list[int]) -> None:
-    check = api.load(FENCED).instance("three", (("Node", "2"), ("WRITES", "1")))
+    check = api.load(FENCED).instance("three", {"Node": 2, "WRITES": 1})
     ample = api.check(check, threads=2)
     assert ample.stats.measured is not None and ample.verdict == "holds"
     # The walks need 23 bytes per state, and all edges about 50 more.

@@ -35,7 +35,7 @@ class Module:
     """
 
     def __init__(self, level: Level, path: Path = CLIENTS_MODEL) -> None:
-        model = modelcheck.load(path).instance("any_statement", [("LEVEL", level.name)]).model
+        model = modelcheck.load(path).instance("any_statement", {"LEVEL": level.name}).model
         self._level = level
         self._semantics = Semantics(model)
         self._variables = {each.full_name: each for each in model.variables}

@@ -93,7 +93,7 @@ def test_at_most_255_members_are_renamed(last: int, stored: int) -> None:
 
 @pytest.mark.parametrize("n", [9, 20, pytest.param(50, marks=pytest.mark.nightly)])
 def test_two_phase_commit_has_its_closed_form(n: int) -> None:
-    stats = api.check(api.load(TWO_PHASE).instance("n9", (("Manager", str(n)),))).stats
+    stats = api.check(api.load(TWO_PHASE).instance("n9", {"Manager": n})).stats
     assert stats.distinct == 6**n + 4**n + 2**n
     if n < 50:
         assert stats.generated == {9: 123_558_402, 20: 97_520_648_166_834_178}[n]

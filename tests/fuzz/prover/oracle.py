@@ -14,6 +14,7 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Liveness, Model
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
+from modelcheck.model.settings import Settings
 from modelcheck.model.values import State
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Instance, Semantics
@@ -83,7 +84,8 @@ def refuted_in(
 
 
 def _instance(file: api.File, drawn: Drawn, settings: Mapping[str, str]) -> Model:
-    check = file.instance(CHECK, list(settings.items()), without=drawn.without)
+    removed = Settings(rules=dict.fromkeys(drawn.without, False))
+    check = file.instance(CHECK, Settings.from_text(settings.items()) | removed)
     if check.resized is None:
         return check.model
     return check.resized({each: AMPLE[each.kind] for each in check.model.inferred})

@@ -7,6 +7,7 @@ from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
 from modelcheck import api
+from modelcheck.model.settings import Settings
 from modelcheck.proving import prove, rank
 from modelcheck.results.proof import ProofResult
 from modelcheck.solver import engine, queries
@@ -41,7 +42,7 @@ def verdicts_only(file: api.File, drawn: Drawn) -> ProofResult:
 
 
 def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
-    without = [(each, "without") for each in drawn.without]
+    without = Settings(rules=dict.fromkeys(drawn.without, False))
     (proved,) = api.prove(file, PROOF, settings, replaced=without)
     return proved
 

@@ -94,7 +94,7 @@ def test_a_check_states_the_counts_and_sets_the_parameters_of_its_case(case: Cas
         "generated": counts.generated,
         "depth": counts.depth,
     }
-    settings = dict(check.model.settings)
+    settings = check.model.settings.written()
     for name, value in case.settings:
         assert settings[PARAMETERS[case.model][name]] == str(value)
 

@@ -14,6 +14,7 @@ from modelcheck import api
 from modelcheck.checking import smaller_instances
 from modelcheck.cli import program
 from modelcheck.model.limits import INTERRUPTION, Limits
+from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome, Proposal
 
 SWITCHES = """protocol Switches
@@ -125,9 +126,13 @@ def test_a_large_search_has_an_estimate() -> None:
 
 
 def test_sizes_fall_evenly_to_two_members_and_one_fault() -> None:
-    row = list(smaller_instances.candidates({"Node": 3, "MAX": 4, "crash": 2, "Key": 1}))
-    assert row[:2] == [{"MAX": 3}, {"MAX": 2}]
-    assert row[-2:] == [{"MAX": 2, "crash": 1}, {"Node": 2, "MAX": 2, "crash": 1}]
+    given = Settings({"Node": 3, "MAX": 4, "Key": 1}, budgets={"crash": 2})
+    row = list(smaller_instances.candidates(given))
+    assert row[:2] == [Settings({"MAX": 3}), Settings({"MAX": 2})]
+    assert row[-2:] == [
+        Settings({"MAX": 2}, budgets={"crash": 1}),
+        Settings({"Node": 2, "MAX": 2}, budgets={"crash": 1}),
+    ]
 
 
 @pytest.fixture
@@ -149,7 +154,7 @@ def test_the_extra_time_is_bounded(stopped: Outcome, limits: Limits, took: int, 
     """By a clock that each try moves as far as it may."""
     spent: list[float] = []
 
-    def search(sizes: dict[str, int], given: Limits) -> Proposal:
+    def search(sizes: Settings, given: Limits) -> Proposal:
         assert given.seconds is not None and given.memory == limits.memory
         spent.append(given.seconds)
         return Proposal(sizes, "", stopped)

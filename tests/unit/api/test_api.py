@@ -23,8 +23,8 @@ def test_a_shipped_file_is_loaded_and_checked() -> None:
 
 def test_settings_and_faults_may_be_replaced() -> None:
     file = modelcheck.load("fencing/fenced_leader")
-    check = file.instance("fenced", [("Node", "1")], "none")
-    assert dict(check.model.settings)["Node"] == "1"
+    check = file.instance("fenced", modelcheck.Settings({"Node": 1}, other_faults=False))
+    assert check.model.settings.values["Node"] == 1
 
 
 def test_a_limit_leaves_the_verdict_open() -> None:

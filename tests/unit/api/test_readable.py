@@ -10,6 +10,7 @@ import pytest
 import modelcheck
 from modelcheck import Record, state_as_dict, walk
 from modelcheck.api.readable import Plain, plain
+from modelcheck.model.settings import Settings
 from modelcheck.model.types import (
     BOOL,
     INT,
@@ -117,7 +118,7 @@ def test_a_state_has_every_variable_under_the_name_in_a_trace(outcome: modelchec
 
 def test_bounded_faults_are_counted_under_their_names() -> None:
     file = modelcheck.load("fencing/fenced_leader")
-    check = file.instance("reused_token", faults="crash=1,suspect=any")
+    check = file.instance("reused_token", Settings(budgets={"crash": 1, "suspect": None}))
     outcome = modelcheck.check(check)
     trace = trace_of(outcome, "NoLostUpdate")
     states = [state_as_dict(check.model, state) for state in trace.states]

@@ -25,7 +25,7 @@ def outcomes(path: Path) -> Iterator[Outcome]:
         print(modelcheck.describe(refused), [each.id for each in refused.diagnostics])
         return
     for name in file:
-        check = file.instance(name, [("Node", "2")], faults="none")
+        check = file.instance(name, modelcheck.Settings({"Node": 2}, other_faults=False))
         yield modelcheck.check(check, Limits(states=1_000, seconds=1.5), keep_going=True)
 
 

@@ -10,6 +10,7 @@ import pytest
 import modelcheck
 from modelcheck.auditing import fates as fates_module
 from modelcheck.auditing.result import Fate
+from modelcheck.model.settings import Settings
 
 from .models import TANK, UNCOVERED, audited, fates, findings
 
@@ -156,7 +157,7 @@ check small
 def test_a_bug_that_needs_three_nodes_shows_that_two_are_too_few():
     audit = audited(SEMAPHORE, lines=[10])
     assert findings(audit) == [("check-too-small", 10)]
-    assert [each.larger.sizes for each in audit.mutants] == [(("Node", 3),)] * 2
+    assert [each.larger.sizes for each in audit.mutants] == [Settings({"Node": 3})] * 2
     enough = audited(SEMAPHORE.replace("Node = 2", "Node = 3"), lines=[10])
     assert (enough.verdict, fates(enough)) == ("clean", [(10, "killed")] * 2)
 

@@ -13,7 +13,7 @@ import modelcheck
 from modelcheck.auditing.bench import Bench
 from modelcheck.auditing.result import AuditSettings, Tolerance
 from modelcheck.auditing.rewriting import separated
-from modelcheck.auditing.tolerance import Lattice, budgets_text, tolerance_of
+from modelcheck.auditing.tolerance import Lattice, budget_settings, tolerance_of
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from tests import corpus
@@ -72,7 +72,7 @@ def compare_with_brute_force(file, found: Tolerance, search=by_reference_engine)
         return [float("inf") if each is None else each for each in budgets]
 
     for budgets in product(*found.levels):
-        outcome = search(file.instance(found.check, faults=budgets_text(found.faults, budgets)))
+        outcome = search(file.instance(found.check, budget_settings(found.faults, budgets)))
         for each in found.frontiers if outcome else ():
             holds = any(is_below(numbers(budgets), numbers(e)) for e in each.holds)
             fails = any(is_below(numbers(e.budgets), numbers(budgets)) for e in each.breaches)

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api, shipped
+from modelcheck.api.settings import read_options
 from modelcheck.browse.hints import hints
 from modelcheck.browse.outline import outline
 from modelcheck.browse.site import Site
@@ -42,4 +43,4 @@ def test_the_outline_is_right_and_the_hints_are_accepted(path: Path) -> None:
     examples = hints(file[check].model)
     settings = [tuple(examples["set"].split(" = ", 1))] if examples["set"] else []
     shown = [examples["show"]] if examples["show"] else []
-    file.instance(check, settings, examples["faults"] or None, shown)
+    file.instance(check, read_options(settings, examples["faults"] or None), shown=shown)

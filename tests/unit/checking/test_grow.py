@@ -10,6 +10,7 @@ from click.testing import CliRunner, Result
 
 from modelcheck import api
 from modelcheck.cli import program
+from modelcheck.model.settings import Settings
 
 
 def protocol(
@@ -124,7 +125,9 @@ BRANCH = "action finish\n  if node.term >= MAX\n    node.term := 0"
 def test_a_parameter_is_either_raised_or_left_alone(guard: str, more: str, raised: bool) -> None:
     text = protocol("0..9", guard=guard, more=more)
     growth = api.load_source(api.decode("terms.model", text.encode()))["c"].growth()
-    assert (growth.sizes, growth.left_alone) == (({"MAX": 2}, ()) if raised else ({}, ("MAX",)))
+    assert (growth.sizes, growth.left_alone) == (
+        (Settings({"MAX": 2}), ()) if raised else (Settings(), ("MAX",))
+    )
 
 
 @pytest.mark.parametrize(("guard", "value"), [("node.term + MAX < 3", 2), ("node.term <= MAX", 0)])

@@ -14,6 +14,7 @@ from modelcheck.model.model import (
     Model,
     Property,
 )
+from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Assign, AtField, AtKey, Change, Guard, Place, Statement
 from modelcheck.model.terms import (
     And,
@@ -212,7 +213,7 @@ class Building:
         ]
         return Model(
             self.title,
-            (),
+            Settings(),
             tuple(self.owners),
             tuple(self.variables),
             tuple(self.initial),

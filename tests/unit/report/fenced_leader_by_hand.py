@@ -11,6 +11,7 @@ from modelcheck.model.model import (
     Model,
     StepProperty,
 )
+from modelcheck.model.settings import Settings
 from modelcheck.model.terms import (
     Absent,
     Arithmetic,
@@ -141,7 +142,7 @@ NO_LOST_UPDATE = StepProperty(
 
 MODEL = Model(
     "FencedLeader",
-    (("Node", "2"), ("MAX_TOKEN", "2"), ("MAX_VALUE", "2"), ("FRESH_TOKENS", "false")),
+    Settings({"Node": 2, "MAX_TOKEN": 2, "MAX_VALUE": 2, "FRESH_TOKENS": False}),
     (SERVICE, STORE, NODES, NETWORK),
     VARIABLES,
     INITIAL,

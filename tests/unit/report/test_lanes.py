@@ -7,6 +7,7 @@ import re
 from attrs import evolve
 
 from modelcheck.model.model import Action, Model
+from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Binder, Universe, Values
 from modelcheck.model.types import BOOL, Bag, Map, Range, Seq, Set, Sort
 from modelcheck.model.values import State
@@ -133,7 +134,7 @@ CENTRE = Owner("centre", "single")
 
 def _model(*variables: Variable) -> Model:
     owners = tuple(dict.fromkeys(v.owner for v in variables))
-    return Model("M", (), owners, variables, (), (), (), ())
+    return Model("M", Settings(), owners, variables, (), (), (), ())
 
 
 def _trace(*states: State, fault: bool = False) -> Trace:

@@ -15,6 +15,7 @@ from modelcheck.model.model import (
     ExpectHolds,
     ExpectProperty,
 )
+from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
@@ -26,7 +27,7 @@ from modelcheck.results.reasons import Undecided
 
 from .fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 
-SMALL = evolve(MODEL, settings=(("Node", "2"),))
+SMALL = evolve(MODEL, settings=Settings({"Node": 2}))
 STATS = Stats(1080, 4101, 15, ())
 NO_LOST_UPDATE = PropertyResult("NoLostUpdate", "step", Verdict.FAILS, 9, TRACE)
 OPEN = PropertyResult("CounterFull", "reachable", Verdict.UNDECIDED, reason=Undecided.ENDED_EARLY)

@@ -180,7 +180,7 @@ def test_a_check_in_which_a_line_says_something_is_enough() -> None:
     text += "\ncheck low\n  Node = 1, TOP = 1\n  expect holds\n"
     file = api.load_source(Source("counter.model", text))
     low = api.check(file["low"])
-    high = api.check(file.instance("low", [("TOP", "3")]))
+    high = api.check(file.instance("low", {"TOP": 3}))
     assert [each.id for each in file_warnings([low]) if "`P`" in each.headline] == ["vacuous"]
     assert not [each for each in file_warnings([low, high]) if "`P`" in each.headline]
     assert not [each for each in file_warnings([high, low]) if "`P`" in each.headline]

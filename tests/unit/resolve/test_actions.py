@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
+from modelcheck.api.settings import read_options
 from modelcheck.model.model import Fairness
 
 from .files import ELECTION, check, ids, model, only_check, opened, problems, verdict
@@ -113,7 +114,7 @@ def test_budgets_of_a_check_and_of_the_command_line_replace_those_of_the_file(
     line: str, given: str | None, bounds: list[int | None]
 ) -> None:
     settings = "Node = 2, MAX = 3" + (f"\n  {line}" if line else "")
-    made = opened(ELECTION + FAULTS + check(settings)).instance("small", (), given)
+    made = opened(ELECTION + FAULTS + check(settings)).instance("small", read_options((), given))
     assert [each.at_most for each in made.model.actions] == bounds
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
+from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.model.types import Range
 
 from .files import ids, opened, problems
@@ -38,8 +39,8 @@ check widest like larger
 """
 
 
-def settings(name: str, given: tuple[tuple[str, str], ...] = ()) -> dict[str, str]:
-    return dict(opened(COUNTER).instance(name, given).model.settings)
+def settings(name: str, given: SettingsLike = None) -> dict[str, str]:
+    return opened(COUNTER).instance(name, given).model.settings.written()
 
 
 def test_a_check_takes_over_the_settings_of_the_one_it_is_like() -> None:
@@ -49,8 +50,8 @@ def test_a_check_takes_over_the_settings_of_the_one_it_is_like() -> None:
 
 
 def test_the_command_line_overrides_a_check() -> None:
-    assert settings("small", (("MAX", "5"),))["MAX"] == "5"
-    made = opened(COUNTER).instance("small", (("MAX", "5"), ("Node", "1"))).model
+    assert settings("small", {"MAX": 5})["MAX"] == "5"
+    made = opened(COUNTER).instance("small", {"MAX": 5, "Node": 1}).model
     assert made.variables[0].type == Range(0, 5)
 
 
@@ -68,7 +69,7 @@ def test_the_command_line_overrides_a_check() -> None:
 )
 def test_an_override_is_judged_like_a_setting(name: str, value: str, expected: str) -> None:
     with pytest.raises(modelcheck.SpecError) as refused:
-        opened(COUNTER).instance("small", ((name, value),))
+        opened(COUNTER).instance("small", Settings.from_text([(name, value)]))
     assert [each.id for each in refused.value.diagnostics] == [expected]
 
 

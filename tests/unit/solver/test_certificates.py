@@ -15,6 +15,7 @@ import pytest
 
 from benchmarks.proofs import FILES
 from modelcheck import api
+from modelcheck.model.settings import SettingsLike
 from modelcheck.results.proof import ProofStatus
 from modelcheck.solver.certificate import INDEX
 from modelcheck.solver.queries import ProofOptions
@@ -56,7 +57,7 @@ def entries(directory: Path) -> list[dict[str, Any]]:
 
 
 def certified(
-    path: Path, name: str, directory: Path, replaced: tuple[tuple[str, str], ...] = ()
+    path: Path, name: str, directory: Path, replaced: SettingsLike = None
 ) -> list[dict[str, Any]]:
     settings = ProofOptions(certificate=directory)
     (proved,) = api.prove(loaded(path), name, settings, replaced=replaced)
@@ -95,7 +96,7 @@ def confirm(path: Path, name: str, tmp_path: Path) -> None:
     """Every answer about the finite instance of size 2, without exception."""
     (info,) = (each for each in loaded(path).proofs if each.name == name)
     maps = {"BADGE": "each n in Node: n", "LIARS": "0"}
-    replaced = tuple((each, maps.get(each, "2")) for each in info.general)
+    replaced = {general: maps.get(general, 2) for general in info.general}
     for each in certified(path, name, tmp_path, replaced):
         assert not each["quantifiers"]
         assert answer(tmp_path / name / each["file"]) == each["answer"], each

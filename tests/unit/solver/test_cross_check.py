@@ -16,6 +16,7 @@ from modelcheck import api, cli
 from modelcheck.commands.bug_report import save
 from modelcheck.model.limits import Limits
 from modelcheck.model.proof import Argument
+from modelcheck.model.settings import Settings
 from modelcheck.proving import cross_check
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import Outcome, Verdict
@@ -131,10 +132,10 @@ def test_a_proof_counts_for_the_checks_that_are_its_instances(election: Path) ->
 
 def test_more_faults_than_a_proof_allows_are_none_of_its_instances(election: Path) -> None:
     file = api.load(str(election))
-    outcome = api.check(file.instance("once", faults="forget=2"))
+    outcome = api.check(file.instance("once", Settings(budgets={"forget": 2})))
     agreed = cross_check.cross_check(outcome, (proved(file),))
     assert isinstance(agreed, Agreement) and agreed.proofs == ()
-    fewer = api.check(file.instance("once", faults="none"))
+    fewer = api.check(file.instance("once", Settings(other_faults=False)))
     assert cross_check.cross_check(fewer, (proved(file),)) == Agreement(6, proofs=("AnySize",))
 
 

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from modelcheck import api
+from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.report import proof, proof_json
 from modelcheck.resolve.proof import check_scopes, open_proof
 from modelcheck.results.proof import ProofResult, ProofStatus
@@ -59,7 +60,7 @@ proof AnySize
   StaysCold by induction
   NoOverflow by induction
 """
-WITHOUT = [("checks_limit", "without")]
+WITHOUT = Settings(rules={"checks_limit": False})
 BROKEN = TANK.replace("STRICT: bool = true", "STRICT: bool = false")
 
 
@@ -68,9 +69,9 @@ def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: None)
 
 
-def prove(text: str, replaced: Iterable[tuple[str, str]] = (), **settings: Any) -> ProofResult:
+def prove(text: str, replaced: SettingsLike = None, **settings: Any) -> ProofResult:
     file = api.load_source(Source("tank.model", text))
-    (result,) = api.prove(file, None, ProofOptions(**settings), replaced=list(replaced))
+    (result,) = api.prove(file, None, ProofOptions(**settings), replaced=replaced)
     return result
 
 
@@ -94,22 +95,20 @@ def test_a_test_of_the_solver_can_switch_the_search_off() -> None:
 @pytest.mark.parametrize(
     ("text", "replaced"),
     [
-        pytest.param(TANK, [], id="the check removes a rule that the proof has"),
-        pytest.param(TANK, [*WITHOUT, ("LIMIT", "5")], id="the proof fixes another size"),
+        pytest.param(TANK, {}, id="the check removes a rule that the proof has"),
+        pytest.param(TANK, WITHOUT | Settings({"LIMIT": 5}), id="the proof fixes another size"),
         pytest.param(TANK.replace("at most 1", "at most 0"), WITHOUT, id="a lower budget"),
         pytest.param(
             BROKEN.replace("at most 1", "at most 0").replace(
                 "expect holds", "faults glitch = 1\n  expect NoOverflow fails"
             ),
-            [],
+            {},
             id="only the budget differs",
         ),
         pytest.param(TANK.replace(">= 1", ">= 1 and LIMIT <= 5"), WITHOUT, id="an axiom"),
     ],
 )
-def test_a_check_outside_the_proof_does_not_refute_it(
-    text: str, replaced: list[tuple[str, str]]
-) -> None:
+def test_a_check_outside_the_proof_does_not_refute_it(text: str, replaced: SettingsLike) -> None:
     assert prove(text, replaced).status is ProofStatus.PROVED
 
 

@@ -16,12 +16,14 @@ from attrs import evolve, frozen
 
 from benchmarks.proofs import FILES, main, without_lemmas
 from modelcheck import api
+from modelcheck.api.settings import as_overrides
 from modelcheck.auditing.mutants import Mutation, mutants_of
 from modelcheck.auditing.rewriting import separated
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant
 from modelcheck.model.proof import Proof
+from modelcheck.model.settings import Settings
 from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
 from modelcheck.resolve.proof import open_proof
@@ -100,7 +102,9 @@ def broken_variants(path: Path) -> Iterator[Broken]:
     """Of the file's first proof, in the sizes of its first check."""
     source, original = api.read_source(path), api.load_file(path)
     proof = original.proofs[0]
-    sizes = api._settings([s for s in original.checks[0].settings if s[0] in proof.general])
+    values = original.checks[0].settings.values
+    general = Settings({name: value for name, value in values.items() if name in proof.general})
+    sizes = as_overrides(general).settings
     parsed = parse(source)
     protocol = separated(parsed)
     proofs = [each for each in parsed.declarations if isinstance(each, tree.Proof)]

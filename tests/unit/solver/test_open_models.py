@@ -7,6 +7,7 @@ import pytest
 import modelcheck
 from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.proof import Proof
+from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Arithmetic, Number, Parameter, Read, Subsets, Universe, Values
 from modelcheck.model.types import BOOL, INT, Int, Map, Range, Seq, Set, Sort, Type
 from modelcheck.reference.semantics import Semantics
@@ -113,7 +114,7 @@ def test_a_truth_value_stays_a_parameter() -> None:
 def test_what_is_set_and_argued_is_as_written() -> None:
     proof = of(QUORUMS, "Bounds")
     assert proof.general == ("Node", "MAX", "FAST", "READERS", "WRITERS", "HOME")
-    assert proof.settings == (("LIMIT", "2"),)
+    assert proof.settings == Settings({"LIMIT": 2})
     (argument,) = proof.arguments
     assert ([each.name for each in argument.goals], argument.k) == (["Low"], 2)
     assert argument.lemmas == ()
@@ -154,7 +155,7 @@ def test_an_instance_is_closed_and_its_axioms_filter_initial_states() -> None:
     sizes = {"Node": 2, "MAX": 3, "FAST": 1}
     model = proof_instance(file.resolved, "Bounds", sizes).model
     assert [each.type for each in model.variables if each.name == "granted"] == [Range(0, 3)]
-    assert model.settings == (("Node", "2"), ("MAX", "3"), ("FAST", "1"), ("LIMIT", "2"))
+    assert str(model.settings) == "Node = 2, MAX = 3, FAST = 1, LIMIT = 2"
     assert len(model.init) == 1
     # Of 16 pairs of sets over two nodes 7 meet; each node has one of two places.
     assert len(list(Semantics(model).initial_states())) == 7 * 4

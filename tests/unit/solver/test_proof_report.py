@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from attrs import evolve
 
+from modelcheck.model.settings import Settings
 from modelcheck.report.proof import report, summary, verdict
 from modelcheck.report.proof_json import record
 from modelcheck.results.proof import (
@@ -40,10 +41,10 @@ def test_a_proof_says_first_what_it_is_for() -> None:
 
 
 def test_settings_stand_behind_what_is_left_open() -> None:
-    proof = evolve(fencing(), general=("Node",), settings=(("MAX", "3"),))
+    proof = evolve(fencing(), general=("Node",), settings=Settings({"MAX": 3}))
     first = summary(evolve(everything_proved(), proof=proof)).splitlines()[0]
     assert first == "PASS  Fencing  proved for any Node, with MAX = 3  (0.2 s)"
-    alone = evolve(fencing(), general=(), settings=(("MAX", "3"),))
+    alone = evolve(fencing(), general=(), settings=Settings({"MAX": 3}))
     first = summary(evolve(everything_proved(), proof=alone)).splitlines()[0]
     assert first == "PASS  Fencing  proved with MAX = 3  (0.2 s)"
 

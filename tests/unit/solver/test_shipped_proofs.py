@@ -17,8 +17,10 @@ import pytest
 from attrs import evolve, frozen
 
 from modelcheck import api
+from modelcheck.api.settings import as_overrides
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectProperty, Invariant
+from modelcheck.model.settings import Settings
 from modelcheck.proving import prove
 from modelcheck.proving.cross_check import _happens_no_more_often
 from modelcheck.reference.replay import replay
@@ -134,7 +136,7 @@ class Variant:
     """
 
     proof: str
-    switches: tuple[tuple[str, str], ...]
+    switches: Settings
     failing: frozenset[str]
 
 
@@ -148,13 +150,11 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
     for each in file.proofs:
         proof = open_proof(file.resolved, each.name)
         goals = {goal.name for argument in proof.arguments for goal in argument.goals}
-        switches = tuple(s for s in info.settings if s[0] not in (*proof.general, "faults"))
+        switches = info.settings.excluding(proof.general).excluding_faults()
         if not switches and not _happens_no_more_often(file[info.name].model, proof.model):
             continue  # it fails by a fault that the file, and so the proof, does not allow
         # Otherwise the proof is about another variant.
-        if failing & goals and {name for name, _ in each.settings} <= {
-            name for name, _ in switches
-        }:
+        if failing & goals and set(each.settings.names) <= set(switches.names):
             yield Variant(each.name, switches, frozenset(failing & goals))
 
 
@@ -173,7 +173,8 @@ def test_broken_variants_are_not_proved(path: Path) -> None:
 
 @pytest.mark.nightly
 def test_raft_with_a_volatile_vote_is_not_proved() -> None:
-    resolved, without = loaded(RAFT).resolved, api._settings([("saves_vote", "without")])
+    resolved = loaded(RAFT).resolved
+    without = as_overrides(Settings(rules={"saves_vote": False})).settings
     proof = open_proof(resolved, "AnySize", without)
     first, *_ = proof.arguments
     assert "OnePerTerm" in first.names

@@ -15,7 +15,6 @@ from modelcheck import api
 from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.interpreter.next_state import Written
 from modelcheck.model.model import Model
-from modelcheck.model.settings import with_sizes
 from modelcheck.model.types import Range, Type
 from modelcheck.model.values import State
 from modelcheck.reference import engine
@@ -53,9 +52,8 @@ def before_and_after(file: api.File, name: str, advice: Advice) -> tuple[Outcome
         _table_of(each["place"], each["while"], index_types(v), v.owner.key is not None)
         for each, v in zip(printed["dead"], variables, strict=True)
     ]
-    settings, faults = with_sizes((), None, advice.sizes)
-    shown = file.instance(name, settings, faults, shown=tables).model.shown
-    before = api.check(file.instance(name, settings, faults), keep_going=True, threads=1)
+    shown = file.instance(name, advice.sizes, shown=tables).model.shown
+    before = api.check(file.instance(name, advice.sizes), keep_going=True, threads=1)
 
     class Clearing(Semantics):
         def __init__(self, model: Model) -> None:

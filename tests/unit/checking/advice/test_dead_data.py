@@ -12,6 +12,7 @@ from modelcheck import api, describe_advice
 from modelcheck.checking.advice import advise
 from modelcheck.cli import program
 from modelcheck.commands import check as command
+from modelcheck.model.settings import Settings
 from modelcheck.report.advice import advice_as_json
 from modelcheck.results.advice import Advice
 
@@ -145,9 +146,9 @@ def test_clearing_must_not_turn_a_needed_step_into_stuttering(
 @pytest.mark.slow
 def test_a_smaller_instance_stands_in_for_a_large_one(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(advise, "MOST_STATES", 7**3)
-    assert api.advise(workers(count=4), "c").sizes == {"Worker": 3}
+    assert api.advise(workers(count=4), "c").sizes == Settings({"Worker": 3})
     monkeypatch.setattr(advise, "MOST_STATES", 7**3 - 1)
-    assert api.advise(workers(count=4), "c").sizes == {"Worker": 2}
+    assert api.advise(workers(count=4), "c").sizes == Settings({"Worker": 2})
     monkeypatch.setattr(advise, "MOST_STATES", 7**2 - 1)
     assert "no instance" in describe_advice(api.advise(workers(count=4), "c"))
 
@@ -158,7 +159,7 @@ def test_data_that_only_the_large_instance_reads_is_not_dead(
     monkeypatch.setattr(advise, "MOST_STATES", 7**2)
     more = "invariant Crowd\n  size(Worker) < 3 or forall w in Worker: w.job <= 3"
     advice = api.advise(workers(more), "c")
-    assert (advice.sizes, advice.dead) == ({"Worker": 2}, ())
+    assert (advice.sizes, advice.dead) == (Settings({"Worker": 2}), ())
 
 
 def run(folder: Path, *options: str) -> tuple[int, str]:

@@ -9,6 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.checking.advice import advise
 from modelcheck.model.model import ExpectProperty
+from modelcheck.model.settings import Settings
 from modelcheck.report.advice import advice_as_json
 from tests import corpus
 
@@ -53,7 +54,7 @@ def test_paxos_can_forget_the_promises_of_a_ballot_that_has_a_proposal() -> None
         "network.promises[b][a]",
         "network.proposals[b] != none",
     )
-    assert advice.sizes == {"BALLOTS": 3} and advice.factor >= 5
+    assert advice.sizes == Settings({"BALLOTS": 3}) and advice.factor >= 5
     promise, propose = "network.promises[b][a] := a.last", "network.proposals[b] := v"
     by_hand = edited(
         PAXOS,

@@ -11,6 +11,7 @@ from attrs import evolve
 import modelcheck
 from modelcheck.conformance.drive import campaign, driver
 from modelcheck.model.model import Model
+from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Bind, Choice
 from modelcheck.model.terms import Compare, Not
 from modelcheck.model.visit import rebuilt, walk
@@ -22,8 +23,12 @@ from .interpreted import interpreted
 ROOT = Path(__file__).resolve().parents[4]
 
 SMALL = {
-    "jobs": (ROOT / "examples/job_queue/jobs.model", "correct", [("Job", "1")], None),
-    "fencing": ("fencing/fenced_leader", "fenced", [("MAX_VALUE", "1")], "crash=1,suspect=1"),
+    "jobs": (ROOT / "examples/job_queue/jobs.model", "correct", {"Job": 1}),
+    "fencing": (
+        "fencing/fenced_leader",
+        "fenced",
+        Settings({"MAX_VALUE": 1}, budgets={"crash": 1, "suspect": 1}),
+    ),
 }
 SHIFTED = {"<": "<=", "<=": "<", ">": ">=", ">=": ">"}
 
@@ -88,8 +93,8 @@ def can_be_told_apart(model: Model, mutant: Model) -> bool:
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["jobs", pytest.param("fencing", marks=pytest.mark.nightly)])
 def test_all_transitions_find_exactly_the_mutants_that_can_be_told_apart(name: str) -> None:
-    path, check, settings, faults = SMALL[name]
-    model = modelcheck.load(path).instance(check, settings, faults).model
+    path, check, settings = SMALL[name]
+    model = modelcheck.load(path).instance(check, settings).model
     verdicts = set()
     for label, mutant in mutants(model):
         try:
@@ -99,7 +104,6 @@ def test_all_transitions_find_exactly_the_mutants_that_can_be_told_apart(name: s
                 interpreted(mutant),
                 cover="transitions",
                 settings=settings,
-                faults=faults,
             )
             found = False
         except modelcheck.Mismatch:

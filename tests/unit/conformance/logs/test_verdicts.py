@@ -21,6 +21,7 @@ from modelcheck.conformance.logs.result import (
     TooManyChoices,
     Violation,
 )
+from modelcheck.model.settings import Settings
 
 FENCED = "fencing/fenced_leader"
 Conform: TypeAlias = Callable[..., LogResult]
@@ -90,8 +91,8 @@ def test_a_limit_is_lifted(conform: Conform, model: str) -> None:
 
 def test_a_bound_that_the_user_sets_is_never_a_rejection(conform: Conform) -> None:
     model = counter("limit s.x < MAX")
-    assert conform(model, UP * 5, settings=[("MAX", "5")]).passed
-    assert needs(conform(model, UP * 6, settings=[("MAX", "5")])) == {"MAX": 10}
+    assert conform(model, UP * 5, settings={"MAX": 5}).passed
+    assert needs(conform(model, UP * 6, settings={"MAX": 5})) == {"MAX": 10}
 
 
 WINDOW = """
@@ -130,8 +131,8 @@ def test_a_parameter_in_a_guard_and_a_type_has_to_be_confirmed(conform: Conform)
     model = counter("when s.x < MAX")
     assert conform(model, UP * 2).passed
     assert needs(conform(model, UP * 3)) == {"MAX": 4}
-    assert conform(model, UP * 3, settings=[("MAX", "4")]).passed
-    assert conform(model, UP * 3, settings=[("MAX", "2")]).verdict == "rejected"
+    assert conform(model, UP * 3, settings={"MAX": 4}).passed
+    assert conform(model, UP * 3, settings={"MAX": 2}).verdict == "rejected"
 
 
 def test_a_parameter_that_only_a_guard_reads_is_part_of_the_design(conform: Conform) -> None:
@@ -158,7 +159,7 @@ def test_a_bound_stops_growing_when_that_explains_nothing_more(conform: Conform)
     more += "invariant Enumerates\n  exists n in 0..MAX: n == s.x"
     result = conform(counter("limit s.x < MAX", more=more), [step("broken")])
     assert result.verdict == "undecided"
-    assert dict(result.model.settings)["MAX"] == "16"
+    assert result.model.settings.written()["MAX"] == "16"
 
 
 QUEUE = """
@@ -226,11 +227,13 @@ def test_guessing_an_argument_never_leads_to_a_rejection(conform: Conform) -> No
 @pytest.mark.slow
 def test_a_fault_budget_is_lifted_unless_it_is_zero(conform: Conform) -> None:
     lines = [step("crash", n="a"), step("restart", n="a")] * 3
-    assert conform(FENCED, lines, faults="crash=1").passed
-    assert conform(FENCED, lines, faults="none").obstacles == (FaultSwitchedOff("crash"),)
+    assert conform(FENCED, lines, settings=Settings(budgets={"crash": 1})).passed
+    assert conform(FENCED, lines, settings=Settings(other_faults=False)).obstacles == (
+        FaultSwitchedOff("crash"),
+    )
     hidden = [{"step": "?"}, step("restart")]
-    assert conform(FENCED, hidden, faults="crash=1").passed
-    assert conform(FENCED, hidden, faults="none").verdict == "rejected"
+    assert conform(FENCED, hidden, settings=Settings(budgets={"crash": 1})).passed
+    assert conform(FENCED, hidden, settings=Settings(other_faults=False)).verdict == "rejected"
 
 
 # --- properties ------------------------------------------------------------------------
@@ -278,7 +281,7 @@ def test_a_file_that_is_named_twice_is_read_once(conform: Conform, tmp_path: Pat
 
 def test_an_undecided_key_does_not_hide_a_rejected_one(conform: Conform) -> None:
     undecided = step("write", v=9) | {"key": "a"}
-    pinned = [("VALUES", "2")]
+    pinned = {"VALUES": 2}
     good, bad = (step("read", v=v) | {"key": "b"} for v in (0, 1))
     assert conform(REGISTER, [undecided, good], settings=pinned).verdict == "undecided"
     assert conform(REGISTER, [undecided, bad], settings=pinned).verdict == "rejected"
@@ -293,8 +296,8 @@ def test_a_deeply_nested_key_of_a_map_is_an_error(conform: Conform) -> None:
 
 def test_a_sort_grows_with_the_names_but_never_shrinks(conform: Conform) -> None:
     many = conform(FENCED, [step("crash", n=f"web-{n}") for n in range(65)])
-    assert many.passed and dict(many.model.settings)["Node"] == "65"
-    assert dict(conform(FENCED, [step("crash", n="web")]).model.settings)["Node"] == "2"
+    assert many.passed and many.model.settings.written()["Node"] == "65"
+    assert conform(FENCED, [step("crash", n="web")]).model.settings.written()["Node"] == "2"
 
 
 @pytest.mark.slow

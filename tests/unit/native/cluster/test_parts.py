@@ -478,7 +478,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
 @pytest.mark.slow
 def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
     file = api.load(ROOT / "benchmarks/models/fenced_fair.model")
-    check = file.instance("one", [("WRITES", "1")])
+    check = file.instance("one", {"WRITES": 1})
     outcome = api.check(check, Limits(memory=24 << 20), symmetry=False, cluster=InProcess(4))
     assert outcome.complete and outcome["NoOlderAfterNewer"].verdict.value == "holds"
     assert outcome["AckArrives"].verdict.value == "undecided" and not outcome.as_expected

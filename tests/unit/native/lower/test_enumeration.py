@@ -7,6 +7,7 @@ import ctypes
 import pytest
 
 from modelcheck.model.model import Model
+from modelcheck.model.settings import Settings
 from modelcheck.model.types import BOOL, Bag, Field, Form, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.model.values import values_of
 from modelcheck.native.background_compile import compile_ir
@@ -53,7 +54,7 @@ _ROW = Union(
     ids=str,
 )
 def test_every_value_has_its_position(type_: Type) -> None:
-    code = context_of(Model("Empty", (), (), (), (), (), (), ()), 0)
+    code = context_of(Model("Empty", Settings(), (), (), (), (), (), ()), 0)
     f = code.f = Function(code.module, "i64 @there_and_back(i64 %i, ptr %out)")
     value = unrank(code, type_, "%i")
     write_value(code, "%out", 0, value)

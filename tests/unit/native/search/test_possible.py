@@ -50,7 +50,7 @@ def test_each_state_is_stepped_a_few_times(
     text: str, check: str, verdict: Verdict, work: list[int]
 ) -> None:
     states = 1 << 15  # several chunks, and each state has one step
-    instance = api.load_source(Source("cycle.model", text)).instance(check, [("N", str(states))])
+    instance = api.load_source(Source("cycle.model", text)).instance(check, {"N": states})
     assert api.check(instance, threads=2)["Zero"].verdict is verdict
     assert len(work) == 1 and states - 2 <= work[0] <= 5 * states
 

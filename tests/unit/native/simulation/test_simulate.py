@@ -373,6 +373,6 @@ def test_shortening_a_trace_starts_no_thread_for_each_state(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(threads, "start_threads", started := Mock(wraps=threads.start_threads))
-    check = load("consensus/paxos").instance("forgets", [("Acceptor", "5"), ("BALLOTS", "4")])
+    check = load("consensus/paxos").instance("forgets", {"Acceptor": 5, "BALLOTS": 4})
     assert simulate(check, SimulationOptions(steps=250)).outcome["Agreement"].trace is not None
     assert 0 < started.call_count < 1000  # the search for shortcuts expands over 10,000 states

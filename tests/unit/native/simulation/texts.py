@@ -10,7 +10,7 @@ from modelcheck.source import Source
 def check_of(text: str, **settings: str) -> Check:
     """The first check of a specification, some settings replaced."""
     file = load_source(Source("example.model", text))
-    return file.instance(next(iter(file)), list(settings.items()))
+    return file.instance(next(iter(file)), settings)
 
 
 CHOICES = """\

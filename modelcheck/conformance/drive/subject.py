@@ -1,0 +1,41 @@
+"""The check that a system is tested against, and the other checks of its file."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from modelcheck import api
+from modelcheck.diagnostics import SpecError
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.model import Check
+from modelcheck.model.settings import Settings, SettingsLike
+
+
+@frozen
+class Subject:
+    """The check to drive, with the overrides that also apply to the file's broken checks."""
+
+    file: api.File
+    name: str
+    settings: SettingsLike = None
+
+    def check(self) -> Check:
+        """Instantiate the check. Raises SpecError."""
+        return self.file.instance(self.name, self.settings)
+
+    def other(self, name: str, sized_like: Check | None = None) -> Check | None:
+        """Instantiate another check of the file; None if the overrides do not apply to it.
+
+        sized_like  a check whose sizes of sorts are used
+        """
+        sorts = Settings() if sized_like is None else _sort_sizes(sized_like)
+        with suppress(SpecError):
+            return self.file.instance(name, sorts | Settings.of(self.settings))
+        return None
+
+
+def _sort_sizes(check: Check) -> Settings:
+    """Return the settings of a check that are sizes of sorts; parameters are in capitals."""
+    sorts = [name for name in check.sizes().values if not name.isupper()]
+    values = check.model.settings.values
+    return Settings({name: value for name, value in values.items() if name in sorts})
