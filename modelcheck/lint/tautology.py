@@ -19,7 +19,7 @@ from modelcheck.model.stopping import polling
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value, cardinality, is_finite, values_of
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import bound_names, walk
 
 MOST_COMBINATIONS = 2048
 """Conditions that depend on more combinations of values than this are not examined."""
@@ -86,9 +86,7 @@ def _free_names(conditions: Sequence[core.Term]) -> dict[str, Type] | None:
     free: dict[str, Type] = {}
     for condition in conditions:
         nodes = list(walk(condition, called=False))
-        binding = core.Binder | core.Let | core.MapOf | core.Fold
-        bound = {each.name for each in nodes if isinstance(each, binding)}
-        bound |= {name for e in nodes if isinstance(e, core.Binder) for name, _ in e.lets}
+        bound = {name for node in nodes for name in bound_names(node)}
         for each in nodes:
             is_free = isinstance(each, core.Name) and each.name not in bound
             if is_free and free.setdefault(each.name, each.type) != each.type:

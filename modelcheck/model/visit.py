@@ -8,7 +8,7 @@ from typing import Any
 
 from attrs import evolve, fields, has
 
-from modelcheck.model.terms import Parameter, Read
+from modelcheck.model.terms import Binder, Fold, Let, MapOf, Parameter, Read
 from modelcheck.model.types import Sort
 
 
@@ -55,6 +55,22 @@ def rebuilt(part: Any, put: Callable[[Any], Any]) -> Any:
 @cache
 def _fields(kind: Any) -> list[str]:
     return [f.name for f in fields(kind) if f.name not in ("span", "doc")] if has(kind) else []
+
+
+def bound_names(node: object) -> tuple[str, ...]:
+    """Return the names that a node of an expression binds itself; () for most nodes.
+
+    The first is the node's field `name`. A binder also binds the names of the pattern in its
+    `where`. The statement `Bind` is not part of an expression, and gives ().
+    """
+    # tests/unit/model/test_visit.py fails for a new class of nodes that may belong here.
+    match node:
+        case Binder():
+            return node.name, *(name for name, _ in node.lets)
+        case Let() | MapOf() | Fold():
+            return (node.name,)
+        case _:
+            return ()
 
 
 def dependence(part: object) -> str | None:

@@ -23,17 +23,14 @@ from modelcheck.model.terms import (
     Binder,
     Call,
     Exists,
-    Fold,
     Forall,
-    Let,
-    MapOf,
     Name,
     Not,
     Read,
     Term,
 )
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import bound_names, walk
 from modelcheck.native.ir import Function, Operand
 from modelcheck.native.lower.code_size import most_values
 from modelcheck.native.lower.context import Context
@@ -164,8 +161,7 @@ class _Writer:
     def _reads(self, part: object, outer: Mapping[str, str]) -> _Reads:
         """Return what `part` reads. `outer` maps its free names to the names in scope."""
         nodes = list(walk(part, called=False))
-        rebound = {each.name for each in nodes if isinstance(each, Binder | Let | MapOf | Fold)}
-        rebound |= {name for each in nodes if isinstance(each, Binder) for name, _ in each.lets}
+        rebound = {name for node in nodes for name in bound_names(node)}
 
         def name_of(term: Term | None) -> str | None:
             if isinstance(term, Name) and term.name not in rebound:

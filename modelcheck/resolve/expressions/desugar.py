@@ -12,7 +12,7 @@ from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree, join
 from modelcheck.model.types import NOTHING, Nothing, Range, Seq, Set, Type
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import rebuilt
+from modelcheck.model.visit import bound_names, rebuilt
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind, most_choices
 from modelcheck.resolve.expressions.context import ElaborationContext, bare
@@ -36,7 +36,7 @@ def _apart(part: Any, names: Collection[str]) -> Any:
     part = rebuilt(part, lambda each: _apart(each, names))
     if isinstance(part, core.Binder):
         part = evolve(part, lets=tuple((other(name), value) for name, value in part.lets))
-    if isinstance(part, core.Name | core.Let | core.Binder | core.MapOf | core.Fold):
+    if isinstance(part, core.Name) or bound_names(part):
         return evolve(part, name=other(part.name))
     return part
 

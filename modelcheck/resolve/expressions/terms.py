@@ -20,7 +20,7 @@ from modelcheck.model.types import (
     Set,
     Type,
 )
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import bound_names, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind, quantified
 from modelcheck.resolve.expressions.calls import call
@@ -238,10 +238,7 @@ class Elaborator(ElaborationContext):
         # Each pattern variable evaluates the subject again. If the subject itself binds the name of
         # an earlier pattern variable, that would overwrite it.
         parts = walk(subject, called=False) if len(bound) > 1 else ()
-        binding = (
-            e for e in parts if isinstance(e, core.Binder | core.Let | core.MapOf | core.Fold)
-        )
-        inner = {each.name: each.span or term.span for each in binding}
+        inner = {name: part.span or term.span for part in parts for name in bound_names(part)}
         for name, _, span in bound:
             self.reject_shadowing(name, span, scope, matched=True, also=inner.get(name))
         whole = evolve(condition.term, span=term.span)

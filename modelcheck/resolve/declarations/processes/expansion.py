@@ -28,7 +28,7 @@ from modelcheck.model.model import Initial
 from modelcheck.model.subtypes import agree, covers, join
 from modelcheck.model.types import Bag, Field, Form, Nothing, Seq, Set, Type, Union
 from modelcheck.model.variables import Owner, Variable
-from modelcheck.model.visit import read_in, walk
+from modelcheck.model.visit import bound_names, read_in, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.processes.flow import (
     Define,
@@ -345,11 +345,9 @@ class Expansion:
         span  the position to report for a binding that an expansion has made, which has none
         """
         for part in walk(guard, called=False):
-            if isinstance(part, core.Binder | core.Let | core.MapOf | core.Fold):
-                matched = (name for name, _ in getattr(part, "lets", ()))
-                for name in {part.name, *matched} & self.entity.locals.keys():
-                    also = self.entity.locals[name]
-                    self._terms.reject_shadowing(name, part.span or span, self._outer, also=also)
+            for name in set(bound_names(part)) & self.entity.locals.keys():
+                also = self.entity.locals[name]
+                self._terms.reject_shadowing(name, part.span or span, self._outer, also=also)
 
     def _validate(self, step: Step) -> None:
         if self._terms.closed:
