@@ -12,7 +12,7 @@ from modelcheck.model.model import Equation, Model
 from modelcheck.model.types import Bool, Map, Range, Set, Sort, Type, Union
 from modelcheck.model.values import Value, cardinality
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import conjuncts, walk
 
 
 def with_equations(model: Model) -> Model:
@@ -24,7 +24,7 @@ def with_equations(model: Model) -> Model:
     found = dict[Variable, Equation]()
     read = set[Variable]()
     tried = set[Variable]()
-    for line in (part for term in model.init for part in _conjuncts(term)):
+    for line in _lines(*model.init):
         if may_fail := errors_of(line):
             tried |= read
         for each in _equations(line):
@@ -40,14 +40,14 @@ def with_equations(model: Model) -> Model:
     return evolve(model, init=init, equations=_ordered(list(found.values())))
 
 
-def _conjuncts(term: core.Term) -> Iterator[core.Term]:
-    match term:
-        case core.And(operands):
-            yield from (part for each in operands for part in _conjuncts(each))
-        case core.Forall(_, body) if not errors_of(term):
-            yield from (evolve(term, body=part) for part in _conjuncts(body))
-        case _:
-            yield term
+def _lines(*terms: core.Term) -> Iterator[core.Term]:
+    """Yield the conjuncts, with `forall x: P and Q` split into `forall x: P` and `forall x: Q`."""
+    for conjunct in conjuncts(*terms):
+        # Splitting changes the order of evaluation, which matters if there can be a runtime error.
+        if isinstance(conjunct, core.Forall) and not errors_of(conjunct):
+            yield from (evolve(conjunct, body=line) for line in _lines(conjunct.body))
+        else:
+            yield conjunct
 
 
 def _equations(line: core.Term) -> Iterator[Equation]:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from modelcheck.browse.stepping import ManualStepper, extended, step_of
-from modelcheck.diagnose.disabled import Attempt, GuardFalse, conjuncts
+from modelcheck.diagnose.disabled import Attempt, GuardFalse
 from modelcheck.model.model import Check, Model
 from modelcheck.model.terms import Name, Read
 from modelcheck.model.values import State
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import conjuncts, walk
 from modelcheck.reference.semantics import Instance
 from modelcheck.report.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.report.trace.cells import step_name

@@ -9,7 +9,7 @@ from typing import Any
 
 from modelcheck.browse.page import shortened
 from modelcheck.diagnose.blame import blame, quoted
-from modelcheck.diagnose.disabled import Attempt, attempts, conjuncts, furthest
+from modelcheck.diagnose.disabled import Attempt, attempts, furthest
 from modelcheck.interpreter.choices import acceptance
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.failure import Failure
@@ -17,6 +17,7 @@ from modelcheck.model.model import Action, Invariant, Model, StepProperty
 from modelcheck.model.statements import Bind, Choice, Guard, Statement
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
+from modelcheck.model.visit import conjuncts
 from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.report.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.report.trace.cells import call, lanes, step_name

@@ -12,8 +12,9 @@ from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.model import Action, Model
 from modelcheck.model.statements import Bind, Choice, Guard, Statement
-from modelcheck.model.terms import And, Binder, Call, Term
+from modelcheck.model.terms import Binder, Term
 from modelcheck.model.values import State, Value
+from modelcheck.model.visit import conjuncts
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.why_not import reasons
 from modelcheck.text import WIDTH
@@ -103,7 +104,9 @@ class Stepper:
         truths: list[bool | None] = []
         for statement in action.guards:
             if isinstance(statement, Guard):
-                truths += [self._truth(each, frame) for each in conjuncts(statement.condition)]
+                truths += [
+                    self._truth(each, frame) for each in conjuncts(statement.condition, called=True)
+                ]
             elif isinstance(statement, Bind):
                 self._bind(statement, frame)
         return tuple(truths)
@@ -113,7 +116,9 @@ class Stepper:
             if isinstance(statement, Bind):
                 self._bind(statement, frame)
             elif isinstance(statement, Choice):
-                truths = [self._truth(each, frame) for each in conjuncts(statement.condition)]
+                truths = [
+                    self._truth(each, frame) for each in conjuncts(statement.condition, called=True)
+                ]
                 yield from truths
                 chosen = statement.then if all(truths) else statement.otherwise
                 yield from self._branches(chosen, frame)
@@ -147,18 +152,7 @@ def matching(given: Mapping[str, Pattern]) -> Selector:
     return select
 
 
-def conjuncts(condition: Term) -> Iterator[Term]:
-    """Yield the operands of nested `and`s, also of those in a `let` without parameters."""
-    if isinstance(condition, And):
-        for operand in condition.operands:
-            yield from conjuncts(operand)
-    elif isinstance(condition, Call) and not condition.arguments:
-        yield from conjuncts(condition.function.body)
-    else:
-        yield condition
-
-
 def guard_conjuncts(action: Action) -> list[tuple[Guard, Term]]:
     """List the conjuncts of an action's guards with their guards, in the order of `Move.truths`."""
     guards = (each for each in action.guards if isinstance(each, Guard))
-    return [(guard, each) for guard in guards for each in conjuncts(guard.condition)]
+    return [(guard, each) for guard in guards for each in conjuncts(guard.condition, called=True)]

@@ -19,9 +19,10 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action
 from modelcheck.model.statements import Bind, Guard
 from modelcheck.model.stuttering import is_stuttering
-from modelcheck.model.terms import And, Binder, Term
+from modelcheck.model.terms import Binder
 from modelcheck.model.values import State, Value
 from modelcheck.model.variables import Variable
+from modelcheck.model.visit import conjuncts
 from modelcheck.reference.semantics import Semantics
 
 
@@ -220,15 +221,6 @@ def _guards(
     except Failed as failed:
         return Attempt(arguments, passed, NoValue(failed.failure))
     return Attempt(arguments, passed, Changes())
-
-
-def conjuncts(term: Term) -> Iterator[Term]:
-    """Yield the operands of nested `and` expressions, in evaluation order."""
-    if isinstance(term, And):
-        for operand in term.operands:
-            yield from conjuncts(operand)
-    else:
-        yield term
 
 
 def furthest(tried: list[Attempt]) -> Attempt:

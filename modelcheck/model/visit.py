@@ -8,7 +8,7 @@ from typing import Any
 
 from attrs import evolve, fields, has
 
-from modelcheck.model.terms import Binder, Fold, Let, MapOf, Parameter, Read
+from modelcheck.model.terms import And, Binder, Call, Fold, Let, MapOf, Parameter, Read, Term
 from modelcheck.model.types import Sort
 
 
@@ -71,6 +71,21 @@ def bound_names(node: object) -> tuple[str, ...]:
             return (node.name,)
         case _:
             return ()
+
+
+def conjuncts(*terms: Term, called: bool = False) -> Iterator[Term]:
+    """Yield the operands of nested `and` expressions, in evaluation order.
+
+    called  if true, also split the body of a `let` without parameters. One with parameters stays
+            whole, because its body has no meaning without the arguments
+    """
+    for term in terms:
+        if isinstance(term, And):
+            yield from conjuncts(*term.operands, called=called)
+        elif called and isinstance(term, Call) and not term.arguments:
+            yield from conjuncts(term.function.body, called=called)
+        else:
+            yield term
 
 
 def dependence(part: object) -> str | None:

@@ -7,18 +7,17 @@ after guards, domains and `where` filters that may fail, and does not move if it
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from modelcheck.analysis.possible_errors import errors_of
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
 from modelcheck.model.statements import Guard, Statement
 from modelcheck.model.terms import (
-    And,
     Name,
     Term,
 )
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import conjuncts, walk
 
 
 @frozen(eq=False)
@@ -49,7 +48,7 @@ def hoist_guards(action: Action, guards: Sequence[Statement]) -> Hoisted:
             passable = False
             rest.append(statement)
             continue
-        for condition in _conjuncts(statement.condition):
+        for condition in conjuncts(statement.condition):
             place = _place(condition, bound, steady) if passable else None
             if place is None or errors_of(condition):
                 rest.append(Guard(condition, span=statement.span))
@@ -68,11 +67,3 @@ def _place(condition: Term, bound: Sequence[set[str]], steady: Sequence[bool]) -
             break
         place = number
     return place
-
-
-def _conjuncts(term: Term) -> Iterator[Term]:
-    if isinstance(term, And):
-        for operand in term.operands:
-            yield from _conjuncts(operand)
-    else:
-        yield term

@@ -11,7 +11,7 @@ later line rejects includes everything that this line reads.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import TypeAlias
 
@@ -30,7 +30,7 @@ from modelcheck.model.terms import (
     Term,
 )
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import bound_names, walk
+from modelcheck.model.visit import bound_names, conjuncts, walk
 from modelcheck.native.ir import Function, Operand
 from modelcheck.native.lower.code_size import most_values
 from modelcheck.native.lower.context import Context
@@ -83,7 +83,7 @@ class _Writer:
         scope = Scope("%s", {}, lambda site, shown: f.jump(end))
         f.store(self.count, self.shortest)
         least = 0
-        for line in _conjuncts(self.c.model.init):
+        for line in conjuncts(*self.c.model.init):
             if least >= self.count:
                 break
             if errors_of(line):
@@ -177,8 +177,3 @@ class _Writer:
                 self._of_functions[key] = self._reads(call.function.body, passed)
             found |= self._of_functions[key]
         return found
-
-
-def _conjuncts(terms: Sequence[Term]) -> Iterator[Term]:
-    for term in terms:
-        yield from _conjuncts(term.operands) if isinstance(term, And) else [term]

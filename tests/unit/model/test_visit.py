@@ -7,7 +7,7 @@ import pytest
 
 from modelcheck.model import terms
 from modelcheck.model.types import BOOL
-from modelcheck.model.visit import bound_names
+from modelcheck.model.visit import bound_names, conjuncts
 
 BINDING = [terms.Binder, terms.Fold, terms.Let, terms.MapOf]
 
@@ -52,3 +52,13 @@ def test_a_binder_also_binds_the_names_of_its_pattern() -> None:
     binder = terms.Binder("m", terms.Values(member), lets=(("a", member),), type=BOOL)
     assert bound_names(binder) == ("m", "a")
     assert bound_names(member) == ()
+
+
+def test_conjuncts_look_into_calls_only_if_asked_and_without_arguments() -> None:
+    a, b, c = (terms.Name(name, type=BOOL) for name in "abc")
+    both = terms.And((b, c))
+    plain = terms.Call(terms.Function("plain", (), BOOL, both), (), type=BOOL)
+    applied = terms.Call(terms.Function("applied", (("b", BOOL),), BOOL, both), (a,), type=BOOL)
+    whole = terms.And((terms.And((a, plain)), applied))
+    assert list(conjuncts(whole, c)) == [a, plain, applied, c]
+    assert list(conjuncts(whole, called=True)) == [a, b, c, applied]
