@@ -12,6 +12,7 @@ from time import monotonic
 
 from attrs import evolve
 
+from modelcheck.checking.bisection import Bisection
 from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Clock, Deadline
@@ -21,10 +22,9 @@ from modelcheck.model.settings import Settings
 from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
 
-_MOST_TRIES = 5
-_LEAST_SECONDS, _SHARE_OF_TIME, _MOST_SECONDS = 10, 0.25, 60
+_MIN_SECONDS, _SHARE_OF_TIME, _MAX_SECONDS = 10, 0.25, 60
 """The time for all attempts together: a share of the first search's time, within these bounds."""
-_MOST_STORED = 2_000_000
+_MAX_STORED = 2_000_000
 """The limit on stored states for each attempt, when the result must not depend on timing."""
 
 
@@ -49,36 +49,41 @@ def largest_that_fits(
     search  called with the sizes that differ and the limits; may raise SpecError
     """
     plain = first.check.sizes()
-    row = list(candidates(first.check.sizes(ranges=True)))
+    bisection = Bisection(list(candidates(first.check.sizes(ranges=True))))
     limits = _allowance(first, limits)
     instances = SmallerInstances()
     deadline = Deadline(limits.seconds, clock=clock)
-    while row and instances.tried < _MOST_TRIES:
-        if (left := deadline.remaining()) is not None:
-            if left < LEAST_SECONDS_TO_TRY:
-                break
-            limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
-        middle = len(row) // 2
-        sizes, larger, smaller = row[middle], row[:middle], row[middle + 1 :]
-        instances = evolve(instances, tried=instances.tried + 1)
-        row = larger
+    is_interrupted = needs_whole_ranges = False
+
+    def does_not_finish(sizes: Settings) -> bool:
+        nonlocal instances, is_interrupted, needs_whole_ranges
         try:
             tried = search(sizes, limits)
         except SpecError:
             tried = None
         if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
-            # A type may need its whole range.
-            if instances.fits is None and sizes.values.keys() - plain.values.keys():
-                row = list(candidates(plain)) or row
+            shortens_a_range = bool(sizes.values.keys() - plain.values.keys())
+            needs_whole_ranges = shortens_a_range and instances.fits is None
         elif INTERRUPTION in tried.outcome.limits:
-            break
+            is_interrupted = True
         elif tried.outcome.as_expected is None:
-            row = smaller
+            return True
         elif tried.outcome.as_expected and not lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
         elif instances.failed is None and _shows_a_flaw(tried.outcome):
             instances = evolve(instances, failed=tried)
-    return instances
+        return False
+
+    while not (bisection.is_over or is_interrupted):
+        if (left := deadline.remaining()) is not None:
+            if left < LEAST_SECONDS_TO_TRY:
+                break
+            limits = evolve(limits, seconds=round(left * 2 / 3 if bisection.row[1:] else left, 2))
+        bisection.step(does_not_finish)
+        if needs_whole_ranges:  # start again, and leave the ends of range types alone
+            bisection.row = list(candidates(plain)) or bisection.row
+            needs_whole_ranges = False
+    return evolve(instances, tried=bisection.tried)
 
 
 def _allowance(first: Outcome, limits: Limits) -> Limits:
@@ -90,9 +95,9 @@ def _allowance(first: Outcome, limits: Limits) -> Limits:
     by_states = Stop(StopReason.STATES, limits.states) in first.limits
     if limits.seconds is None and limits.states and by_states:
         stored = stats.measured.stored if stats.measured else stats.distinct
-        most = stats.distinct * _MOST_STORED // max(1, stored)
+        most = stats.distinct * _MAX_STORED // max(1, stored)
         return evolve(limits, states=min(limits.states, most))
-    seconds = min(max(_LEAST_SECONDS, _SHARE_OF_TIME * stats.seconds), _MOST_SECONDS)
+    seconds = min(max(_MIN_SECONDS, _SHARE_OF_TIME * stats.seconds), _MAX_SECONDS)
     return evolve(limits, seconds=min(seconds, inf if limits.seconds is None else limits.seconds))
 
 

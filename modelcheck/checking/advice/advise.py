@@ -14,6 +14,7 @@ from modelcheck.checking.advice.conditions import Candidate
 from modelcheck.checking.advice.entries import Numbering
 from modelcheck.checking.advice.refutation import Refutation, random_states
 from modelcheck.checking.advice.state_table import StateTable, with_renamings
+from modelcheck.checking.bisection import Bisection
 from modelcheck.checking.engines import search
 from modelcheck.checking.smaller_instances import at_any_size, candidates, lacks_something
 from modelcheck.diagnostics import SpecError
@@ -37,7 +38,6 @@ MOST_STORED = 40_000
 _STORED_PER_SECOND = 1000
 """A short time limit lowers `MOST_STORED`, so that the analysis can finish."""
 _MOST_RENAMINGS = 3_000_000
-_MOST_TRIES = 5
 _LEAST_GAIN = 1.15
 """A finding that divides the number of states by less is not worth an edit."""
 _MOST_FINDINGS = 4
@@ -102,18 +102,23 @@ def _smaller_instance(
     first: Outcome, resized: Callable[[Settings], Check], most: int, deadline: Deadline
 ) -> tuple[Settings, Outcome] | None:
     """Bisect for the largest instance within the limits that has all behaviour seen in `first`."""
-    row, found = list(candidates(first.check.sizes(ranges=True))), None
-    for _ in range(_MOST_TRIES):
-        if not row:
-            break
-        middle = (len(row) - 1) // 2
-        sizes, row, smaller = row[middle], row[:middle], row[middle + 1 :]
-        with suppress(SpecError):
+    found = None
+
+    def is_too_large(sizes: Settings) -> bool:
+        nonlocal found
+        try:
             small = _search(resized(sizes), deadline)
-            if not small.complete or _is_too_large(small, most):
-                row = smaller
-            elif not lacks_something(small, first) and _errors(small) <= _errors(first):
-                found = sizes, small
+        except SpecError:
+            return False
+        if not small.complete or _is_too_large(small, most):
+            return True
+        if not lacks_something(small, first) and _errors(small) <= _errors(first):
+            found = sizes, small
+        return False
+
+    bisection = Bisection(list(candidates(first.check.sizes(ranges=True))), prefer_larger=True)
+    while not bisection.is_over:
+        bisection.step(is_too_large)
     return found
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
+from modelcheck.checking import bisection
 from modelcheck.checking.advice import advise
 from modelcheck.model.model import ExpectProperty
 from modelcheck.model.settings import Settings
@@ -24,7 +25,7 @@ def test_following_the_advice_keeps_the_verdicts(
     path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(advise, "MOST_STATES", 6000)
-    monkeypatch.setattr(advise, "_MOST_TRIES", 2)
+    monkeypatch.setattr(bisection, "MAX_TRIES", 2)
     # Even the smallest gains are reported, so that there is more advice to follow.
     monkeypatch.setattr(advise, "LEAST_FACTOR", 1)
     monkeypatch.setattr(advise, "_LEAST_GAIN", 1.001)
