@@ -47,3 +47,36 @@ def test_what_has_no_answer_fails(
     monkeypatch.setattr("modelcheck.proving.prove.prove", lambda *_: no_answer())
     run = proving.inline_run()
     run.assertoutcome(failed=1)
+
+
+LAMPS = """\
+protocol Lamps
+
+sort Node
+
+state
+  each Node
+    red: bool = false
+    green: bool = true
+
+action toggle(n in Node)
+  n.red   := n.green
+  n.green := n.red
+
+invariant OneLit
+  forall n in Node: n.red != n.green
+
+proof AnySize
+  for any Node
+  OneLit by induction
+"""
+
+
+def test_the_time_limit_applies_to_a_proof(project: pytest.Pytester) -> None:
+    """The real solver runs here."""
+    project.makefile(".model", lamps=LAMPS)
+    project.inline_run("lamps.model").assertoutcome(passed=1)
+    run = project.inline_run("lamps.model", "--modelcheck-seconds", "0")
+    run.assertoutcome(failed=1)
+    (report,) = run.getfailures()
+    assert str(report.longrepr).startswith("UNDECIDED  AnySize")
