@@ -26,6 +26,7 @@ import psutil
 
 import modelcheck
 from examples.support.servers import Server, missing
+from modelcheck.results.result import Status
 from tests.system.examples.catalog import EXAMPLES, Example, with_lost_lines
 
 EVENTS = 2000
@@ -61,11 +62,11 @@ def drive_correct(
     began, cpu = time.monotonic(), cpu_seconds()
     result = example.drive(servers, None, **options)
     print(
-        f"{example.name}: {result.status}, {result.runs:,} runs, {result.steps:,} steps,"
+        f"{example.name}: {result.status.value}, {result.runs:,} runs, {result.steps:,} steps,"
         f" {time.monotonic() - began:.1f} s, {cpu_seconds() - cpu:.1f} CPU s without the workers",
         flush=True,
     )
-    if result.status != "pass":
+    if result.status is not Status.PASS:
         print(result)
     return result
 
@@ -94,12 +95,12 @@ def print_table(
     for bug in bugs:
         default = example.drive(servers, bug, **options)
         pairs = None if default.failure else example.drive(servers, bug, cover="pairs")
-        failure = (pairs or default).failure
+        failure = (default if pairs is None else pairs).failure
         random = example.drive(servers, bug, cover="random", steps=random_steps)
         print_row(
             bug,
             steps_to_find(default),
-            steps_to_find(pairs) if pairs else "",
+            "" if pairs is None else steps_to_find(pairs),
             str(len(failure.inputs)) if failure else "",
             steps_to_find(random),
             *(log_verdicts(example, servers, bug) if logs else []),
@@ -138,7 +139,7 @@ def main() -> int:
                 print_table(
                     example, servers, bugs, options, random_steps=budget, logs=arguments.logs
                 )
-    passed = sum(result.status == "pass" for result in results)
+    passed = sum(result.status is Status.PASS for result in results)
     print(f"the correct implementations passed {passed} of {len(results)} times")
     return 0 if results and passed == len(results) else 1
 

@@ -15,7 +15,7 @@ from collections.abc import Container, Iterator, Sequence
 from pathlib import Path
 
 from modelcheck import api
-from modelcheck.results.proof import ProofResult, ProofStatus
+from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 
 PROTOCOLS = Path(__file__).resolve().parents[1] / "protocols"
@@ -62,10 +62,12 @@ def suggestions(text: str, settings: ProofOptions) -> int | None:
     """How many must be accepted for the proof to go through; None if the first few do not do."""
     for accepted in range(MOST_SUGGESTIONS + 1):
         result = proved(text, settings)
-        if result.status is ProofStatus.PROVED:
+        if result.verdict is ProofVerdict.PROVED:
             return accepted
         number, line = next(
-            (n, e) for n, e in enumerate(result.goal_results) if e.status is not ProofStatus.PROVED
+            (n, e)
+            for n, e in enumerate(result.goal_results)
+            if e.verdict is not ProofVerdict.PROVED
         )
         suggestion = line.counterexample and line.counterexample.suggestion
         if not suggestion:
@@ -95,8 +97,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
             for gone in [names] if options.what == "found" else [[each] for each in names]:
                 began, settings = time.monotonic(), ProofOptions().within(options.limit)
                 if options.what == "found":
-                    standing = proved(without(text, gone, "pdr"), settings).status
-                    result, mended = standing.value, standing is ProofStatus.PROVED
+                    standing = proved(without(text, gone, "pdr"), settings).verdict
+                    result, mended = standing.value, standing is ProofVerdict.PROVED
                 else:
                     count = suggestions(without(text, gone), settings)
                     result, mended = f"{count} suggested" if count else "no proof", bool(count)

@@ -51,7 +51,7 @@ if TYPE_CHECKING:
     from modelcheck.results.advice import Advice
     from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
     from modelcheck.results.progress import Snapshot
-    from modelcheck.results.proof import ProofResult, ProofStatus
+    from modelcheck.results.proof import ProofResult, ProofVerdict
     from modelcheck.results.trace import Step, Trace
 
     __version__: str
@@ -76,7 +76,7 @@ __all__ = [
     "Plain",
     "Position",
     "ProofResult",
-    "ProofStatus",
+    "ProofVerdict",
     "PropertyResult",
     "Record",
     "Settings",
@@ -130,7 +130,7 @@ _HOME = {
     "reason_text": "modelcheck.report.reasons",
     "Snapshot": "modelcheck.results.progress",
     "ProofResult": "modelcheck.results.proof",
-    "ProofStatus": "modelcheck.results.proof",
+    "ProofVerdict": "modelcheck.results.proof",
     "Step": "modelcheck.results.trace",
     "Trace": "modelcheck.results.trace",
     "Diagnostic": "modelcheck.diagnostics",

@@ -297,12 +297,12 @@ class ProofItem(_Item):
         """Run the proof, and raise NotProved unless everything is proved."""
         from modelcheck import api
         from modelcheck.api.readable import describe
-        from modelcheck.results.proof import ProofStatus
+        from modelcheck.results.proof import ProofVerdict
 
         with _interrupted_here():
             (proof_result,) = api.prove(self.file, self.name)
-        self.user_properties.append(("verdict", proof_result.status.value))
-        if proof_result.status is not ProofStatus.PROVED:
+        self.user_properties.append(("verdict", proof_result.verdict.value))
+        if proof_result.verdict is not ProofVerdict.PROVED:
             raise NotProved(proof_result)
         self.add_report_section(
             "call", "modelcheck", describe(proof_result, width=_width(self.config))
@@ -380,7 +380,7 @@ def _failure(
         case NotProved(proof_result=proof_result):
             assert isinstance(node, ProofItem)
             text = describe(proof_result, command=node.command, width=width)
-            message = f"{proof_result.status.value}: {title(proof_result.proof)}"
+            message = f"{proof_result.verdict.value}: {title(proof_result.proof)}"
         case SpecError() as error:
             text = describe(error, width=width)
             first, *others = error.diagnostics

@@ -46,7 +46,7 @@ if TYPE_CHECKING:
     from modelcheck.results.agreement import Agreement, Disagreement
     from modelcheck.results.matrix import Axis, Cell
     from modelcheck.results.progress import Progress
-    from modelcheck.results.proof import ProofResult
+    from modelcheck.results.proof import ProofResult, ProofResults
     from modelcheck.results.sample import SimulationResult
     from modelcheck.solver.queries import ProofOptions
 
@@ -333,13 +333,13 @@ class File:
         name: str | None = None,
         settings: ProofOptions | None = None,
         replaced: SettingsLike = None,
-    ) -> tuple[ProofResult, ...]:
+    ) -> ProofResults:
         """Run the proof `name`, or all proofs, and return their results. Raises SpecError.
 
         replaced  settings as for `instance`; fault budgets raise ValueError
 
         >>> (result,) = load("tests/unit/solver/models/lock_server.model").prove()
-        >>> result.status.value, result.proof.general
+        >>> result.verdict.value, result.proof.general
         ('proved', ('Client',))
         """
         return prove(self, name, settings, replaced=replaced)
@@ -579,7 +579,11 @@ def simulate(
     settings: SimulationOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> SimulationResult:
-    """Simulate random runs of a check, which can find violations only. Raises SpecError.
+    """Simulate random runs of a check, which can find violations only.
+
+    The result is true only if the runs find everything that the check expects, so a check that
+    expects `holds` is at best undecided. Raises SpecError for an invalid model or an unknown action
+    in the weights. By default it makes 10,000 runs of at most 1,000 steps.
 
     progress  called now and then with the runs and steps so far
 
@@ -614,8 +618,12 @@ def prove(
     progress: Callable[[str], None] | None = None,
     replaced: SettingsLike = None,
     early: Callable[[ProofResult], None] | None = None,
-) -> tuple[ProofResult, ...]:
-    """Run a file's proof `name`, or all its proofs, and return the results. Raises SpecError.
+) -> ProofResults:
+    """Run a file's proof `name`, or all its proofs, and return the results.
+
+    The results are a sequence with one item for each proof. It is true only if all are proved.
+    Raises SpecError if the file has no proof, none of that name, or an invalid one. Each solver
+    query may take 20 seconds unless the options set other limits.
 
     replaced  settings as for `File.instance`; a name in the proof's `for any` line is then fixed.
               Fault budgets raise ValueError, because a proof uses those of the file
@@ -626,6 +634,7 @@ def prove(
     from modelcheck.proving.prove import prove
     from modelcheck.report.usage_errors import no_proofs
     from modelcheck.resolve.proof import check_scopes, instances, open_proof
+    from modelcheck.results.proof import ProofResults
     from modelcheck.solver.queries import ProofOptions
 
     overrides = as_overrides(Settings.of(replaced))
@@ -641,7 +650,7 @@ def prove(
         raise SpecError([no_proofs(file.path)])
     chosen = names if name is None else [name]
     proofs = (open_proof(file.resolved, each, others) for each in chosen)
-    return tuple(
+    results = (
         prove(
             proof,
             instances(file.resolved, proof.name, others),
@@ -652,6 +661,7 @@ def prove(
         )
         for proof in proofs
     )
+    return ProofResults(tuple(results))
 
 
 @_rejecting_long_chains()

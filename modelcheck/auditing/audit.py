@@ -238,7 +238,7 @@ class _Stages:
             suggest=False, deadline=self.monitor.deadline, threads=self.settings.processes
         )
         try:
-            return api.prove(self.file, None, settings)
+            return tuple(api.prove(self.file, None, settings))
         except SpecError:  # the page then says that it has no result for the proofs
             return ()
         finally:

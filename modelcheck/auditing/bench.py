@@ -374,5 +374,7 @@ def _concluded(results: Sequence[PropertyResult], target: Target, outcome: Outco
         tuple(violations),
         tuple(dict.fromkeys(errors)),
         (required - holding - {each.name for each in violations}) | unsearched,
-        (outcome.stats.distinct, outcome.stats.generated) if outcome and outcome.complete else None,
+        (outcome.stats.distinct, outcome.stats.generated)
+        if outcome is not None and outcome.complete
+        else None,
     )

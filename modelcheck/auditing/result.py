@@ -14,6 +14,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome, PropertyKind, PropertyResult, Verdict
 from modelcheck.results.proof import ProofResult
+from modelcheck.results.result import Result, Status
 
 
 @frozen(kw_only=True)
@@ -215,8 +216,8 @@ class RuleEffect:
 
 
 @frozen
-class Audit:
-    """The result of `modelcheck.audit`.
+class Audit(Result):
+    """The result of `modelcheck.audit`. It passes, and is true, only if it is `clean`.
 
     outcomes    the results of the selected checks as they are written. If one is not as expected,
                 nothing else was done. The checks of `tolerances` have `fairness_needed`
@@ -270,14 +271,19 @@ class Audit:
         Unfinished larger instances make it `undecided` only if the audit is thorough.
         Fault budgets that exceed the state limit do not affect it: they cannot lead to a finding.
         """
-        if any(each.as_expected is False for each in self.outcomes):
+        if any(outcome.status is Status.FAIL for outcome in self.outcomes):
             return "check failed"
         if self.open_findings:
             return "findings"
-        unfinished = any(each.as_expected is None for each in self.outcomes)
+        unfinished = any(outcome.status is Status.UNDECIDED for outcome in self.outcomes)
         if self.settings.thorough and self.unfinished_larger:
             return "undecided"
         return "undecided" if unfinished or self.stopped or self.undecided else "clean"
+
+    def _status_of_verdict(self) -> Status:
+        if self.verdict == "undecided":
+            return Status.UNDECIDED
+        return Status.PASS if self.verdict == "clean" else Status.FAIL
 
     def broken_by(self, name: str) -> tuple[MutantResult, ...]:
         """Return the mutants that were seen to violate the property `name` in an audited check."""

@@ -41,7 +41,7 @@ from modelcheck.results.outcome import (
     PropertyResult,
     Verdict,
 )
-from modelcheck.results.proof import ProofResult, ProofStatus
+from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.text import plural, prose
 
 _KINDS = {
@@ -138,7 +138,7 @@ def _summary(audit: Audit) -> Iterator[Text]:
         )
     proved = defaultdict[str, list[str]](list)
     for name in audit.properties:
-        if proof := _proof_of(audit, name):
+        if (proof := _proof_of(audit, name)) is not None:
             proved[_scope(proof)].append(name)
     yield from (Text(f"Proved{scope}: {_codes(names)}.") for scope, names in proved.items())
     if not proved:
@@ -195,7 +195,7 @@ def _promises(audit: Audit) -> Iterator[Block]:
         failing = [e.check.name for e in _audited(audit) if _has(e, name, VIOLATED)]
         verb = "reached" if isinstance(prop, Reachable) else "holds"
         evidence = [Text(f"{verb} in {_codes(holding)}")]
-        if proof := _proof_of(audit, name):
+        if (proof := _proof_of(audit, name)) is not None:
             evidence.insert(0, Text(f"proved{_scope(proof)}", "good"))
         if failing:
             evidence.append(Text(f"violated in the broken variants {_codes(failing)}", "soft"))
@@ -341,7 +341,7 @@ def _proof_of(audit: Audit, name: str) -> ProofResult | None:
     proved = (
         e
         for e in audit.proofs
-        if e.status is ProofStatus.PROVED and not e.proof.settings.removed_rules
+        if e.verdict is ProofVerdict.PROVED and not e.proof.settings.removed_rules
     )
     return next(
         (e for e in proved if any(name in line.argument.names for line in e.goal_results)), None
@@ -367,11 +367,11 @@ def _proofs(audit: Audit) -> Iterator[Block]:
     items = []
     for each in audit.proofs:
         goals = _codes([name for line in each.goal_results for name in line.argument.names])
-        if each.status is ProofStatus.PROVED:
+        if each.verdict is ProofVerdict.PROVED:
             items.append(Text(f"`{each.proof.name}` proves {goals}{_scope(each)}."))
         else:
             items.append(
-                Text(f"`{each.proof.name}` does not prove {goals}: {each.status.value}.", "bad")
+                Text(f"`{each.proof.name}` does not prove {goals}: {each.verdict.value}.", "bad")
             )
     yield Items(items)
 

@@ -101,7 +101,7 @@ def promise(name: str) -> str:
 
 def breach_result(breach: Breach, name: str) -> PropertyResult | None:
     """Return the violation of a breach with its trace; None if no time was left to build it."""
-    result = breach.outcome and breach.outcome[name]
+    result = None if breach.outcome is None else breach.outcome[name]
     return result if result and result.verdict in VIOLATED else None
 
 

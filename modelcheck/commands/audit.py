@@ -18,10 +18,8 @@ from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import NOT_AS_EXPECTED, counting_items, line_width, terminal_width
 from modelcheck.report import summary
 from modelcheck.report.json_output import check as check_as_json
-from modelcheck.report.status import Status, result_line
+from modelcheck.report.status import result_line
 from modelcheck.report.words import unexpected_violations
-
-_STATUS = {"clean": Status.PASS, "undecided": Status.UNDECIDED}
 
 
 def audit_file(
@@ -62,7 +60,7 @@ def audit_file(
 
 def _show(options: Options, out: Console, result: Audit) -> None:
     path, called = result.file.path, shipped.called(result.file.path)
-    status = _STATUS.get(result.verdict, Status.FAIL)
+    status = result.status
     out.tally(status, selected=False)
     if out.as_json:
         checks = list(map(check_as_json, result.outcomes))

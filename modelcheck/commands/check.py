@@ -44,13 +44,14 @@ from modelcheck.model.settings import Settings
 from modelcheck.report import cross_check, simulation, summary
 from modelcheck.report.advice import advice_lines, has_findings
 from modelcheck.report.larger_instances import larger_instances_lines
-from modelcheck.report.status import INDENT, Columns, Status, result_line
+from modelcheck.report.status import INDENT, Columns, result_line
 from modelcheck.report.unfinished import estimate_lines, smaller_instances_lines
 from modelcheck.report.words import unexpected_violations
 from modelcheck.results import expectations
 from modelcheck.results.agreement import Agreement
 from modelcheck.results.outcome import Outcome, Proposal
 from modelcheck.results.progress import ANY_VIOLATION
+from modelcheck.results.result import Status
 from modelcheck.text import command_line, plural, visible
 
 if TYPE_CHECKING:
@@ -72,7 +73,7 @@ class Checking:
 
     options: Options
     out: Console
-    _carried_out: dict[str, tuple[ProofResult, ...]] = Factory(dict)
+    _carried_out: dict[str, Sequence[ProofResult]] = Factory(dict)
 
     def check_file(self, file: api.File, names: Sequence[str] = ()) -> None:
         """Run the file's checks, or those of the given names, and show a line for each."""
@@ -182,7 +183,7 @@ class Checking:
         self.out.say("\n".join(larger_instances_lines(grown)))
         if grown.failed is not None:
             outcome = grown.failed[1]
-            self.out.tally(Status.of(outcome.as_expected), selected=False)
+            self.out.tally(outcome.status, selected=False)
             self.out.say(summary.line(outcome, width=line_width()))
             command = partial(options.command, shipped.called(file.path), name)
             self.out.show_findings(outcome, unexpected_violations(outcome), command)
@@ -249,7 +250,7 @@ class Checking:
         return None
 
     def _show_line(self, file: api.File, outcome: Outcome, columns: Columns) -> None:
-        self.out.tally(Status.of(outcome.as_expected), cached=outcome.stats.cached)
+        self.out.tally(outcome.status, cached=outcome.stats.cached)
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
             line = summary.line(outcome, columns, line_width())
             self.out.say("\n".join([line, *remarks(outcome), *estimate_lines(outcome)]))
@@ -281,7 +282,7 @@ class Checking:
             complain(f"  saved in {directory.name}")
         return outcome
 
-    def _proofs(self, file: api.File) -> tuple[ProofResult, ...]:
+    def _proofs(self, file: api.File) -> Sequence[ProofResult]:
         """Return the results of the file's proofs, which are run only once."""
         if file.path not in self._carried_out:
             from modelcheck.solver.queries import ProofOptions

@@ -53,7 +53,7 @@ def check_logs(
                 progress=advance,
             )
         out.start_item()  # the report gets its own time, even if the search has used up its own
-        out.tally(report.STATUS[result.verdict])
+        out.tally(result.status)
         out.files[file.path] = {"logs": json_output.record(result)}
         if out.wants_cases:
             out.record(_case(file, result))

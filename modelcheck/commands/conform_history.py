@@ -62,7 +62,7 @@ def check_histories(
 
 
 def _show(out: Console, result: HistoryResult) -> None:
-    out.tally(report.STATUS[result.verdict])
+    out.tally(result.status)
     if out.wants_cases:
         status = _CASE_STATUS[result.verdict]
         summary = report.verdict_text(result)

@@ -35,8 +35,9 @@ from modelcheck.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.report import snippet
-from modelcheck.report.status import Status, summary_line
+from modelcheck.report.status import summary_line
 from modelcheck.results.outcome import Outcome, PropertyResult
+from modelcheck.results.result import Status
 from modelcheck.text import visible
 
 if TYPE_CHECKING:
@@ -101,7 +102,7 @@ class Console:
 
     def count(self, outcome: Outcome) -> None:
         """Record the exit code of an outcome: as expected, not as expected, or undecided."""
-        self.codes.append(EXIT_CODES[Status.of(outcome.as_expected)])
+        self.codes.append(EXIT_CODES[outcome.status])
 
     def heading(self, name: str) -> None:
         """Begin the results of a file. Its name is printed if the command has several files."""

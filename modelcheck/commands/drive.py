@@ -20,7 +20,6 @@ from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.drive.settings import Settings
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.report.ci import cases
-from modelcheck.report.status import Status
 from modelcheck.text import visible
 
 _CASE_STATUS: dict[str, cases.Status] = {
@@ -57,7 +56,7 @@ def drive_command(
             )
             if result.failure is None:
                 adapter.finish()
-        out.tally(Status(result.status))
+        out.tally(result.status)
         out.files[file.path] = {"drive": report.record(result)}
         if out.wants_cases:
             out.record(_case(file, result))
@@ -70,5 +69,7 @@ def drive_command(
 def _case(file: api.File, result: DriveResult) -> cases.Case:
     check = result.check
     description = "; ".join([report.verdict(result), *result.warnings])
-    case = cases.plain(file.path, check.name, check.span, _CASE_STATUS[result.status], description)
+    case = cases.plain(
+        file.path, check.name, check.span, _CASE_STATUS[result.status.value], description
+    )
     return evolve(case, text=result.text, seconds=result.seconds)

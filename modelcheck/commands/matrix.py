@@ -19,7 +19,7 @@ from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.lazy_attrs import define
 from modelcheck.report import markup, violation
 from modelcheck.report import matrix as tables
-from modelcheck.report.status import Columns, Status
+from modelcheck.report.status import Columns
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
@@ -114,7 +114,7 @@ class MatrixSearch:
             return
         columns = Columns(max(len(each.check.name) for each in outcomes))
         for each in outcomes:
-            self.out.tally(Status.of(each.as_expected))
+            self.out.tally(each.status)
         text = "\n".join(tables.check_line(each, columns, line_width()) for each in outcomes)
         self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
 

@@ -28,11 +28,10 @@ from modelcheck.model.model import Check
 from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.report import bounded, proof, proof_json
 from modelcheck.report.ci import cases
-from modelcheck.report.status import Status
 from modelcheck.report.usage_errors import no_checks, no_proofs
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
-from modelcheck.results.proof import Interrupted, ProofResult, ProofStatus
+from modelcheck.results.proof import Interrupted, ProofResult, ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.text import command_line
 
@@ -113,7 +112,7 @@ class Proving:
 
     def _show(self, file: api.File, proof_result: ProofResult, early: ProofResult | None) -> None:
         """Report a proof, of which an early result may have been shown."""
-        name, status = proof_result.proof.name, proof.status_of(proof_result)
+        name, status = proof_result.proof.name, proof_result.status
         command, width = self._command(file, name), terminal_width()
         with interruption.held(), self.out.guarded(f"report of {name} of {file.path}"):
             self.out.tally(status)
@@ -121,7 +120,7 @@ class Proving:
             if early is None:
                 say = (
                     self.out.say
-                    if proof_result.status is ProofStatus.PROVED
+                    if proof_result.verdict is ProofVerdict.PROVED
                     else self.out.say_apart
                 )
                 say(proof.report(proof_result, command, width))
@@ -150,7 +149,7 @@ class Proving:
             outcome = api.bounded(
                 check, bound, self._settings(), lambda done, _: advance(f"{done} of {bound} steps")
             )
-        self.out.tally(Status.of(outcome.as_expected))
+        self.out.tally(outcome.status)
         self.out.files[file.path]["checks"].append(bounded.record(outcome, bound))
         with self.out.guarded(f"report of {check.name} of {file.path}"):
             self.out.say(bounded.line(outcome, bound, line_width()))

@@ -16,7 +16,6 @@ from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import ExpectHolds
 from modelcheck.report import markdown, recorded, summary
-from modelcheck.report.status import Status
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.recorded import Recorded
@@ -70,7 +69,7 @@ class Recording:
             outcome = Checking(self.options, self.out).run(file, name)
             if outcome is None:
                 continue
-            self.out.tally(Status.of(outcome.as_expected))
+            self.out.tally(outcome.status)
             self.out.say(summary.line(outcome, columns, line_width()))
             if not outcome.as_expected or outcome.limits:  # a limit may have cost it a trace
                 others.append(name)

@@ -25,10 +25,11 @@ from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.report.recorded import Unreadable, read
-from modelcheck.report.status import Status, result_line
+from modelcheck.report.status import result_line
 from modelcheck.report.why_not import reasons
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.recorded import Recorded
+from modelcheck.results.result import Status
 
 
 @define

@@ -19,7 +19,6 @@ from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report import simulation
-from modelcheck.report.status import Status
 from modelcheck.report.words import relevant_results
 from modelcheck.results.outcome import VIOLATED
 from modelcheck.results.sample import SimulationResult
@@ -40,7 +39,7 @@ def simulate(options: Options, out: Console, file: api.File, name: str, **given:
         outcome, path = result.outcome, shipped.called(file.path)
         if result.empty and (nothing := no_initial_state(evolve(outcome, complete=True))):
             raise SpecError([nothing])
-        out.tally(Status.of(outcome.as_expected))
+        out.tally(outcome.status)
         out.files[file.path] = {"checks": [simulation.record(result)]}
         with out.guarded(f"report of {name} of {file.path}"):
             out.say(simulation.line(result, line_width()))

@@ -32,8 +32,8 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import StopReason
 from modelcheck.native.memory import available_memory
 from modelcheck.report import json_output
-from modelcheck.report.status import Status
 from modelcheck.results.outcome import Outcome
+from modelcheck.results.result import Status
 
 if TYPE_CHECKING:
     from modelcheck.report.ci.cases import Case

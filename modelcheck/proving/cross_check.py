@@ -14,7 +14,7 @@ from modelcheck.model.proof import Proof
 from modelcheck.proving import bounded as bounding
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.proof import ProofResult, ProofStatus
+from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.results.reasons import Evaluated, NoFormula, Stopped, Where
 from modelcheck.solver import bounded
 from modelcheck.solver.bounded import Bounded
@@ -76,7 +76,7 @@ def _proved(proof_result: ProofResult) -> Iterator[str]:
     if proof_result.alive is None:
         return
     for each in proof_result.goal_results:
-        if each.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
+        if each.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL):
             yield from (*each.argument.names, *(lemma.name for lemma in each.argument.lemmas))
 
 

@@ -37,7 +37,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import Progress, Snapshot
-from modelcheck.results.proof import Counterexample, GoalResult, ProofStatus, Reach, Searched
+from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, Reach, Searched
 from modelcheck.results.trace import Trace
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
@@ -96,9 +96,9 @@ def with_searches(
             each = evolve(
                 each, searched=(*each.searched, Searched(shown, outcome.stats.distinct, complete))
             )
-        elif result is not None and (ends or each.status is not ProofStatus.VIOLATED):
+        elif result is not None and (ends or each.verdict is not ProofVerdict.VIOLATED):
             met = as_counterexample(shown, outcome.check.model, result)
-            each = evolve(each, status=ProofStatus.VIOLATED, counterexample=met, reason=None)
+            each = evolve(each, verdict=ProofVerdict.VIOLATED, counterexample=met, reason=None)
         yield each
         if ends:
             return

@@ -36,7 +36,7 @@ from modelcheck.results.proof import (
     GoalResult,
     Interrupted,
     ProofResult,
-    ProofStatus,
+    ProofVerdict,
     Reach,
 )
 from modelcheck.results.trace import Trace
@@ -136,15 +136,15 @@ class _Run:
 
     def __attrs_post_init__(self) -> None:
         arguments = (*self.proof.arguments, self.proof.runtime_errors)
-        self.lines = [GoalResult(each, ProofStatus.UNKNOWN, ()) for each in arguments]
+        self.lines = [GoalResult(each, ProofVerdict.UNKNOWN, ()) for each in arguments]
 
     def result(self, stopped: str | None = None) -> ProofResult:
         """Return the result so far. `stopped` is the reason if the proof ended early."""
         *written, errors = self.lines
-        if errors.status is not ProofStatus.PROVED:
+        if errors.verdict is not ProofVerdict.PROVED:
             written = [
-                evolve(each, status=ProofStatus.CONDITIONAL)
-                if each.status is ProofStatus.PROVED
+                evolve(each, verdict=ProofVerdict.CONDITIONAL)
+                if each.verdict is ProofVerdict.PROVED
                 else each
                 for each in written
             ]
@@ -162,13 +162,13 @@ class _Run:
         for number, argument in enumerate(proof.arguments):
             if not settings.deadline.has_expired:
                 self._prove_line(number, argument)
-                if self.lines[number].status is not ProofStatus.PROVED:
+                if self.lines[number].verdict is not ProofVerdict.PROVED:
                     self._search_after_failure()
         if not settings.deadline.has_expired:
             self._prove_no_runtime_errors()
         if settings.deadline.has_expired:
             return
-        if self.result().status is ProofStatus.PROVED and settings.self_check:
+        if self.result().verdict is ProofVerdict.PROVED and settings.self_check:
             assert self.alive is not None
             self_check(proof, self.alive, self.instances, settings, self.on_progress)
         if self.not_inductive and settings.suggest:
@@ -183,7 +183,7 @@ class _Run:
 
     def _violated(self) -> set[str]:
         """Return the names of the goals and lemmas that a run is known to violate."""
-        lines = (each for each in self.lines[:-1] if each.status is ProofStatus.VIOLATED)
+        lines = (each for each in self.lines[:-1] if each.verdict is ProofVerdict.VIOLATED)
         return {each.counterexample.name for each in lines if each.counterexample is not None}
 
     def _has_false_goal(self) -> bool:
@@ -215,9 +215,9 @@ class _Run:
         """Record violations of goals by the position of their line, and end the proof if any."""
         for number, met in violations.items():
             line = self.lines[number]
-            if line.status is ProofStatus.PROVED:
+            if line.verdict is ProofVerdict.PROVED:
                 raise Disagreement(f"the solver proves `{met.name}`, but a search violates it")
-            self.lines[number] = GoalResult(line.argument, ProofStatus.VIOLATED, line.queries, met)
+            self.lines[number] = GoalResult(line.argument, ProofVerdict.VIOLATED, line.queries, met)
         if violations:
             raise _FalseGoal
 
@@ -226,11 +226,11 @@ class _Run:
     def _prove_line(self, number: int, argument: Argument) -> None:
         induction = self._prove_argument(argument, self.known, self.instances)
         for each in self._conclusions(induction):
-            if argument.rankings and each.status is ProofStatus.PROVED:  # only the lemmas so far
+            if argument.rankings and each.verdict is ProofVerdict.PROVED:  # only the lemmas so far
                 how = self.instances, self.settings, self.certificate, self.on_progress
                 each = by_rank(self.proof, each, self.known, *how)
             self.lines[number] = each
-        if self.lines[number].status is ProofStatus.NOT_INDUCTIVE and induction.example:
+        if self.lines[number].verdict is ProofVerdict.NOT_INDUCTIVE and induction.example:
             self.not_inductive.append(_NotInductive(number, induction.example, self.known))
         if induction.proved:
             self.known = _with(self.known, (*argument.goals, *argument.lemmas))
@@ -250,13 +250,13 @@ class _Run:
         initial = engine.prove_initial_values(self.proof, *how)
         induction = self._prove_steps() if initial.proved else evolve(initial, queries=())
         induction = evolve(induction, queries=(*initial.queries, *induction.queries))
-        lacks_a_line = any(each.status is not ProofStatus.PROVED for each in written)
+        lacks_a_line = any(each.verdict is not ProofVerdict.PROVED for each in written)
         for each in self._conclusions(induction, search_larger=not lacks_a_line):
-            if lacks_a_line and each.status in (ProofStatus.NOT_INDUCTIVE, ProofStatus.UNKNOWN):
+            if lacks_a_line and each.verdict in (ProofVerdict.NOT_INDUCTIVE, ProofVerdict.UNKNOWN):
                 # The line that failed may be just what is missing here. Only a real run is news.
-                each = GoalResult(each.argument, ProofStatus.UNKNOWN, ())
+                each = GoalResult(each.argument, ProofVerdict.UNKNOWN, ())
             self.lines[-1] = each
-        if self.lines[-1].status is not ProofStatus.NOT_INDUCTIVE or induction.example is None:
+        if self.lines[-1].verdict is not ProofVerdict.NOT_INDUCTIVE or induction.example is None:
             return
         if any(each.method == "pdr" for each in self.proof.arguments):
             by_pdr = evolve(self.proof.runtime_errors, method="pdr", k=1)
@@ -264,7 +264,7 @@ class _Run:
             if again.proved:
                 queries = (*initial.queries, *again.queries)
                 self.lines[-1] = GoalResult(
-                    by_pdr, ProofStatus.PROVED, queries, None, again.lemma_text
+                    by_pdr, ProofVerdict.PROVED, queries, None, again.lemma_text
                 )
                 return
         self.not_inductive.append(_NotInductive(len(written), induction.example, self.known))
@@ -289,12 +289,12 @@ class _Run:
         """Yield successively more informative results for one line; each is valid by itself."""
         proof, example = self.proof, induction.example
         result = GoalResult(
-            induction.argument, ProofStatus.UNKNOWN, induction.queries, None, induction.lemma_text
+            induction.argument, ProofVerdict.UNKNOWN, induction.queries, None, induction.lemma_text
         )
         if induction.proved:
-            yield evolve(result, status=ProofStatus.PROVED)
+            yield evolve(result, verdict=ProofVerdict.PROVED)
         elif induction.rejected is not None:
-            yield evolve(result, status=ProofStatus.VIOLATED, rejected=induction.rejected)
+            yield evolve(result, verdict=ProofVerdict.VIOLATED, rejected=induction.rejected)
         elif example is None:
             result = evolve(result, reason=induction.unknown)
             yield result
@@ -310,7 +310,7 @@ class _Run:
             small = sorted([*small, own], key=lambda each: sum(each[0].values()))
             for result in with_searches(proof, result, small, self.settings, self.on_progress):  # noqa: B020
                 yield result
-            if result.status is ProofStatus.NOT_INDUCTIVE:
+            if result.verdict is ProofVerdict.NOT_INDUCTIVE:
                 yield _with_counterexample(result, _classified(met, example.proof, self.settings))
 
     def _in_larger(
@@ -330,7 +330,7 @@ class _Run:
         each = self.lines[line.number]
         for each in self._in_larger(each, scopes(proof, self.instances, also=[larger])):  # noqa: B020
             yield each
-        if each.status is ProofStatus.VIOLATED or settings.deadline.has_expired or not suggest:
+        if each.verdict is ProofVerdict.VIOLATED or settings.deadline.has_expired or not suggest:
             return
         met = each.counterexample
         assert met is not None
@@ -349,8 +349,8 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invaria
 
 
 def _with_counterexample(each: GoalResult, met: Counterexample) -> GoalResult:
-    status = ProofStatus.VIOLATED if met.reach is Reach.REACHABLE else ProofStatus.NOT_INDUCTIVE
-    return evolve(each, status=status, counterexample=met)
+    verdict = ProofVerdict.VIOLATED if met.reach is Reach.REACHABLE else ProofVerdict.NOT_INDUCTIVE
+    return evolve(each, verdict=verdict, counterexample=met)
 
 
 def _classified(met: Counterexample, instance: Proof, settings: ProofOptions) -> Counterexample:

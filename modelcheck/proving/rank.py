@@ -26,7 +26,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
-from modelcheck.results.proof import Counterexample, GoalResult, ProofStatus, Reach
+from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, Reach
 from modelcheck.results.trace import Step, Trace
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import scopes
@@ -70,7 +70,7 @@ def by_rank(
                 # The solver's counterexample may need an instance that is not among the small ones.
                 violated = _violated(proof, ranking, _instance_of(prover.example(failed)), settings)
             if violated is not None:
-                return evolve(each, status=ProofStatus.VIOLATED, counterexample=violated)
+                return evolve(each, verdict=ProofVerdict.VIOLATED, counterexample=violated)
             return _explained(each, prover, failed)
     return each
 
@@ -86,7 +86,7 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 
 def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> GoalResult:
     if isinstance(failed, str):
-        return evolve(each, status=ProofStatus.UNKNOWN, reason=failed)
+        return evolve(each, verdict=ProofVerdict.UNKNOWN, reason=failed)
     (posed, answer), example = prover.answers[failed], prover.example(failed)
     queried = evolve(
         each, queries=(*each.queries, query_result(posed, answer, refuted=bool(example)))
@@ -95,7 +95,7 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
         reason = f"the solver could not decide {posed.about}"
         if answer.status == "sat":
             reason = f"no finite instance confirms the solver's answer on {posed.about}"
-        return evolve(queried, status=ProofStatus.UNKNOWN, reason=reason)
+        return evolve(queried, verdict=ProofVerdict.UNKNOWN, reason=reason)
     breach, met = _confirmed(prover.proof, example, failed, prover.reliable, prover.settings)
     if failed == STUCK and breach.helpers:
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
@@ -103,7 +103,7 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
         why = prover.unreliable[fair]
         doubted = f"the proof cannot rely on `{fair}`: {why}"
         return _explained(each, prover, doubted if isinstance(why, str) else why)
-    return evolve(queried, status=ProofStatus.NOT_INDUCTIVE, counterexample=met)
+    return evolve(queried, verdict=ProofVerdict.NOT_INDUCTIVE, counterexample=met)
 
 
 def _confirmed(

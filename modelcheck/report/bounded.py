@@ -11,7 +11,7 @@ from typing import Any
 from modelcheck.report import json_output
 from modelcheck.report.reasons import reason_text, stopped_by
 from modelcheck.report.simulation import left_open, met
-from modelcheck.report.status import Status, result_line
+from modelcheck.report.status import result_line
 from modelcheck.report.summary import also, remarks
 from modelcheck.report.words import few, unmet
 from modelcheck.results.outcome import Outcome, Verdict
@@ -43,7 +43,7 @@ def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
 
     width  the column at which to wrap; None for no wrapping
     """
-    status, instance = Status.of(outcome.as_expected), str(outcome.check.model.settings)
+    status, instance = outcome.status, str(outcome.check.model.settings)
     verdict = result_text(outcome, bound)
     text = result_line(status, outcome.check.name, verdict, instance, width=width)
     return "\n".join([text, *remarks(outcome)])

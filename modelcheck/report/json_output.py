@@ -22,7 +22,6 @@ from modelcheck.report.advice import advice_as_json
 from modelcheck.report.cross_check import why_no_further
 from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.reasons import reason_text, stop_texts
-from modelcheck.report.status import Status
 from modelcheck.report.trace import timeline
 from modelcheck.report.trace.cells import member_name
 from modelcheck.report.unfinished import estimate_of
@@ -98,7 +97,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
     stats = outcome.stats
     return {
         "name": outcome.check.name,
-        "status": Status.of(outcome.as_expected).value,
+        "status": outcome.status.value,
         "verdict": outcome.verdict,
         "as_expected": outcome.as_expected,
         "summary": summary.result_text(outcome),

@@ -15,10 +15,11 @@ from typing import Any
 
 from modelcheck.model.settings import Settings
 from modelcheck.report import json_output, summary
-from modelcheck.report.status import Columns, Status, result_line
+from modelcheck.report.status import Columns, result_line
 from modelcheck.report.words import beside, relevant_results
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.results.result import Status
 from modelcheck.text import plural, visible, wrap_values
 
 _GAP = "  "

@@ -23,7 +23,7 @@ from modelcheck.model.values import State, show
 from modelcheck.model.visit import walk
 from modelcheck.report import rank
 from modelcheck.report.snippet import Mark, excerpt
-from modelcheck.report.status import INDENT, Status, result_line
+from modelcheck.report.status import INDENT, result_line
 from modelcheck.report.trace.cells import lanes, step_name
 from modelcheck.report.trace.table import table
 from modelcheck.report.violation import violation
@@ -32,7 +32,7 @@ from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
-    ProofStatus,
+    ProofVerdict,
     QueryResult,
     Reach,
     RejectedInstance,
@@ -42,12 +42,6 @@ from modelcheck.results.query_subject import BaseCase, BaseStep, RankCondition
 from modelcheck.results.trace import Trace
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
-_STATUS = {
-    ProofStatus.PROVED: Status.PASS,
-    ProofStatus.VIOLATED: Status.FAIL,
-    ProofStatus.NOT_INDUCTIVE: Status.FAIL,
-    ProofStatus.UNKNOWN: Status.UNDECIDED,
-}
 _MOST_OPEN = 6
 _NO_ERRORS = "the absence of runtime errors"
 _CONDITIONAL = "a `conditional` line is proved only if there are no runtime errors"
@@ -69,7 +63,9 @@ def sequel(
     early: ProofResult, proof_result: ProofResult, command: str = "", width: int = WIDTH
 ) -> str:
     """Format the rest of a proof's report, after the `findings` of an early result were printed."""
-    if any(a.status is not b.status for a, b in zip(early.lines, proof_result.lines, strict=True)):
+    if any(
+        a.verdict is not b.verdict for a, b in zip(early.lines, proof_result.lines, strict=True)
+    ):
         intro = "a larger instance has a real violation, so no lemma can fix the proof:"
         return f"{intro}\n\n{report(proof_result, command, width)}"
     stopped = [] if proof_result.stopped is None else [f"not finished: {proof_result.stopped}"]
@@ -81,7 +77,7 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
     parts = [summary(proof_result, width)]
     known: list[str] = []
     for each in proof_result.lines:
-        if each.lemma_text is not None and each.status is ProofStatus.PROVED:
+        if each.lemma_text is not None and each.verdict is ProofVerdict.PROVED:
             goals = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
             intro = f"lemmas that were found and proved for {goals}:"
             parts.append("\n".join([*wrap(intro, width), "", *_indented(each.lemma_text)]))
@@ -89,9 +85,9 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
             parts.append(counterexample(each, each.counterexample, command, width, known))
         if each.rejected is not None:
             parts.append(rejected(each.rejected, command, width))
-        if each.status is ProofStatus.UNKNOWN and (each.reason or each.queries):
+        if each.verdict is ProofVerdict.UNKNOWN and (each.reason or each.queries):
             parts.append(unknown(each, command, width, proof_result.stopped))
-        if each.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
+        if each.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL):
             known += [name for name in _invariants(each.argument) if name not in known]
     if proof_result.goals_searched:
         goals = listing(proof_result.proof.goal_names, "or")
@@ -100,14 +96,9 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
     return "\n\n".join(parts)
 
 
-def status_of(proof_result: ProofResult) -> Status:
-    """Return a proof's status. Only a complete, unconditional proof passes."""
-    return _STATUS[proof_result.status]
-
-
 def verdict(proof_result: ProofResult) -> str:
     """Return a proof's verdict as text: `proved`, `violated`, `not inductive` or `unknown`."""
-    return proof_result.status.value
+    return proof_result.verdict.value
 
 
 # --- the lines of a proof ------------------------------------------------------------
@@ -118,23 +109,23 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     proof = proof_result.proof
     text = verdict(proof_result)
     if scope := claim(proof.general, proof.settings):
-        text += f" {scope}" if proof_result.status is ProofStatus.PROVED else f"; claimed {scope}"
+        text += f" {scope}" if proof_result.verdict is ProofVerdict.PROVED else f"; claimed {scope}"
     text += f"  ({proof_result.seconds:.1f} s)"
-    lines = [result_line(status_of(proof_result), proof.name, text, width=width)]
-    ended_early = proof_result.status is ProofStatus.VIOLATED and proof_result.stopped is not None
+    lines = [result_line(proof_result.status, proof.name, text, width=width)]
+    ended_early = proof_result.verdict is ProofVerdict.VIOLATED and proof_result.stopped is not None
     for each in proof_result.lines:
-        skipped = ended_early and each.status is ProofStatus.UNKNOWN and not each.queries
+        skipped = ended_early and each.verdict is ProofVerdict.UNKNOWN and not each.queries
         outcome = "skipped" if skipped else _came(each)
         lines += _hanging(f"{argument(each.argument)}: {outcome}", width)
-        if each.reason is not None and each.status is not ProofStatus.UNKNOWN:
+        if each.reason is not None and each.verdict is not ProofVerdict.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
-    if proof_result.status is ProofStatus.PROVED and (assumed := assumptions(proof_result.proof)):
+    if proof_result.verdict is ProofVerdict.PROVED and (assumed := assumptions(proof_result.proof)):
         lines += _hanging(f"assuming {'; '.join(assumed)}", width)
-    if any(each.status is ProofStatus.CONDITIONAL for each in proof_result.lines):
+    if any(each.verdict is ProofVerdict.CONDITIONAL for each in proof_result.lines):
         lines += _hanging(f"note: {_CONDITIONAL}", width)
     if proof_result.stopped is not None:
         lines += _hanging(f"note: not finished: {proof_result.stopped}", width)
-    elif proof_result.alive is None and proof_result.status is ProofStatus.UNKNOWN:
+    elif proof_result.alive is None and proof_result.verdict is ProofVerdict.UNKNOWN:
         lines += _hanging(f"note: {_NOT_ALIVE}", width)
     return "\n".join(lines)
 
@@ -189,7 +180,7 @@ def is_about_errors(of: Argument) -> bool:
 
 def _came(of: GoalResult) -> str:
     queries = f"{len(of.queries):,} {'query' if len(of.queries) == 1 else 'queries'}"
-    return f"{of.status.value}, {queries}"
+    return f"{of.verdict.value}, {queries}"
 
 
 # --- counterexamples -----------------------------------------------------------------
@@ -320,7 +311,7 @@ def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
     """Yield advice on each counterexample to induction: searched instances, a lemma or a hint."""
     for each in proof_result.lines:
         met = each.counterexample
-        if met is None or each.status is not ProofStatus.NOT_INDUCTIVE:
+        if met is None or each.verdict is not ProofVerdict.NOT_INDUCTIVE:
             continue
         if each.searched:
             if each.searched_larger:

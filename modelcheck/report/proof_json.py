@@ -10,7 +10,7 @@ from modelcheck.model.model import Invariant, Liveness, StepProperty
 from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
-from modelcheck.report.proof import assumptions, run_of, status_of, verdict
+from modelcheck.report.proof import assumptions, run_of, verdict
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
@@ -28,7 +28,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
     proof = proof_result.proof
     return {
         "name": proof.name,
-        "status": status_of(proof_result).value,
+        "status": proof_result.status.value,
         "verdict": verdict(proof_result),
         "for_any": list(proof.general),
         "settings": proof.settings.written(),
@@ -50,7 +50,7 @@ def _goal_result(of: GoalResult) -> dict[str, Any]:
         "lemmas": [lemma.name for lemma in of.argument.lemmas],
         "method": of.argument.method,
         "k": of.argument.k,
-        "verdict": of.status.value,
+        "verdict": of.verdict.value,
         "reason": of.reason,
         "found": of.lemma_text,
         "queries": [_query(each) for each in of.queries],

@@ -19,7 +19,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.report import json_output
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.status import INDENT, Status, result_line
+from modelcheck.report.status import INDENT, result_line
 from modelcheck.report.summary import also, remarks
 from modelcheck.report.words import (
     beside,
@@ -45,7 +45,7 @@ def line(sampled: SimulationResult, width: int | None = None) -> str:
     width  the column at which to wrap; None for no wrapping
     """
     outcome = sampled.outcome
-    status, instance = Status.of(outcome.as_expected), str(outcome.check.model.settings)
+    status, instance = outcome.status, str(outcome.check.model.settings)
     text = result_line(status, outcome.check.name, result_text(sampled), instance, width=width)
     return "\n".join([text, *action_lines(sampled), *remarks(outcome)])
 

@@ -13,9 +13,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from enum import Enum
 
 from modelcheck.lazy_attrs import frozen
+from modelcheck.results.result import Status
 from modelcheck.text import plural, visible, wrap, wrap_values
 
 INDENT = " " * len("PASS  ")
@@ -23,19 +23,6 @@ INDENT = " " * len("PASS  ")
 
 _NARROWEST_TEXT = 44
 """Continuation lines are aligned with the verdict only if that leaves them so many columns."""
-
-
-class Status(Enum):
-    """The status of a check, proof or replay: exit code 0, 1 or 3. The value is used in JSON."""
-
-    PASS = "pass"
-    FAIL = "fail"
-    UNDECIDED = "undecided"
-
-    @classmethod
-    def of(cls, as_expected: bool | None) -> Status:
-        """Return the status for a value of `Outcome.as_expected`."""
-        return {True: cls.PASS, False: cls.FAIL, None: cls.UNDECIDED}[as_expected]
 
 
 @frozen

@@ -20,10 +20,11 @@ from modelcheck.model.model import (
     has_only_scenarios,
 )
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.status import INDENT, UNALIGNED, Columns, Status, result_line
+from modelcheck.report.status import INDENT, UNALIGNED, Columns, result_line
 from modelcheck.report.words import beside, few, finding, relevant_results, unmet
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
+from modelcheck.results.result import Status
 from modelcheck.text import plural, visible
 
 _WIDEST_VERDICT = 100
@@ -87,7 +88,7 @@ def line(outcome: Outcome, columns: Columns = UNALIGNED, width: int | None = Non
 
     width  the column at which to wrap; None for a single line
     """
-    status, instance = Status.of(outcome.as_expected), str(outcome.check.model.settings)
+    status, instance = outcome.status, str(outcome.check.model.settings)
     return result_line(status, outcome.check.name, result_text(outcome), instance, columns, width)
 
 

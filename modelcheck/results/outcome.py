@@ -35,6 +35,7 @@ from modelcheck.results.advice import Advice
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
+from modelcheck.results.result import Result, Status
 from modelcheck.results.scenario import ScenarioEnd
 from modelcheck.results.trace import LoopFairness, Trace
 
@@ -359,8 +360,10 @@ class Stats:
 
 
 @frozen
-class Outcome:
+class Outcome(Result):
     """The result of a check: a verdict for each property, statistics, and unmet expectations.
+
+    It passes, and is true, if every expectation of the check is met.
 
     complete     true if every reachable state was visited and expanded
     limits       the limits or other events that stopped the search, empty if none
@@ -402,6 +405,11 @@ class Outcome:
         if not self.complete or any(f.verdict is Verdict.UNDECIDED for f in self.results):
             return "unfinished"
         return "holds"
+
+    def _status_of_verdict(self) -> Status:
+        if self.as_expected is None:
+            return Status.UNDECIDED
+        return Status.PASS if self.as_expected else Status.FAIL
 
     @property
     def stop_reasons(self) -> frozenset[StopReason]:

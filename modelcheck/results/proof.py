@@ -1,9 +1,10 @@
-"""The results of a proof: the status of each line, solver queries, and counterexamples."""
+"""The results of a proof: the verdict of each line, solver queries, and counterexamples."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from enum import Enum
-from typing import Literal
+from typing import Literal, overload
 
 from attrs import field
 
@@ -19,10 +20,11 @@ from modelcheck.model.variables import Variable
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.query_subject import Subject
 from modelcheck.results.rank import FailedCondition
+from modelcheck.results.result import Result, Status
 from modelcheck.results.trace import Trace
 
 
-class ProofStatus(Enum):
+class ProofVerdict(Enum):
     """The verdict for a proof or for one of its lines. Only PROVED is success."""
 
     PROVED = "proved"
@@ -149,7 +151,7 @@ class GoalResult:
     """
 
     argument: Argument
-    status: ProofStatus
+    verdict: ProofVerdict
     queries: tuple[QueryResult, ...]
     counterexample: Counterexample | None = None
     lemma_text: str | None = None
@@ -160,8 +162,10 @@ class GoalResult:
 
 
 @frozen
-class ProofResult:
+class ProofResult(Result):
     """The result of a whole proof, successful or not, with the result of each of its lines.
+
+    It passes, and is true, only if its verdict is PROVED.
 
     goal_results    the results of the written lines
     runtime_errors  the result of the implicit last line, `Proof.runtime_errors`
@@ -187,18 +191,51 @@ class ProofResult:
         return (*self.goal_results, self.runtime_errors)
 
     @property
-    def status(self) -> ProofStatus:
+    def verdict(self) -> ProofVerdict:
         """The worst verdict of the lines. A vacuous or unfinished proof is at best unknown."""
-        statuses = {each.status for each in self.lines}
-        for failed in (ProofStatus.VIOLATED, ProofStatus.NOT_INDUCTIVE):
-            if failed in statuses:
+        verdicts = {line.verdict for line in self.lines}
+        for failed in (ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE):
+            if failed in verdicts:
                 return failed
         is_complete = self.alive is not None and self.stopped is None
         return (
-            ProofStatus.PROVED
-            if is_complete and statuses == {ProofStatus.PROVED}
-            else ProofStatus.UNKNOWN
+            ProofVerdict.PROVED
+            if is_complete and verdicts == {ProofVerdict.PROVED}
+            else ProofVerdict.UNKNOWN
         )
+
+    def _status_of_verdict(self) -> Status:
+        if self.verdict is ProofVerdict.UNKNOWN:
+            return Status.UNDECIDED
+        return Status.PASS if self.verdict is ProofVerdict.PROVED else Status.FAIL
+
+
+@frozen
+class ProofResults(Result, Sequence[ProofResult]):
+    """The results of several proofs, as a sequence in the order of the file.
+
+    Unlike a tuple it is true only if there is a proof and all are proved.
+    """
+
+    results: tuple[ProofResult, ...]
+
+    def _status_of_verdict(self) -> Status:
+        return Status.worst(result.status for result in self.results)
+
+    def __len__(self) -> int:
+        return len(self.results)
+
+    def __iter__(self) -> Iterator[ProofResult]:
+        return iter(self.results)
+
+    @overload
+    def __getitem__(self, index: int) -> ProofResult: ...
+    @overload
+    def __getitem__(self, index: slice) -> ProofResults: ...
+    def __getitem__(self, index: int | slice) -> ProofResult | ProofResults:
+        if isinstance(index, slice):
+            return ProofResults(self.results[index])
+        return self.results[index]
 
 
 class Interrupted(KeyboardInterrupt):

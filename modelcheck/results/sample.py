@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.results.outcome import Outcome
+from modelcheck.results.result import Result, Status
 
 
 @frozen
-class SimulationResult:
+class SimulationResult(Result):
     """The result of a simulation: the violations found by random runs, and their statistics.
+
+    It passes only if it finds what the check expects. Without a violation it is undecided.
 
     outcome      never complete, and only `reachable` properties can hold in it; `distinct` and
                  `depth` are 0, because they are not counted
@@ -42,3 +45,6 @@ class SimulationResult:
     weights: tuple[tuple[str, float], ...] = ()
     empty: bool = False
     interrupted: bool = False
+
+    def _status_of_verdict(self) -> Status:
+        return self.outcome.status

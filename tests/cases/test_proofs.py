@@ -9,7 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.reference.replay import replay
 from modelcheck.report.proof import run_of
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 
 # For each case the instance with the violation; None if the proof goes through.
 VIOLATED_IN = {
@@ -28,10 +28,10 @@ VIOLATED_IN = {
 def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
     (result,) = api.load_file(Path(__file__).with_name(f"{name}.model")).prove()
     if VIOLATED_IN[name] is None:
-        assert result.status is ProofStatus.PROVED
+        assert result.verdict is ProofVerdict.PROVED
         return
-    assert result.status is ProofStatus.VIOLATED
-    assert ProofStatus.PROVED not in [each.status for each in result.goal_results]
+    assert result.verdict is ProofVerdict.VIOLATED
+    assert ProofVerdict.PROVED not in [each.verdict for each in result.goal_results]
     (met,) = [each.counterexample for each in result.lines if each.counterexample]
     assert dict(met.instance) == VIOLATED_IN[name]
     run = run_of(met)

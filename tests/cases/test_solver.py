@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.results.outcome import VIOLATED, Outcome
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))
@@ -29,4 +29,4 @@ def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     searched = api.check(check, engine="reference", keep_going=True)
     assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
     for proved in file.prove(settings=ProofOptions(suggest=False)) if file.proofs else ():
-        assert (proved.status is ProofStatus.PROVED) == (not violations(searched))
+        assert (proved.verdict is ProofVerdict.PROVED) == (not violations(searched))

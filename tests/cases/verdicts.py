@@ -32,8 +32,8 @@ def verdicts(path: Path) -> dict[str, Any]:
     for proof in file.proofs:
         try:
             (proved,) = api.prove(file, proof.name, ProofOptions(suggest=False))
-            lines = [each.status.name for each in proved.goal_results]
-            decided[f"proof {proof.name}"] = [proved.status.name, *lines]
+            lines = [each.verdict.name for each in proved.goal_results]
+            decided[f"proof {proof.name}"] = [proved.verdict.name, *lines]
         except SpecError as refused:
             decided[f"proof {proof.name}"] = [each.id for each in refused.diagnostics]
     return decided

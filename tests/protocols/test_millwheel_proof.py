@@ -9,7 +9,7 @@ from __future__ import annotations
 from modelcheck import api
 from modelcheck.model.model import Invariant
 from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 from modelcheck.source import Source
@@ -41,7 +41,7 @@ def test_no_loss_follows_from_an_existential_lemma() -> None:
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
     file = api.load_source(Source("millwheel.model", text))
     (result,) = api.prove(file, "WithoutWitness", ProofOptions(suggest=False))
-    assert result.status is ProofStatus.PROVED, result
+    assert result.verdict is ProofVerdict.PROVED, result
 
 
 def test_a_false_existential_lemma_is_not_proved_without_the_facts_about_sizes() -> None:

@@ -19,7 +19,7 @@ from modelcheck.model.model import ExpectProperty
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from tests import declared
 
 from .mechanisms import ROOT, load
@@ -78,7 +78,7 @@ def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> Non
 
     (result,) = api.prove(file, proof.name, replaced=switches)
 
-    assert result.status is ProofStatus.VIOLATED
+    assert result.verdict is ProofVerdict.VIOLATED
     assert not any(each.queries for each in result.lines), "the solver was not needed"
     runs = {met.name: met for each in result.lines if (met := each.counterexample)}
     assert expected_failures(file, check) & set(runs)

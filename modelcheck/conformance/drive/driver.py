@@ -71,11 +71,12 @@ def drive_adapter(
     except AdapterFailure as failure:
         raise SpecError([failure.diagnostic]) from failure.__cause__
     except RunFailed as failed:
-        result = DriveResult(check, "fail", session.runs, session.steps, session.refusals, 0.0)
+        # The replays of the diagnosis do not count as runs of the test.
+        counts = session.runs, session.steps, session.refusals
         failure_found = diagnose(
             failed.run, subject.file, check.name, lambda name: subject.other(name, check), width
         )
-        result = evolve(result, failure=failure_found)
+        result = DriveResult(check, *counts, seconds=0.0, failure=failure_found)
     result = evolve(result, seconds=time.monotonic() - began)
     return evolve(result, text=full_text(result, width))
 
@@ -111,7 +112,6 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
     never_enabled = _never_enabled(graph, untaken, handled)
     result = DriveResult(
         check,
-        "pass",
         session.runs,
         session.steps,
         session.refusals,
@@ -138,8 +138,7 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
         without_counterexample=tuple(without_trace),
     )
     result = evolve(result, warnings=tuple(_warnings(result, campaign)))
-    reason = _undecided_reason(campaign)
-    return evolve(result, status="undecided", reason=reason) if reason else result
+    return evolve(result, reason=_undecided_reason(campaign))
 
 
 def _untested_guards(graph: Graph) -> tuple[str, ...]:

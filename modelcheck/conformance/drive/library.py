@@ -166,7 +166,7 @@ def _accepted(result: DriveResult) -> DriveResult:
     __tracebackhide__ = True
     if result.failure is not None:
         raise Mismatch(result) from result.failure.cause
-    if result.status != "pass":
+    if not result:
         raise Undecided(result)
     for warning in result.warnings:
         warnings.warn(warning, CoverageWarning, stacklevel=3)

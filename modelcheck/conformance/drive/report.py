@@ -9,7 +9,7 @@ from attrs import asdict, evolve
 
 from modelcheck.conformance.drive.result import Coverage, DriveResult, FailedRun
 from modelcheck.report import json_output, snippet
-from modelcheck.report.status import INDENT, Status, result_line
+from modelcheck.report.status import INDENT, result_line
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding
 from modelcheck.report.trace.picture.svg import svg
@@ -24,9 +24,10 @@ _WIDEST_RESULT_LINE = 80
 def full_text(result: DriveResult, width: int) -> str:
     """Format the result line, followed by the coverage or by the failed run."""
     settings = str(result.check.model.settings)
-    status = Status(result.status)
     line_width = min(width, _WIDEST_RESULT_LINE)
-    line = result_line(status, result.check.name, verdict(result), settings, width=line_width)
+    line = result_line(
+        result.status, result.check.name, verdict(result), settings, width=line_width
+    )
     if result.failure is not None:
         return f"{line}\n\n{_failure_text(result, result.failure, width)}"
     notes = (wrap(visible(note), width - len(INDENT), "  ") for note in _coverage_notes(result))
@@ -139,6 +140,7 @@ def record(result: DriveResult) -> dict[str, Any]:
     fields = asdict(result, recurse=False, filter=lambda field, _: field.name not in hidden)
     return {
         "name": result.check.name,
+        "status": result.status.value,
         **fields,
         "coverage": [asdict(each) for each in result.coverage],
         "failure": result.failure and _failure_record(result.failure),

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from typing import Literal
-
 from attrs import field
 
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check, Model
+from modelcheck.results.result import Result, Status
 from modelcheck.results.trace import Trace
 
 
@@ -69,10 +68,11 @@ class FailedRun:
 
 
 @frozen
-class DriveResult:
+class DriveResult(Result):
     """The result of `modelcheck.drive`. `str(result)` is the report.
 
-    status           "pass", "fail" or "undecided"
+    It fails if there is a `failure`, and otherwise is undecided if there is a `reason`.
+
     reason           why the result is undecided, or ""
     runs, steps      the systems that were started and the calls they got, without shrinking
     refusals         the steps among these that were disabled in the model
@@ -90,7 +90,6 @@ class DriveResult:
     """
 
     check: Check = field(repr=False)
-    status: Literal["pass", "fail", "undecided"]
     runs: int
     steps: int
     refusals: int
@@ -109,6 +108,11 @@ class DriveResult:
     warnings: tuple[str, ...] = ()
     failure: FailedRun | None = None
     text: str = field(default="", repr=False)
+
+    def _status_of_verdict(self) -> Status:
+        if self.failure is not None:
+            return Status.FAIL
+        return Status.UNDECIDED if self.reason else Status.PASS
 
     def __str__(self) -> str:
         return self.text

@@ -11,16 +11,10 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.values import naming_members, show
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.status import Status, result_line
+from modelcheck.report.status import result_line
 from modelcheck.report.trace import timeline as timelines
 from modelcheck.report.trace.picture.timeline_svg import timeline_svg
 from modelcheck.text import WIDTH, clipped, plural, visible, wrap
-
-STATUS = {
-    "linearizable": Status.PASS,
-    "not linearizable": Status.FAIL,
-    "undecided": Status.UNDECIDED,
-}
 
 _CONTEXT = 8
 """The largest number of earlier operations that a timeline shows."""
@@ -43,7 +37,7 @@ def name(result: HistoryResult) -> str:
 
 def line(result: HistoryResult, width: int | None = None) -> str:
     """Format the result line. With a `width` it is wrapped."""
-    return result_line(STATUS[result.verdict], name(result), verdict_text(result), width=width)
+    return result_line(result.status, name(result), verdict_text(result), width=width)
 
 
 def verdict_text(result: HistoryResult) -> str:
@@ -137,7 +131,7 @@ def record(result: HistoryResult) -> dict[str, Any]:
     return {
         "object": result.claim.name,
         "paths": list(result.paths),
-        "status": STATUS[result.verdict].value,
+        "status": result.status.value,
         "verdict": result.verdict,
         "operations": result.operations,
         "unfinished": result.unfinished,

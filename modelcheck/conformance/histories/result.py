@@ -13,6 +13,7 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop
 from modelcheck.model.model import Linearizable
 from modelcheck.model.values import State
+from modelcheck.results.result import Result, Status
 
 HistoryVerdict: TypeAlias = Literal["linearizable", "not linearizable", "undecided"]
 
@@ -39,8 +40,8 @@ class Violation:
 
 
 @frozen
-class HistoryResult:
-    """The result of `modelcheck.check_history`. `describe_history` formats it as text.
+class HistoryResult(Result):
+    """The result of `modelcheck.check_history`. It is true only if it is "linearizable".
 
     verdict     "not linearizable" only after a complete search
     claim       the sequential object, under its name
@@ -68,11 +69,7 @@ class HistoryResult:
     violation: Violation | None = None
     obstacle: Stop | Failure | None = None
 
-    @property
-    def passed(self) -> bool:
-        """True only if the history is linearizable."""
-        return self.verdict == "linearizable"
-
-    def __bool__(self) -> bool:
-        """Return `passed`, so that `assert result` cannot succeed for any other verdict."""
-        return self.passed
+    def _status_of_verdict(self) -> Status:
+        if self.verdict == "undecided":
+            return Status.UNDECIDED
+        return Status.PASS if self.verdict == "linearizable" else Status.FAIL

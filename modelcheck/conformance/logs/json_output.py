@@ -28,7 +28,7 @@ def record(result: LogResult) -> dict[str, Any]:
     with naming_members(result.members):
         return {
             "check": result.check.name,
-            "status": report.STATUS[result.verdict].value,
+            "status": result.status.value,
             "verdict": result.verdict,
             "settings": result.model.settings.excluding(result.removed).written(),
             "removed_bounds": list(result.removed),

@@ -32,14 +32,12 @@ from modelcheck.model.types import Bag, Range, Seq, Set
 from modelcheck.model.values import State, naming_members, show, values_of
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.snippet import Mark, excerpt
-from modelcheck.report.status import Status, result_line
+from modelcheck.report.status import result_line
 from modelcheck.report.trace.cells import member_name
 from modelcheck.report.violation import explanation_of
 from modelcheck.report.why_not import reasons
 from modelcheck.source import one_line
 from modelcheck.text import WIDTH, clipped, plural, visible, wrap, wrap_values
-
-STATUS = {"explained": Status.PASS, "rejected": Status.FAIL, "undecided": Status.UNDECIDED}
 
 _LONGEST_VALUE = 400
 _MOST_VARIABLES = 60
@@ -60,8 +58,9 @@ def line(result: LogResult, width: int | None = None) -> str:
         for name, phrase in result.model.settings.phrases().items()
         if name not in ("faults", "constraint")
     )
-    status = STATUS[result.verdict]
-    return result_line(status, result.check.name, verdict_text(result), settings, width=width)
+    return result_line(
+        result.status, result.check.name, verdict_text(result), settings, width=width
+    )
 
 
 def verdict_text(result: LogResult) -> str:

@@ -18,6 +18,7 @@ from modelcheck.model.model import Action, Check, Model
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
+from modelcheck.results.result import Result, Status
 
 
 class RunStep(NamedTuple):
@@ -156,8 +157,8 @@ LogVerdict: TypeAlias = Literal["explained", "rejected", "undecided"]
 
 
 @frozen
-class LogResult:
-    """The result of `modelcheck.conform`. `describe_logs` formats it as text.
+class LogResult(Result):
+    """The result of `modelcheck.conform`. It is true only if it is "explained".
 
     verdict    "explained" if a run of the model explains the logs and violates no checked property;
                "rejected" if a complete search found no such run; otherwise "undecided"
@@ -206,11 +207,7 @@ class LogResult:
         """The model of `check`."""
         return self.check.model
 
-    @property
-    def passed(self) -> bool:
-        """True only if the verdict is "explained"."""
-        return self.verdict == "explained"
-
-    def __bool__(self) -> bool:
-        """Return `passed`, so that `assert result` cannot succeed for a rejected log."""
-        return self.passed
+    def _status_of_verdict(self) -> Status:
+        if self.verdict == "undecided":
+            return Status.UNDECIDED
+        return Status.PASS if self.verdict == "explained" else Status.FAIL

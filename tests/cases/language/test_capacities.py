@@ -147,4 +147,4 @@ def test_a_proof_assumes_no_capacity(kind: str) -> None:
     text = f"sort Node\nstate\n  s\n    all: {kind}\naction add(n in Node)\n  s.all += n\n"
     text += "invariant P\n  empty(s.all)\nproof Q\n  for any Node\n  P by induction\n"
     (proved,) = load(text).prove()
-    assert proved.status.value == "violated"
+    assert proved.verdict.value == "violated"

@@ -8,7 +8,7 @@ from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.parse.formatter import format_text
 from modelcheck.report.violation import report
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 
@@ -228,7 +228,7 @@ def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool
     (result,) = load(JOURNAL.format(capacity=3, goal=goal)).prove(
         settings=ProofOptions(suggest=False)
     )
-    assert (result.status is ProofStatus.PROVED) == is_proved
+    assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
 
 @pytest.mark.parametrize(

@@ -284,7 +284,7 @@ def test_a_log_can_name_a_variable_with_its_module(
     for logged in (value, not value):
         event = {"step": "start", "args": {"c": "web.1"}, "after": {f"web.1.{variable}": logged}}
         log.write_text(json.dumps(event), "utf-8")
-        assert conform(model, "c", log).passed == (logged == value)
+        assert bool(conform(model, "c", log)) == (logged == value)
 
 
 FLAGS = """
@@ -303,7 +303,7 @@ def test_a_log_does_not_take_the_name_of_a_module_for_a_part_of_a_member(tmp_pat
     for logged in (True, False):
         event = {"step": "a.mark", "args": {"m": "oak"}, "after": {"oak.a.marked": logged}}
         log.write_text(json.dumps(event), "utf-8")
-        assert conform(model, "c", log).passed == logged
+        assert bool(conform(model, "c", log)) == logged
 
 
 @pytest.mark.parametrize(
@@ -351,7 +351,7 @@ proof Wrong
   for any Client
   BusyIsOpen by induction
 """)
-    right, wrong = (each.status.value for each in file.prove())
+    right, wrong = (each.verdict.value for each in file.prove())
     assert right == "proved" != wrong
 
 

@@ -93,4 +93,4 @@ proof AnySize
   Behind by induction
 """
     (result,) = loaded(text).prove()
-    assert (result.status.value == "proved") == is_proved
+    assert (result.verdict.value == "proved") == is_proved

@@ -10,7 +10,7 @@ from modelcheck.model.terms import Function
 from modelcheck.model.visit import walk
 from modelcheck.native.lower.program import lower
 from modelcheck.report.violation import report
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 
 from .written import comes_out, load
@@ -79,7 +79,7 @@ def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None
 )
 def test_the_prover_gets_through_thirty_levels(name: str, is_proved: bool) -> None:
     (result,) = load(CHAINS[name]).prove(settings=ProofOptions(suggest=False))
-    assert (result.status is ProofStatus.PROVED) == is_proved
+    assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
 
 def test_generated_code_grows_with_the_text() -> None:

@@ -57,4 +57,4 @@ def test_a_proof_about_a_process_has_the_result_of_its_twin(
 ) -> None:
     file = api.load_file(HERE / f"{name}.model")
     (result,) = api.prove(file, proof, ProofOptions(suggest=False))
-    assert (result.status.name == "PROVED") == is_proved
+    assert (result.verdict.name == "PROVED") == is_proved

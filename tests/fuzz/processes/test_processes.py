@@ -20,7 +20,7 @@ from modelcheck.api.readable import Record, state_as_dict
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
@@ -168,7 +168,7 @@ def proved_claims(seed: int) -> int:
     proved = [
         name
         for name, each in zip(violations, results, strict=False)
-        if each.status is ProofStatus.PROVED
+        if each.verdict is ProofVerdict.PROVED
     ]
     assert all(violations[name] is None for name in proved), f"seed {seed}"
     return len(proved)

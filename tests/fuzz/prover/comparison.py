@@ -13,7 +13,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.parse.parser import parse
-from modelcheck.results.proof import GoalResult, ProofResult, ProofStatus
+from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
 from modelcheck.source import Source
 
 from . import oracle, provers
@@ -66,14 +66,14 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
         result.counts["false claims"] += 1
         result.findings.append(f"`{name}` is proved, and false for {false[name]}")
     for line in proved.lines:
-        if line.status is ProofStatus.VIOLATED and not _is_confirmed(file, drawn, line):
+        if line.verdict is ProofVerdict.VIOLATED and not _is_confirmed(file, drawn, line):
             result.findings.append(f"{line.argument.names} is violated for the prover only")
     result.counts["protocols"] += 1
     result.counts["protocols through the whole pipeline"] += is_whole
     result.counts["goals"] += len(goals)
     for line in proved.goal_results:
-        result.counts[f"goals {line.status.value}"] += 1
-        if line.status is ProofStatus.PROVED:
+        result.counts[f"goals {line.verdict.value}"] += 1
+        if line.verdict is ProofVerdict.PROVED:
             result.counts[f"goals proved by {line.argument.method}"] += 1
     if is_measured:
         result.counts["measured goals"] += len(goals)
@@ -96,9 +96,9 @@ def _claims(proved: ProofResult) -> Iterator[str]:
     A rank, however, may count on such a step.
     """
     for line in proved.lines:
-        if line.status in (ProofStatus.PROVED, ProofStatus.CONDITIONAL):
+        if line.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL):
             yield from (each.name for each in (*line.argument.goals, *line.argument.lemmas))
-        if line.status is ProofStatus.PROVED:
+        if line.verdict is ProofVerdict.PROVED:
             yield from (each.name for each in line.argument.rankings)
 
 

@@ -11,6 +11,7 @@ import pytest
 from examples.support.bugs import Bug
 from examples.support.servers import Server
 from modelcheck.conformance.drive.settings import DEFAULT_STEPS
+from modelcheck.results.result import Status
 from tests.markers import nightly_after
 
 from .availability import require
@@ -61,7 +62,7 @@ def test_an_edit_must_match_exactly_once(source: str) -> None:
 def test_drive_finds_a_bug(example: Example, bug: Bug, servers: Servers) -> None:
     # The default budget without its time limit, so that the machine's speed does not matter.
     result = example.drive(servers(example), bug.name, steps=DEFAULT_STEPS)
-    assert result.status == "fail", str(result)
+    assert result.status is Status.FAIL, str(result)
     assert result.failure.diagnostic is None, f"the adapter failed instead:\n{result}"
 
 

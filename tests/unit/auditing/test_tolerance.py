@@ -73,7 +73,7 @@ def compare_with_brute_force(file, found: Tolerance, search=by_reference_engine)
 
     for budgets in product(*found.levels):
         outcome = search(file.instance(found.check, budget_settings(found.faults, budgets)))
-        for each in found.frontiers if outcome else ():
+        for each in found.frontiers if outcome is not None else ():
             holds = any(is_below(numbers(budgets), numbers(e)) for e in each.holds)
             fails = any(is_below(numbers(e.budgets), numbers(budgets)) for e in each.breaches)
             verdict = outcome[each.name].verdict
@@ -205,7 +205,11 @@ def test_the_frontier_of_a_shipped_protocol_is_that_of_brute_force(path):
 
     if not any(each.fault for each in file[next(iter(file))].model.actions):
         pytest.skip("no faults")
-    small = (name for name in list(file)[:3] if (e := search(file[name])) and e.complete)
+    small = (
+        name
+        for name in list(file)[:3]
+        if (outcome := search(file[name])) is not None and outcome.complete
+    )
     if (check := next(small, None)) is None:
         pytest.skip("none of the first checks is small")
     found = first_stage(file, check, max_faults=1, states=FEW_STATES)

@@ -20,10 +20,11 @@ from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Not, Truth
 from modelcheck.report import summary
 from modelcheck.report.snippet import diagnostic
-from modelcheck.report.status import Columns, Status, summary_line
+from modelcheck.report.status import Columns, summary_line
 from modelcheck.report.words import expectation
 from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
 from modelcheck.results.reasons import Undecided
+from modelcheck.results.result import Status
 
 from .fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 

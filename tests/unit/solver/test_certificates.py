@@ -16,7 +16,7 @@ import pytest
 from benchmarks.proofs import FILES
 from modelcheck import api
 from modelcheck.model.settings import SettingsLike
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.certificate import INDEX
 from modelcheck.solver.queries import ProofOptions
 
@@ -61,7 +61,7 @@ def certified(
 ) -> list[dict[str, Any]]:
     settings = ProofOptions(certificate=directory)
     (proved,) = api.prove(loaded(path), name, settings, replaced=replaced)
-    assert proved.status is ProofStatus.PROVED
+    assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {
         (str(q.about), q.name, q.line + 1) for each in proved.goal_results for q in each.queries

@@ -15,7 +15,7 @@ from click.testing import CliRunner
 from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.model.deadline import Deadline
-from modelcheck.results.proof import Interrupted, ProofStatus
+from modelcheck.results.proof import Interrupted, ProofVerdict
 from modelcheck.results.query_subject import BaseCase
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
@@ -116,8 +116,8 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
 
     with pytest.raises(Interrupted) as raised:
         api.prove(tokens(), progress=told)
-    standings = [each.status for each in raised.value.proof_result.goal_results]
-    assert standings == [ProofStatus.NOT_INDUCTIVE, ProofStatus.UNKNOWN]
+    standings = [each.verdict for each in raised.value.proof_result.goal_results]
+    assert standings == [ProofVerdict.NOT_INDUCTIVE, ProofVerdict.UNKNOWN]
 
 
 def test_without_time_nothing_is_proved() -> None:
@@ -140,10 +140,10 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
         is_over = property(lambda _, a=asked, n=most: len(a) >= n)
         monkeypatch.setattr(Deadline, "has_expired", is_over)
         (proved,) = file.prove()
-        if proved.goal_results[0].status is not ProofStatus.UNKNOWN:
+        if proved.goal_results[0].verdict is not ProofVerdict.UNKNOWN:
             break
         assert proved.stopped == "the time limit was reached"
-    assert most > 3 and proved.goal_results[0].status is ProofStatus.NOT_INDUCTIVE
+    assert most > 3 and proved.goal_results[0].verdict is ProofVerdict.NOT_INDUCTIVE
 
 
 @pytest.mark.parametrize("threads", [1, 2])

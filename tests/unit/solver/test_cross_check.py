@@ -20,7 +20,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.proving import cross_check
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.proof import GoalResult, ProofResult, ProofStatus
+from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
 
 ELECTION = """\
 protocol Election
@@ -93,13 +93,13 @@ def disagreement(outcome: Outcome, proved: tuple[ProofResult, ...] = ()) -> Disa
     return agreed
 
 
-def proved(file: api.File, standing: ProofStatus = ProofStatus.PROVED, **how: Any) -> ProofResult:
+def proved(file: api.File, standing: ProofVerdict = ProofVerdict.PROVED, **how: Any) -> ProofResult:
     """What comes of the file's proof, as it is claimed."""
     from modelcheck.resolve.proof import open_proof
 
     proof = open_proof(file.resolved, "AnySize")
     argument: Argument = proof.arguments[0]
-    errors = GoalResult(proof.runtime_errors, ProofStatus.PROVED, ())
+    errors = GoalResult(proof.runtime_errors, ProofVerdict.PROVED, ())
     return ProofResult(
         proof, (GoalResult(argument, standing, (), **how),), errors, (("Node", "1"),)
     )
@@ -143,7 +143,7 @@ def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
     file = api.load(str(election))
     wrong = changed(api.check(file["once"]), "Few", verdict=Verdict.FAILS)
     for claimed in (
-        proved(file, ProofStatus.UNKNOWN),
+        proved(file, ProofVerdict.UNKNOWN),
         evolve(proved(file), alive=None),
     ):
         assert isinstance(cross_check.cross_check(wrong, (claimed,)), Agreement)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
@@ -34,4 +34,4 @@ proof Any
 def test_two_billion_subformulas_are_not_built(top: str, method: str) -> None:
     file = opened(FILE.format(top=top, method=method))
     (result,) = file.prove(None, ProofOptions().within(1.0))
-    assert result.status in (ProofStatus.UNKNOWN, ProofStatus.VIOLATED)
+    assert result.verdict in (ProofVerdict.UNKNOWN, ProofVerdict.VIOLATED)

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck.results.proof import GoalResult, ProofStatus
+from modelcheck.results.proof import GoalResult, ProofVerdict
 from modelcheck.results.query_subject import Consequence, InductiveStep
 from modelcheck.solver import queries
 from modelcheck.solver.queries import Answer, ProofOptions, Query
@@ -54,19 +54,19 @@ def test_a_goal_follows_from_its_lemmas_in_any_order(
 ) -> None:
     text = FILE.format(goal="v.x >= 0 and v.x <= max(N, 0)", first="v.x <= max(N, 0)", using=using)
     result = line(monkeypatch, text, "Goal")
-    assert result.status is ProofStatus.PROVED
+    assert result.verdict is ProofVerdict.PROVED
     assert [each.name for each in result.queries if each.about == Consequence(True)] == ["Goal"]
 
 
 @pytest.mark.slow
 def test_every_line_of_the_goal_must_follow(monkeypatch: pytest.MonkeyPatch) -> None:
     text = FILE.format(goal="v.x > -1\n  v.x <= 1000000", first="true", using="Second")
-    assert line(monkeypatch, text, "Goal").status is ProofStatus.UNKNOWN
+    assert line(monkeypatch, text, "Goal").verdict is ProofVerdict.UNKNOWN
 
 
 def test_two_false_invariants_do_not_prove_each_other(monkeypatch: pytest.MonkeyPatch) -> None:
     text = FILE.format(goal="v.x <= 1000000", first="v.x < 1000001", using="First, Second")
-    assert line(monkeypatch, text, "Goal", "First").status is ProofStatus.UNKNOWN
+    assert line(monkeypatch, text, "Goal", "First").verdict is ProofVerdict.UNKNOWN
 
 
 def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
@@ -84,7 +84,7 @@ def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     text = FILE.format(goal="v.x <= max(N, 0)", first="v.x > -2", using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
     (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
-    assert result.status is ProofStatus.PROVED
+    assert result.verdict is ProofVerdict.PROVED
     assert limited == {"Goal": False, "First": True}
     of_lemma = [each.about for each in result.goal_results[1].queries if each.name == "First"]
     assert of_lemma == [Consequence()]
@@ -102,5 +102,5 @@ def test_a_lemma_that_does_not_follow_must_be_inductive(
     text = FILE.format(goal="v.x > -1", first=lemma, using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
     (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
-    assert result.goal_results[0].status is ProofStatus.PROVED
-    assert (result.status is ProofStatus.PROVED) == is_true
+    assert result.goal_results[0].verdict is ProofVerdict.PROVED
+    assert (result.verdict is ProofVerdict.PROVED) == is_true

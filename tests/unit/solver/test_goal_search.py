@@ -11,7 +11,7 @@ from modelcheck import api
 from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.report import proof, proof_json
 from modelcheck.resolve.proof import check_scopes, open_proof
-from modelcheck.results.proof import ProofResult, ProofStatus
+from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.solver import engine
 from modelcheck.solver.queries import Answer, ProofOptions, Query
 from modelcheck.source import Source
@@ -81,7 +81,7 @@ def used_solver(result: ProofResult) -> bool:
 
 def test_a_violation_that_a_check_expects_is_found_without_the_solver() -> None:
     result = prove(TANK, WITHOUT)
-    assert result.status is ProofStatus.VIOLATED and not used_solver(result)
+    assert result.verdict is ProofVerdict.VIOLATED and not used_solver(result)
     met = result.goal_results[1].counterexample
     assert met is not None
     assert (met.name, met.instance, len(met.trace.steps)) == ("NoOverflow", (("LIMIT", "6"),), 7)
@@ -109,19 +109,19 @@ def test_a_test_of_the_solver_can_switch_the_search_off() -> None:
     ],
 )
 def test_a_check_outside_the_proof_does_not_refute_it(text: str, replaced: SettingsLike) -> None:
-    assert prove(text, replaced).status is ProofStatus.PROVED
+    assert prove(text, replaced).verdict is ProofVerdict.PROVED
 
 
 def test_the_search_after_a_failure_does_not_raise_a_budget() -> None:
     text = BROKEN.replace("at most 1", "at most 0").replace("not tank.warm", "tank.level == 0")
     lemma, goal = prove(text).goal_results
-    assert (lemma.status, goal.status) == (ProofStatus.VIOLATED, ProofStatus.PROVED)
+    assert (lemma.verdict, goal.verdict) == (ProofVerdict.VIOLATED, ProofVerdict.PROVED)
 
 
 def test_a_failed_lemma_leads_to_the_false_goal_of_a_later_line() -> None:
     result = prove(BROKEN)
     goal = result.goal_results[1]
-    assert goal.status is ProofStatus.VIOLATED and not goal.queries
+    assert goal.verdict is ProofVerdict.VIOLATED and not goal.queries
     assert not result.goals_searched
 
 
@@ -132,12 +132,12 @@ def test_an_undecided_query_leads_to_the_false_goal(monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(engine, "ask_all", undecided)
     monkeypatch.setattr(engine, "example", lambda *_: pytest.fail("the solver continued"))
     monkeypatch.setattr("modelcheck.proving.prove._SECONDS_IN_DOUBT", None)
-    assert prove(BROKEN).goal_results[1].status is ProofStatus.VIOLATED
+    assert prove(BROKEN).goal_results[1].verdict is ProofVerdict.VIOLATED
 
 
 def test_the_report_says_when_only_a_lemma_is_false() -> None:
     result = prove(TANK.replace("not tank.warm", "tank.level == 0"))
-    assert result.status is ProofStatus.VIOLATED
+    assert result.verdict is ProofVerdict.VIOLATED
     shown = " ".join(proof.report(result).split())
     assert "a lemma is false, but the search found no run that violates `NoOverflow`" in shown
     assert "note: searched: LIMIT = 1, 2, 6" in shown

@@ -11,7 +11,7 @@ from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.proof import run_of
 from modelcheck.resolve.proof import instances, open_proof
-from modelcheck.results.proof import Counterexample, ProofResult, ProofStatus, Reach
+from modelcheck.results.proof import Counterexample, ProofResult, ProofVerdict, Reach
 from modelcheck.solver.counterexample import scopes
 from modelcheck.solver.queries import ProofOptions
 
@@ -55,7 +55,7 @@ def sizes(text: str) -> list[tuple[int, ...]]:
 
 def violation(proved: ProofResult) -> Counterexample:
     met = proved.goal_results[0].counterexample
-    assert proved.status is ProofStatus.VIOLATED and met is not None
+    assert proved.verdict is ProofVerdict.VIOLATED and met is not None
     run = run_of(met)
     assert run is not None and replay(met.model, run) is None
     return met
@@ -163,7 +163,7 @@ def test_a_broken_protocol_is_not_said_to_lack_a_lemma() -> None:
     early: list[ProofResult] = []
     (proved,) = api.prove(opened(LATE), early=early.append)
     ((first,),) = (each.goal_results for each in early)
-    assert first.status is ProofStatus.NOT_INDUCTIVE and not first.searched_larger
+    assert first.verdict is ProofVerdict.NOT_INDUCTIVE and not first.searched_larger
     assert violation(proved).instance == (("MAX", "4"),)
     assert violation(proved).suggestion is None
 
@@ -177,5 +177,5 @@ def test_the_instance_of_a_check_is_searched_too() -> None:
 def test_larger_instances_are_left_alone_if_no_advice_is_wanted() -> None:
     (proved,) = opened(LATE).prove(settings=ProofOptions(suggest=False))
     (concluded,) = proved.goal_results
-    assert concluded.status is ProofStatus.NOT_INDUCTIVE and not concluded.searched_larger
+    assert concluded.verdict is ProofVerdict.NOT_INDUCTIVE and not concluded.searched_larger
     assert [each.instance for each in concluded.searched] == [(("MAX", "1"),), (("MAX", "2"),)]

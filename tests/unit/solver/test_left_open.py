@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.reference.replay import replay
-from modelcheck.results.proof import ProofResult, ProofStatus
+from modelcheck.results.proof import ProofResult, ProofVerdict
 
 TRUTH = """
 protocol Truth
@@ -91,7 +91,7 @@ def proved(text: str, tmp_path: Path, name: str) -> ProofResult:
 
 def test_a_truth_value_that_is_open_is_tried_both_ways(tmp_path: Path) -> None:
     found = proved(TRUTH, tmp_path, "Any")
-    assert found.status is ProofStatus.VIOLATED
+    assert found.verdict is ProofVerdict.VIOLATED
     counterexample = found.goal_results[0].counterexample
     assert counterexample is not None
     assert counterexample.instance == (("Node", "1"), ("SAFE", "false"))
@@ -99,19 +99,19 @@ def test_a_truth_value_that_is_open_is_tried_both_ways(tmp_path: Path) -> None:
 
 
 def test_a_truth_value_that_is_set_is_not_open(tmp_path: Path) -> None:
-    assert proved(TRUTH, tmp_path, "Kept").status is ProofStatus.PROVED
+    assert proved(TRUTH, tmp_path, "Kept").verdict is ProofVerdict.PROVED
 
 
 def test_quorums_that_meet_by_an_axiom_agree(tmp_path: Path) -> None:
     found = proved(QUORUMS, tmp_path, "AnySize")
-    assert found.status is ProofStatus.PROVED
+    assert found.verdict is ProofVerdict.PROVED
     assert found.alive is not None
 
 
 def test_quorums_that_need_not_meet_disagree(tmp_path: Path) -> None:
     start, end = QUORUMS.index("axiom"), QUORUMS.index("action vote")
     found = proved(QUORUMS[:start] + QUORUMS[end:], tmp_path, "AnySize")
-    assert found.status is ProofStatus.VIOLATED
+    assert found.verdict is ProofVerdict.VIOLATED
     counterexample = found.goal_results[-1].counterexample
     assert counterexample is not None and counterexample.name == "Agreement"
     assert replay(counterexample.model, counterexample.trace) is None
@@ -124,6 +124,6 @@ def test_axioms_that_contradict_one_another_prove_nothing(tmp_path: Path, line: 
         tmp_path,
         "AnySize",
     )
-    assert all(each.status is ProofStatus.PROVED for each in found.goal_results)
+    assert all(each.verdict is ProofVerdict.PROVED for each in found.goal_results)
     assert found.alive is None
-    assert found.status is ProofStatus.UNKNOWN
+    assert found.verdict is ProofVerdict.UNKNOWN

@@ -28,7 +28,7 @@ from modelcheck.parse import tree
 from modelcheck.parse.parser import parse
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.outcome import Verdict
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
@@ -50,7 +50,7 @@ def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) 
     file = api.load_file(FILES[name])
     assert api.check(file["small"], threads=1).as_expected
     (proved,) = api.prove(file, PROOF, SETTINGS)
-    assert proved.status is ProofStatus.PROVED, proved
+    assert proved.verdict is ProofVerdict.PROVED, proved
 
 
 @pytest.mark.slow
@@ -140,7 +140,7 @@ def test_a_broken_variant_is_not_proved(name: str) -> None:
     assert variants
     for each in variants:
         (proved,) = api.prove(each.file, PROOF, SETTINGS)
-        assert proved.status is not ProofStatus.PROVED, each.name
+        assert proved.verdict is not ProofVerdict.PROVED, each.name
 
 
 @pytest.mark.nightly

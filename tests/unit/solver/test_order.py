@@ -10,7 +10,7 @@ import pytest
 import z3
 
 from modelcheck import api
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver import queries
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, applied, exists, for_all
 from modelcheck.solver.order import ordered
@@ -112,4 +112,4 @@ def test_drawn_questions_that_have_an_example_keep_it() -> None:
 @pytest.mark.slow
 def test_flexible_paxos_is_proved_with_numbers_for_ballots() -> None:
     file = api.load_file(Path(__file__).parents[3] / "benchmarks/proofs/flexible_paxos.model")
-    assert {each.status for each in file.prove()} == {ProofStatus.PROVED}
+    assert {each.verdict for each in file.prove()} == {ProofVerdict.PROVED}

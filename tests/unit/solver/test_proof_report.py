@@ -11,7 +11,7 @@ from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
-    ProofStatus,
+    ProofVerdict,
     Reach,
     Suggestion,
 )
@@ -120,8 +120,8 @@ def test_a_false_lemma_is_said_to_prove_nothing() -> None:
     proved = evolve(
         everything_proved(),
         goal_results=(
-            GoalResult(first, ProofStatus.PROVED, ()),
-            GoalResult(second, ProofStatus.NOT_INDUCTIVE, (), met),
+            GoalResult(first, ProofVerdict.PROVED, ()),
+            GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), met),
         ),
     )
     assert (
@@ -137,8 +137,8 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
     met = Counterexample(INSTANCE, model, trace, "FenceNeverFalls", 0, False, Reach.UNKNOWN)
     first, second = fencing().arguments
     concluded = (
-        GoalResult(first, ProofStatus.PROVED, ()),
-        GoalResult(second, ProofStatus.NOT_INDUCTIVE, (), met),
+        GoalResult(first, ProofVerdict.PROVED, ()),
+        GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), met),
     )
     shown = report(evolve(everything_proved(), goal_results=concluded))
     assert "unproved[step]: FenceNeverFalls is violated by write(n1)" in shown

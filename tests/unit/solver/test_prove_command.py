@@ -231,7 +231,7 @@ def test_a_violation_that_a_bounded_search_meets_is_shown() -> None:
 
 def test_all_proofs_of_a_file_or_one_can_be_asked_for(solver: Solver) -> None:
     (proved,) = tokens().prove()
-    assert proved.status is modelcheck.ProofStatus.PROVED
+    assert proved.verdict is modelcheck.ProofVerdict.PROVED
     (again,) = tokens().prove("Fencing")
     assert again == proved
     assert modelcheck.describe(proved).startswith("PASS  Fencing  proved for any Node, MAX")

@@ -20,7 +20,7 @@ from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.results.agreement import Agreement, Disagreement
-from modelcheck.results.proof import ProofResult, ProofStatus, Reach
+from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
@@ -81,7 +81,7 @@ def came(result: ProofResult) -> str:
     return (
         met.failed_condition.condition.kind
         if met and met.failed_condition
-        else result.goal_results[-1].status.value
+        else result.goal_results[-1].verdict.value
     )
 
 
@@ -305,7 +305,7 @@ def test_a_small_system_comes_to_its_verdict(name: str) -> None:
 @pytest.mark.parametrize("name", STEPS_THAT_FAIL)
 def test_no_proof_counts_on_a_step_that_fails(name: str) -> None:
     result = proved(STEPS_THAT_FAIL[name])
-    assert result.status is result.runtime_errors.status is ProofStatus.VIOLATED
+    assert result.verdict is result.runtime_errors.verdict is ProofVerdict.VIOLATED
     assert came(result) != "proved"
 
 
@@ -316,7 +316,7 @@ def test_a_loop_that_cannot_fail_is_counted_on() -> None:
 def test_a_rank_is_conditional_on_a_capacity_that_only_large_instances_exceed() -> None:
     text = box(ZERO.format("", "box.seen += Node"), more="    seen: set of Node up to 9 = {}")
     result = proved(text)
-    assert came(result) == "conditional" and result.status is not ProofStatus.PROVED
+    assert came(result) == "conditional" and result.verdict is not ProofVerdict.PROVED
 
 
 @pytest.mark.slow

@@ -12,7 +12,7 @@ import pytest
 
 from modelcheck.report import proof, proof_json
 from modelcheck.report.ci import cases
-from modelcheck.results.proof import ProofResult, ProofStatus
+from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
@@ -179,7 +179,7 @@ PAIRS = {
 @pytest.mark.slow
 @pytest.mark.parametrize("name", PAIRS)
 def test_a_protocol_without_the_error_is_proved(name: str) -> None:
-    assert proved(either(PAIRS[name][1], safe=True)).status is ProofStatus.PROVED
+    assert proved(either(PAIRS[name][1], safe=True)).verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow
@@ -187,8 +187,8 @@ def test_a_protocol_without_the_error_is_proved(name: str) -> None:
 def test_a_protocol_with_the_error_is_violated(name: str) -> None:
     kind, text = PAIRS[name]
     result = proved(either(text, safe=False), suggest=True, self_check=False)
-    assert result.status is result.runtime_errors.status is ProofStatus.VIOLATED
-    assert [each.status for each in result.goal_results] == [ProofStatus.CONDITIONAL]
+    assert result.verdict is result.runtime_errors.verdict is ProofVerdict.VIOLATED
+    assert [each.verdict for each in result.goal_results] == [ProofVerdict.CONDITIONAL]
     met = result.runtime_errors.counterexample
     assert met is not None and met.failure is not None and met.failure.kind == kind
     assert f"violated[{kind}]" in proof.report(result)
@@ -199,14 +199,14 @@ def test_a_protocol_with_the_error_is_violated(name: str) -> None:
 @pytest.mark.parametrize("safe", [True, False])
 def test_every_method_excludes_runtime_errors(method: str, safe: bool) -> None:
     result = proved(either(file("x: 0..MAX = 0", UP, method=method), safe), self_check=False)
-    assert result.status is (ProofStatus.PROVED if safe else ProofStatus.VIOLATED)
+    assert result.verdict is (ProofVerdict.PROVED if safe else ProofVerdict.VIOLATED)
 
 
 def test_k_induction_sees_an_error_that_only_the_first_step_can_have() -> None:
     once = "action first\n  when not v.x\n  v.x := true\n  v.on := [true][2]"
     text = file("x: bool = false", once, method="k-induction 2")
     text = text.replace("v.on := not v.on", "v.x := true")
-    assert proved(text, self_check=False).runtime_errors.status is ProofStatus.VIOLATED
+    assert proved(text, self_check=False).runtime_errors.verdict is ProofVerdict.VIOLATED
 
 
 FOLLOWER = file(
@@ -217,7 +217,7 @@ FOLLOWER = file(
 
 def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> None:
     result = proved(FOLLOWER, suggest=True)
-    assert result.status is ProofStatus.NOT_INDUCTIVE
+    assert result.verdict is ProofVerdict.NOT_INDUCTIVE
     assert "unproved[range]: `v.y` would become 2, outside 0..1, in up" in proof.report(result)
     assert result.proof.span is not None
     (problem,) = cases.of_proof("errors.model", result.proof.span, result, "failed", "").problems
@@ -225,17 +225,17 @@ def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> 
     met = result.runtime_errors.counterexample
     assert met is not None and met.suggestion is not None and met.suggestion.proves
     repaired = f"{FOLLOWER}  Suggested by induction\n{met.suggestion.text}\n"
-    assert proved(repaired).status is ProofStatus.PROVED
+    assert proved(repaired).verdict is ProofVerdict.PROVED
 
 
 def test_pdr_finds_the_lemma_that_a_bound_needs() -> None:
     result = proved(FOLLOWER.replace("by induction", "by pdr"))
-    assert result.status is ProofStatus.PROVED and result.runtime_errors.lemma_text is not None
+    assert result.verdict is ProofVerdict.PROVED and result.runtime_errors.lemma_text is not None
 
 
 def test_a_line_that_fails_is_not_followed_by_a_second_counterexample_to_induction() -> None:
     result = proved(FOLLOWER.replace("v.on or not v.on", "v.y < MAX or v.x == MAX"))
-    assert result.goal_results[0].status is ProofStatus.NOT_INDUCTIVE
+    assert result.goal_results[0].verdict is ProofVerdict.NOT_INDUCTIVE
     assert result.runtime_errors.counterexample is None
 
 
@@ -255,11 +255,11 @@ def test_an_initial_value_does_not_restrict_the_parameters(variable: str, most: 
     text = file(variable, "", "type Few = 0..3" * ("Few" in variable))
     result = proved(text)
     rejected = result.runtime_errors.rejected
-    assert result.status is ProofStatus.VIOLATED and rejected is not None
+    assert result.verdict is ProofVerdict.VIOLATED and rejected is not None
     assert dict(rejected.instance)["MAX"] == str(most + 1)
     assert "the initial value of `v.x`" in proof.report(result)
     within = text.replace("MAX >= 1", f"MAX >= 1 and MAX <= {most}")
-    assert proved(within).status is ProofStatus.PROVED
+    assert proved(within).verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow
@@ -268,13 +268,13 @@ def test_an_initial_value_does_not_restrict_the_parameters(variable: str, most: 
 )
 def test_an_initial_value_does_not_restrict_an_open_set(start: str) -> None:
     text = file(f"x: {start}", "", "param SOME: set of Node").replace("any Node", "any SOME, Node")
-    assert proved(text).status is ProofStatus.VIOLATED
+    assert proved(text).verdict is ProofVerdict.VIOLATED
 
 
 def test_the_type_of_a_parameter_is_known_to_the_proof() -> None:
     text = file("x: 0..3 = 0", "action put\n  v.x := MAX").replace("MAX: int", "MAX: 1..«3|4»")
-    assert proved(either(text, safe=True)).status is ProofStatus.PROVED
-    assert proved(either(text, safe=False)).status is ProofStatus.VIOLATED
+    assert proved(either(text, safe=True)).verdict is ProofVerdict.PROVED
+    assert proved(either(text, safe=False)).verdict is ProofVerdict.VIOLATED
 
 
 def test_the_verdict_names_every_assumption() -> None:
@@ -289,5 +289,5 @@ def test_the_verdict_names_every_assumption() -> None:
 def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> None:
     text = file("", "", method=method).replace("v.on or not v.on", "v.on")
     result = proved(text.replace("action flip\n", "action flip\n  when v.on\n"))
-    assert result.alive is None and result.status is ProofStatus.VIOLATED
+    assert result.alive is None and result.verdict is ProofVerdict.VIOLATED
     assert "may be vacuous" not in " ".join(proof.report(result).split())

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from modelcheck.cli import program
 from modelcheck.proving.solver_trace import Disagreement
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver import induction
 from modelcheck.solver.formulas import next_state, system
 from modelcheck.solver.formulas.algebra import at_most
@@ -39,13 +39,13 @@ TRUE = "invariant Goal\n  forall n in Node: n.x <= MAX"
 FALSE_FOR_TWO = "invariant Goal\n  forall n in Node, m in Node: n.x == m.x"
 
 
-def standing(text: str, *, self_check: bool) -> ProofStatus:
+def standing(text: str, *, self_check: bool) -> ProofVerdict:
     (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=self_check))
-    return result.status
+    return result.verdict
 
 
 def assert_only_the_self_check_notices(text: str, match: str) -> None:
-    assert standing(text, self_check=False) is ProofStatus.PROVED
+    assert standing(text, self_check=False) is ProofVerdict.PROVED
     with pytest.raises(Disagreement, match=match):
         standing(text, self_check=True)
 

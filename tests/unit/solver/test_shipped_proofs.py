@@ -28,7 +28,7 @@ from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import instances, open_proof
-from modelcheck.results.proof import Counterexample, ProofResult, ProofStatus, Reach
+from modelcheck.results.proof import Counterexample, ProofResult, ProofVerdict, Reach
 from modelcheck.solver import engine
 from modelcheck.solver.queries import ProofOptions
 from tests import corpus, declared
@@ -91,7 +91,7 @@ def proofs(paths: list[Path]) -> list[Any]:
 @pytest.mark.parametrize(("path", "name"), proofs(SAFE))
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, SETTINGS)
-    assert proved.status is ProofStatus.PROVED, proved
+    assert proved.verdict is ProofVerdict.PROVED, proved
     assert proved.alive is not None
     for each in proved.goal_results:
         assert each.queries
@@ -120,7 +120,7 @@ def test_the_examples_that_the_guides_name_use_their_method(
 @pytest.mark.parametrize(("path", "name"), proofs([p for p in FILES if p not in SAFE]))
 def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, suggest=True))
-    assert proved.status is ProofStatus.VIOLATED
+    assert proved.verdict is ProofVerdict.VIOLATED
     judge(proved)
 
 
@@ -201,8 +201,8 @@ def is_not_proved(file: api.File, variant: Variant) -> None:
     ]
     assert about
     for each in about:
-        assert each.status in (ProofStatus.VIOLATED, ProofStatus.NOT_INDUCTIVE), each
-    assert proved.status is not ProofStatus.PROVED, variant
+        assert each.verdict in (ProofVerdict.VIOLATED, ProofVerdict.NOT_INDUCTIVE), each
+    assert proved.verdict is not ProofVerdict.PROVED, variant
     judge(proved)
 
 
@@ -249,5 +249,5 @@ def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
             weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
             proved = prove.prove(weaker, instances(file.resolved, name), SETTINGS)
             # The protocol is what it was: whatever is missing, nothing false can be reached.
-            assert proved.status is not ProofStatus.VIOLATED, lemma.name
+            assert proved.verdict is not ProofVerdict.VIOLATED, lemma.name
             judge(proved)

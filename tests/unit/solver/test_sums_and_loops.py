@@ -11,7 +11,7 @@ import re
 import pytest
 
 from modelcheck.resolve.proof import open_proof
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 
@@ -162,14 +162,14 @@ def variant(name: str, is_true: bool) -> str:
 def test_the_true_variant_is_proved(name: str) -> None:
     settings = ProofOptions(suggest=False, self_check=False)
     (result,) = opened(variant(name, True)).prove(None, settings)
-    assert result.status is ProofStatus.PROVED
+    assert result.verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_false_variant_is_violated(name: str) -> None:
     (result,) = opened(variant(name, False)).prove(None, ProofOptions(0.5, suggest=False))
-    assert result.status is ProofStatus.VIOLATED
+    assert result.verdict is ProofVerdict.VIOLATED
 
 
 @pytest.mark.slow

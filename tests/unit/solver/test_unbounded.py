@@ -9,7 +9,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
-from modelcheck.results.proof import ProofResult, ProofStatus, Reach
+from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
@@ -74,32 +74,32 @@ TRUE = {
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TRUE)
 def test_a_true_goal_is_proved_without_bounds(name: str) -> None:
-    assert proved(TRUE[name]).status is ProofStatus.PROVED
+    assert proved(TRUE[name]).verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("most", [2, 3, 4, 15, 16, 1000, 1023, 1024])
 def test_a_counter_passes_every_bound(most: int) -> None:
     result = proved(file("x: int = 0", "v.x += 1", f"v.x <= {most}"))
-    assert result.status is ProofStatus.VIOLATED
-    assert result.runtime_errors.status is ProofStatus.PROVED
+    assert result.verdict is ProofVerdict.VIOLATED
+    assert result.runtime_errors.verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.parametrize("most", [2, 3, 7, 15])
 def test_a_sequence_passes_every_length(most: int) -> None:
     result = proved(file("x: seq of bool = []", "v.x += true", f"len(v.x) <= {most}"))
-    assert result.status is ProofStatus.VIOLATED
-    assert result.runtime_errors.status is ProofStatus.PROVED
+    assert result.verdict is ProofVerdict.VIOLATED
+    assert result.runtime_errors.verdict is ProofVerdict.PROVED
 
 
 def test_a_goal_that_fails_beyond_all_instances_is_not_proved() -> None:
-    assert proved(file("x: int = 0", "v.x += 1", "v.x <= 1000000")).status is ProofStatus.UNKNOWN
+    assert proved(file("x: int = 0", "v.x += 1", "v.x <= 1000000")).verdict is ProofVerdict.UNKNOWN
 
 
 def test_a_written_bound_beside_an_unbounded_number_is_still_a_claim() -> None:
     result = proved(file("x: int = 0\n    y: -4..3 = 0", "v.x += 2\n  v.y += 1", "true"))
     met = result.runtime_errors.counterexample
-    assert result.status is ProofStatus.VIOLATED and met is not None and met.failure is not None
+    assert result.verdict is ProofVerdict.VIOLATED and met is not None and met.failure is not None
     assert met.failure.reason.startswith("`v.y` would become 4")
 
 

@@ -11,7 +11,7 @@ from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
-    ProofStatus,
+    ProofVerdict,
     QueryResult,
     Reach,
     Suggestion,
@@ -72,7 +72,7 @@ def proved_queries(name: str, line: int) -> tuple[QueryResult, ...]:
 def no_runtime_errors() -> GoalResult:
     """The implicit last line, proved."""
     asked = QueryResult(InductiveStep("grant"), NO_RUNTIME_ERRORS.name, 0, "proved", 0.01)
-    return GoalResult(fencing().runtime_errors, ProofStatus.PROVED, (asked,))
+    return GoalResult(fencing().runtime_errors, ProofVerdict.PROVED, (asked,))
 
 
 def everything_proved() -> ProofResult:
@@ -82,8 +82,8 @@ def everything_proved() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofStatus.PROVED, proved_queries("FenceWasGranted", 0)),
-            GoalResult(second, ProofStatus.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, ProofVerdict.PROVED, proved_queries("FenceWasGranted", 0)),
+            GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -102,8 +102,8 @@ def not_inductive(met: Counterexample | None = None) -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofStatus.NOT_INDUCTIVE, asked, met or stray_token()),
-            GoalResult(second, ProofStatus.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, ProofVerdict.NOT_INDUCTIVE, asked, met or stray_token()),
+            GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -122,8 +122,8 @@ def no_answer() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofStatus.UNKNOWN, asked, reason="one query has no answer"),
-            GoalResult(second, ProofStatus.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
+            GoalResult(first, ProofVerdict.UNKNOWN, asked, reason="one query has no answer"),
+            GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
         INSTANCE,
@@ -142,8 +142,8 @@ def run_to_violation() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofStatus.VIOLATED, (), met),
-            GoalResult(second, ProofStatus.PROVED, ()),
+            GoalResult(first, ProofVerdict.VIOLATED, (), met),
+            GoalResult(second, ProofVerdict.PROVED, ()),
         ),
         no_runtime_errors(),
         INSTANCE,

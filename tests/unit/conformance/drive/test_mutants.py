@@ -16,6 +16,7 @@ from modelcheck.model.statements import Bind, Choice
 from modelcheck.model.terms import Compare, Not
 from modelcheck.model.visit import rebuilt, walk
 from modelcheck.reference.semantics import Semantics
+from modelcheck.results.result import Status
 from tests import corpus
 
 from .interpreted import interpreted
@@ -128,4 +129,4 @@ def test_a_shipped_protocol_follows_itself(path, monkeypatch: pytest.MonkeyPatch
             result = modelcheck.drive(path, check, adapter, steps=100)
         except modelcheck.Undecided as undecided:
             result = undecided.result
-        assert result.steps >= 100 or result.status == "pass"
+        assert result.steps >= 100 or result.status is Status.PASS

@@ -9,6 +9,7 @@ import pytest
 import modelcheck
 from modelcheck import CoverageWarning, Mismatch, Undecided
 from modelcheck.conformance.drive import campaign, driver
+from modelcheck.results.result import Status
 
 from .systems import FENCING, Counter
 
@@ -229,7 +230,7 @@ class Gate:
 
 def test_both_sides_of_a_boundary_are_tried(write_model) -> None:
     path = write_model(GATE)
-    assert modelcheck.drive(path, "correct", Gate, steps=300).status == "pass"
+    assert modelcheck.drive(path, "correct", Gate, steps=300).status is Status.PASS
     for lowest, level in ((3, 2), (1, 1)):
         failure = failure_of(path, "correct", type("Off", (Gate,), {"lowest": lowest}), steps=300)
         assert failure.inputs == (f"raise({level})", "close")
@@ -275,4 +276,4 @@ check correct
         def observe(self):
             return self.cells
 
-    assert modelcheck.drive(write_model(text), "correct", Marks, steps=50).status == "pass"
+    assert modelcheck.drive(write_model(text), "correct", Marks, steps=50).status is Status.PASS

@@ -15,6 +15,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Mismatch, SpecError, Undecided
+from modelcheck.results.result import Status
 
 
 class Lock:
@@ -250,7 +251,9 @@ def test_a_coroutine_that_an_async_method_returns_is_awaited(lock: Path) -> None
     async def release(self, c):
         return work(self, c)
 
-    assert modelcheck.drive(lock, "correct", variant(release=release), steps=50).status == "pass"
+    assert (
+        modelcheck.drive(lock, "correct", variant(release=release), steps=50).status is Status.PASS
+    )
 
 
 def test_a_method_of_the_metaclass_is_not_taken_for_an_action(lock: Path) -> None:
@@ -283,7 +286,7 @@ class AsyncLock(Lock):
 
 
 def test_an_async_adapter_is_awaited(lock: Path) -> None:
-    assert modelcheck.drive(lock, "correct", AsyncLock, steps=50).status == "pass"
+    assert modelcheck.drive(lock, "correct", AsyncLock, steps=50).status is Status.PASS
     failing(Mismatch, lock, type("Wrong", (AsyncLock, AnyoneReleases), {}))
 
 
@@ -299,7 +302,7 @@ def test_an_async_test_runs_the_adapter_in_its_own_loop(lock: Path) -> None:
             modelcheck.drive(lock, "correct", InThisLoop)
         return await modelcheck.drive_async(lock, "correct", InThisLoop, steps=50)
 
-    assert asyncio.run(test()).status == "pass"
+    assert asyncio.run(test()).status is Status.PASS
 
 
 def test_a_cancelled_async_test_closes_the_system(lock: Path) -> None:

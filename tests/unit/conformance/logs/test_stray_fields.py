@@ -53,7 +53,7 @@ def test_foreign_lines_and_fields_are_allowed(tmp_path: Path) -> None:
         '{"level": "info", "msg": "acquire", "msg": "again", "action": "login", "args": []}',
         '{"step": "take_over", "args": {"n": "?"}, "n": 3, "msg": "a", "msg": "b", "log.level": 1}',
     )
-    assert (result.passed, result.events, result.skipped) == (True, 2, 1)
+    assert (bool(result), result.events, result.skipped) == (True, 2, 1)
 
 
 @pytest.mark.parametrize(

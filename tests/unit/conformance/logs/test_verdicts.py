@@ -85,13 +85,13 @@ UP = [step("up")]
     ids=["parameter", "literal", "inferred range"],
 )
 def test_a_limit_is_lifted(conform: Conform, model: str) -> None:
-    assert conform(model, [*UP * 1999, step("up", {"s.x": 2000})]).passed
+    assert conform(model, [*UP * 1999, step("up", {"s.x": 2000})])
     assert conform(model, [*UP * 1999, step("up", {"s.x": 2001})]).verdict == "rejected"
 
 
 def test_a_bound_that_the_user_sets_is_never_a_rejection(conform: Conform) -> None:
     model = counter("limit s.x < MAX")
-    assert conform(model, UP * 5, settings={"MAX": 5}).passed
+    assert conform(model, UP * 5, settings={"MAX": 5})
     assert needs(conform(model, UP * 6, settings={"MAX": 5})) == {"MAX": 10}
 
 
@@ -123,15 +123,15 @@ def test_a_parameter_that_also_starts_a_range_keeps_its_value(
 
 def test_a_range_that_no_parameter_ends_is_undecided(conform: Conform) -> None:
     model = counter("limit s.x < MAX", "0..2")
-    assert conform(model, UP * 2).passed
+    assert conform(model, UP * 2)
     assert conform(model, UP * 3).verdict == "undecided"
 
 
 def test_a_parameter_in_a_guard_and_a_type_has_to_be_confirmed(conform: Conform) -> None:
     model = counter("when s.x < MAX")
-    assert conform(model, UP * 2).passed
+    assert conform(model, UP * 2)
     assert needs(conform(model, UP * 3)) == {"MAX": 4}
-    assert conform(model, UP * 3, settings={"MAX": 4}).passed
+    assert conform(model, UP * 3, settings={"MAX": 4})
     assert conform(model, UP * 3, settings={"MAX": 2}).verdict == "rejected"
 
 
@@ -141,7 +141,7 @@ def test_a_parameter_that_only_a_guard_reads_is_part_of_the_design(conform: Conf
 
 def test_a_parameter_of_an_invariant_is_not_lifted(conform: Conform) -> None:
     model = counter("when true", "0..MAX + 1", "invariant Low\n  s.x <= MAX")
-    assert conform(model, UP * 2).passed
+    assert conform(model, UP * 2)
     assert conform(model, UP * 3).verdict == "rejected"
 
 
@@ -149,8 +149,8 @@ def test_a_map_over_a_limited_range_grows_with_the_log(conform: Conform) -> None
     model = counter("limit s.x < MAX\n  s.seen[s.x + 1] := true").replace(
         "    x:", "    seen: map 0..MAX to bool = false\n    x:"
     )
-    assert conform(model, UP * 40).passed
-    assert conform(model, [*UP * 39, step("up", {"s.seen": {"40": True, "41": False}})]).passed
+    assert conform(model, UP * 40)
+    assert conform(model, [*UP * 39, step("up", {"s.seen": {"40": True, "41": False}})])
     assert conform(model, [*UP * 39, step("up", {"s.seen": {"41": True}})]).verdict == "rejected"
 
 
@@ -182,13 +182,13 @@ check small
 @pytest.mark.slow
 def test_a_sequence_comprehension_grows_as_far_as_the_language_allows(conform: Conform) -> None:
     pushes = [step("push", v=1), step("push", v=2)] * 128
-    assert conform(QUEUE, [*pushes, step("keep_odd", {"s.q": [1] * 128})]).passed
+    assert conform(QUEUE, [*pushes, step("keep_odd", {"s.q": [1] * 128})])
     assert needs(conform(QUEUE, [*pushes, step("push", v=1)])) == {"MAX": 512}
 
 
 def test_an_inferred_capacity_is_lifted(conform: Conform) -> None:
     model = QUEUE.replace(" up to MAX", "").replace("[v | v in s.q where v mod 2 == 1]", "[]")
-    assert conform(model, [step("push", v=1)] * 300).passed
+    assert conform(model, [step("push", v=1)] * 300)
     assert conform(model, [step("push", v=4)]).verdict == "rejected"
 
 
@@ -211,8 +211,8 @@ check small
 
 def test_a_type_of_arguments_is_lifted_when_the_log_exceeds_it(conform: Conform) -> None:
     written = step("write", v=10**15)
-    assert conform(REGISTER, [written, step("read", v=10**15)]).passed
-    assert conform(REGISTER, [step("write", {"s.x": 10**15}), step("read")]).passed
+    assert conform(REGISTER, [written, step("read", v=10**15)])
+    assert conform(REGISTER, [step("write", {"s.x": 10**15}), step("read")])
     assert conform(REGISTER, [written, step("read", v=7)]).verdict == "rejected"
     assert conform(REGISTER, [step("write", v=-1)]).verdict == "rejected"
     assert conform(REGISTER, [step("write", v=2**64)]).verdict == "undecided"
@@ -227,12 +227,12 @@ def test_guessing_an_argument_never_leads_to_a_rejection(conform: Conform) -> No
 @pytest.mark.slow
 def test_a_fault_budget_is_lifted_unless_it_is_zero(conform: Conform) -> None:
     lines = [step("crash", n="a"), step("restart", n="a")] * 3
-    assert conform(FENCED, lines, settings=Settings(budgets={"crash": 1})).passed
+    assert conform(FENCED, lines, settings=Settings(budgets={"crash": 1}))
     assert conform(FENCED, lines, settings=Settings(other_faults=False)).obstacles == (
         FaultSwitchedOff("crash"),
     )
     hidden = [{"step": "?"}, step("restart")]
-    assert conform(FENCED, hidden, settings=Settings(budgets={"crash": 1})).passed
+    assert conform(FENCED, hidden, settings=Settings(budgets={"crash": 1}))
     assert conform(FENCED, hidden, settings=Settings(other_faults=False)).verdict == "rejected"
 
 
@@ -242,7 +242,7 @@ ZERO = REGISTER.replace("check small", "invariant NotTwo\n  s.x != 2\ncheck smal
 
 
 def test_a_log_fails_only_if_every_explaining_run_violates_a_property(conform: Conform) -> None:
-    assert conform(ZERO, [step("write")]).passed
+    assert conform(ZERO, [step("write")])
     result = conform(ZERO, [step("write", v=2)])
     assert result.verdict == "rejected"
     assert result.dead_end and isinstance(result.dead_end.mismatch, Violation)
@@ -258,7 +258,7 @@ def test_the_initial_state_is_checked(conform: Conform) -> None:
 
 
 def test_a_property_that_the_check_expects_to_fail_is_not_checked(conform: Conform) -> None:
-    assert conform(ZERO.replace("expect holds", "expect NotTwo fails"), [step("write", v=2)]).passed
+    assert conform(ZERO.replace("expect holds", "expect NotTwo fails"), [step("write", v=2)])
 
 
 # --- keys, names, opaque numbers -------------------------------------------------------
@@ -267,7 +267,7 @@ def test_a_property_that_the_check_expects_to_fail_is_not_checked(conform: Confo
 def test_each_key_is_a_run_of_its_own(conform: Conform) -> None:
     lines = [step("write", v=1) | {"key": "a"}, step("read", v=0) | {"key": 7}]
     assert conform(REGISTER, lines).runs == 2
-    assert conform(REGISTER, [*lines, step("read", v=1) | {"key": "a"}]).passed
+    assert conform(REGISTER, [*lines, step("read", v=1) | {"key": "a"}])
     result = conform(REGISTER, [*lines, step("read", v=1) | {"key": 7}])
     assert (result.verdict, result.key) == ("rejected", '"7"')
 
@@ -296,7 +296,7 @@ def test_a_deeply_nested_key_of_a_map_is_an_error(conform: Conform) -> None:
 
 def test_a_sort_grows_with_the_names_but_never_shrinks(conform: Conform) -> None:
     many = conform(FENCED, [step("crash", n=f"web-{n}") for n in range(65)])
-    assert many.passed and many.model.settings.written()["Node"] == "65"
+    assert many and many.model.settings.written()["Node"] == "65"
     assert conform(FENCED, [step("crash", n="web")]).model.settings.written()["Node"] == "2"
 
 
@@ -314,7 +314,7 @@ def test_opaque_numbers_may_jump_but_not_fall_or_change(conform: Conform) -> Non
         ]
         return conform(FENCED, lines, opaque=["Token"])
 
-    assert granting(70, "?", 4711).passed
+    assert granting(70, "?", 4711)
     for wrong in granting(70, 69), granting(70, 70), granting(0):
         assert wrong.verdict == "rejected"
         assert wrong.dead_end and isinstance(wrong.dead_end.mismatch, OutOfOrder)
@@ -334,7 +334,7 @@ def test_a_rejection_names_the_variable_and_the_broken_check(conform: Conform) -
 
 def test_endless_unlogged_steps_are_undecided(conform: Conform) -> None:
     model = counter("limit s.x < MAX", more="action probe\n  when s.x == 50\n  s.x := 0")
-    assert conform(model, [step("probe")], unlogged=["up"], limits=Limits(states=60)).passed
+    assert conform(model, [step("probe")], unlogged=["up"], limits=Limits(states=60))
     result = conform(model, [step("probe")], unlogged=["up"], limits=Limits(states=40))
     assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.STATES, 40),))
 
@@ -376,6 +376,6 @@ def test_work_is_linear_and_old_events_are_forgotten(
     monkeypatch.setattr(search, "LEVELS_KEPT", 50)
     logs = write_counter_logs(tmp_path, 3000)
     result = modelcheck.conform(FENCED, "fenced", logs, unlogged=["suspect"])
-    assert result.passed
+    assert result
     assert result.states < 2 * 3000
     assert 0 < max(held) < 3 * 50

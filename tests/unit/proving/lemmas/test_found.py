@@ -9,7 +9,7 @@ import pytest
 
 from benchmarks import lemmas as shipped
 from benchmarks.proofs import without_lemmas
-from modelcheck.results.proof import GoalResult, ProofStatus, Suggestion
+from modelcheck.results.proof import GoalResult, ProofVerdict, Suggestion
 from modelcheck.solver.queries import ProofOptions
 
 from .files import BROKEN_TICKETS, TICKETS, loaded, text_of
@@ -26,10 +26,10 @@ def line(text: str, settings: ProofOptions = PATIENT) -> GoalResult:
 
 def is_found(text: str) -> None:
     found = line(text)
-    assert found.status is ProofStatus.PROVED, found
+    assert found.verdict is ProofVerdict.PROVED, found
     assert found.lemma_text is not None
     pasted = text.replace("by pdr", "by induction using Found") + f"\n{found.lemma_text}\n"
-    assert line(pasted).status is ProofStatus.PROVED
+    assert line(pasted).verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow
@@ -46,8 +46,8 @@ def test_no_line_that_is_found_is_spare() -> None:
     for spare in lines[1:]:
         rest = "\n  ".join(each for each in lines if each != spare)
         assert (
-            line(f"{text}\n{rest}\n", ProofOptions(suggest=False)).status
-            is ProofStatus.NOT_INDUCTIVE
+            line(f"{text}\n{rest}\n", ProofOptions(suggest=False)).verdict
+            is ProofVerdict.NOT_INDUCTIVE
         )
 
 
@@ -55,16 +55,16 @@ def test_what_is_inductive_gets_no_lemma() -> None:
     found = line(
         TICKETS.replace("OneAtATime by", "Drawn by") + "invariant Drawn\n  desk.drawn >= 0\n"
     )
-    assert (found.status, found.lemma_text) == (ProofStatus.PROVED, None)
+    assert (found.verdict, found.lemma_text) == (ProofVerdict.PROVED, None)
 
 
 @pytest.mark.slow
 def test_a_broken_protocol_is_violated() -> None:
-    assert line(BROKEN_TICKETS).status is ProofStatus.VIOLATED
+    assert line(BROKEN_TICKETS).verdict is ProofVerdict.VIOLATED
 
 
 def test_at_the_deadline_nothing_is_proved() -> None:
-    assert line(TICKETS, ProofOptions().within(0)).status is ProofStatus.UNKNOWN
+    assert line(TICKETS, ProofOptions().within(0)).verdict is ProofVerdict.UNKNOWN
 
 
 # It takes seven steps to ring the alarm, so every sampled instance is safe.
@@ -93,7 +93,7 @@ proof AnyTime
 
 def test_what_holds_in_small_instances_only_is_not_proved() -> None:
     found = line(ALARM)
-    assert found.status is not ProofStatus.PROVED and found.lemma_text is None
+    assert found.verdict is not ProofVerdict.PROVED and found.lemma_text is None
 
 
 @pytest.mark.slow
@@ -159,7 +159,7 @@ def test_protocols_of_the_literature_need_no_lemmas(name: str) -> None:
 def test_shipped_proofs_need_no_lemmas(path: str) -> None:
     for _, text in shipped.proofs(path):
         bare = shipped.without(text, shipped.lemmas(text), "pdr")
-        assert shipped.proved(bare, PATIENT).status is ProofStatus.PROVED
+        assert shipped.proved(bare, PATIENT).verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ from modelcheck.proving.lemmas.search import with_lemmas
 from modelcheck.proving.lemmas.separate import Clause, Rows, Sample, Separator, Shape
 from modelcheck.proving.lemmas.text import declaration, term_of
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
-from modelcheck.results.proof import ProofStatus
+from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.steps import NoAnswer, Steps
@@ -158,7 +158,7 @@ def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
 
 def test_no_reachable_state_need_be_known(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.proving.lemmas.instance.Instance.reachable", lambda *_: [])
-    assert line(alarm("s.armed and s.ticked")).status is ProofStatus.PROVED
+    assert line(alarm("s.armed and s.ticked")).verdict is ProofVerdict.PROVED
 
 
 def test_a_clause_about_what_no_state_has_still_has_a_literal() -> None:
@@ -208,4 +208,4 @@ def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
 @pytest.mark.slow
 def test_the_instance_in_which_a_run_breaks_the_goal_is_searched() -> None:
     text = alarm("A >= 4 and B >= 3", more="param A, B: int", general="A, B")
-    assert line(text).status is ProofStatus.VIOLATED
+    assert line(text).verdict is ProofVerdict.VIOLATED
