@@ -13,13 +13,12 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from modelcheck.api import File, advise, check, load
+    from modelcheck.api import File, advise, check, check_with, load, prove, simulate
     from modelcheck.api.readable import (
         Plain,
         Position,
         Record,
         arguments_as_dict,
-        describe,
         describe_trace,
         state_as_dict,
         walk,
@@ -27,7 +26,6 @@ if TYPE_CHECKING:
     from modelcheck.auditing.audit import audit
     from modelcheck.auditing.result import Audit, AuditProgress, Fate
     from modelcheck.auditing.review import review_page
-    from modelcheck.auditing.text import describe_audit
     from modelcheck.conformance.drive.library import (
         CoverageWarning,
         Mismatch,
@@ -35,24 +33,28 @@ if TYPE_CHECKING:
         drive,
         drive_async,
     )
+    from modelcheck.conformance.drive.options import DriveOptions
     from modelcheck.conformance.drive.result import DriveResult
     from modelcheck.conformance.histories.checker import check_history
-    from modelcheck.conformance.histories.report import describe_history
     from modelcheck.conformance.histories.result import HistoryResult
     from modelcheck.conformance.logs.checker import LogProgress, conform
-    from modelcheck.conformance.logs.report import describe_logs
     from modelcheck.conformance.logs.result import LogResult
+    from modelcheck.description import describe
     from modelcheck.diagnostics import Diagnostic, SpecError
     from modelcheck.model.limits import Limits, Stop, StopReason
     from modelcheck.model.model import Check, Model
     from modelcheck.model.settings import Settings
-    from modelcheck.report.advice import describe_advice
+    from modelcheck.native.options import SearchOptions
+    from modelcheck.native.simulation.simulate import SimulationOptions
     from modelcheck.report.reasons import reason_text
     from modelcheck.results.advice import Advice
     from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
     from modelcheck.results.progress import Snapshot
-    from modelcheck.results.proof import ProofResult, ProofVerdict
+    from modelcheck.results.proof import ProofResult, ProofResults, ProofVerdict
+    from modelcheck.results.result import Result, Status
+    from modelcheck.results.sample import SimulationResult
     from modelcheck.results.trace import Step, Trace
+    from modelcheck.solver.queries import ProofOptions
 
     __version__: str
 
@@ -63,6 +65,7 @@ __all__ = [
     "Check",
     "CoverageWarning",
     "Diagnostic",
+    "DriveOptions",
     "DriveResult",
     "Fate",
     "File",
@@ -75,14 +78,21 @@ __all__ = [
     "Outcome",
     "Plain",
     "Position",
+    "ProofOptions",
     "ProofResult",
+    "ProofResults",
     "ProofVerdict",
     "PropertyResult",
     "Record",
+    "Result",
+    "SearchOptions",
     "Settings",
+    "SimulationOptions",
+    "SimulationResult",
     "Snapshot",
     "SpecError",
     "Stats",
+    "Status",
     "Step",
     "Stop",
     "StopReason",
@@ -94,18 +104,17 @@ __all__ = [
     "audit",
     "check",
     "check_history",
+    "check_with",
     "conform",
     "describe",
-    "describe_advice",
-    "describe_audit",
-    "describe_history",
-    "describe_logs",
     "describe_trace",
     "drive",
     "drive_async",
     "load",
+    "prove",
     "reason_text",
     "review_page",
+    "simulate",
     "state_as_dict",
     "walk",
 ]
@@ -116,7 +125,6 @@ _HOME = {
     "load": "modelcheck.api",
     "advise": "modelcheck.api",
     "Advice": "modelcheck.results.advice",
-    "describe_advice": "modelcheck.report.advice",
     "Check": "modelcheck.model.model",
     "Model": "modelcheck.model.model",
     "Settings": "modelcheck.model.settings",
@@ -139,16 +147,14 @@ _HOME = {
     "Position": "modelcheck.api.readable",
     "Record": "modelcheck.api.readable",
     "arguments_as_dict": "modelcheck.api.readable",
-    "describe": "modelcheck.api.readable",
+    "describe": "modelcheck.description",
     "describe_trace": "modelcheck.api.readable",
     "state_as_dict": "modelcheck.api.readable",
     "check_history": "modelcheck.conformance.histories.checker",
-    "describe_history": "modelcheck.conformance.histories.report",
     "HistoryResult": "modelcheck.conformance.histories.result",
     "conform": "modelcheck.conformance.logs.checker",
     "LogProgress": "modelcheck.conformance.logs.checker",
     "LogResult": "modelcheck.conformance.logs.result",
-    "describe_logs": "modelcheck.conformance.logs.report",
     "walk": "modelcheck.api.readable",
     "CoverageWarning": "modelcheck.conformance.drive.library",
     "Mismatch": "modelcheck.conformance.drive.library",
@@ -160,7 +166,17 @@ _HOME = {
     "Audit": "modelcheck.auditing.result",
     "AuditProgress": "modelcheck.auditing.result",
     "Fate": "modelcheck.auditing.result",
-    "describe_audit": "modelcheck.auditing.text",
+    "prove": "modelcheck.api",
+    "simulate": "modelcheck.api",
+    "check_with": "modelcheck.api",
+    "ProofOptions": "modelcheck.solver.queries",
+    "SimulationOptions": "modelcheck.native.simulation.simulate",
+    "DriveOptions": "modelcheck.conformance.drive.options",
+    "SearchOptions": "modelcheck.native.options",
+    "Result": "modelcheck.results.result",
+    "Status": "modelcheck.results.result",
+    "ProofResults": "modelcheck.results.proof",
+    "SimulationResult": "modelcheck.results.sample",
     "review_page": "modelcheck.auditing.review",
 }
 

@@ -18,7 +18,7 @@ import gc
 import sys
 from collections.abc import Iterable
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import click
 
@@ -44,6 +44,8 @@ if TYPE_CHECKING:
     from modelcheck.commands.console import Console
     from modelcheck.commands.loader import Selection
     from modelcheck.commands.settings import Options
+    from modelcheck.conformance.drive.options import Cover
+    from modelcheck.report.trace.picture.svg import Theme
 
 _OUT = Output(dir_okay=False, path_type=Path)
 
@@ -165,7 +167,7 @@ def _only(checks: Iterable[str]) -> str:
     "violation that the search does not reach.",
 )  # fmt: skip
 @click.option("--watch", is_flag=True, help="Run the checks again whenever a file is saved.")
-@reports
+@reports()
 @shared(but=("--format",))
 @selection("check")
 def check(
@@ -184,7 +186,7 @@ def check(
     from modelcheck.commands.check import Checking
     from modelcheck.commands.loader import Loader
 
-    if (emit or watch) and out.wants_cases:
+    if (emit or watch) and out.wants_ci:
         raise click.UsageError("`--emit` and `--watch` cannot be combined with reports")
     if watch:
         from modelcheck.commands.watch import watch_files
@@ -194,16 +196,17 @@ def check(
         watch_files(options, out, selected)
         return
     files = Loader(out).to_check(selected)
-    if emit is None and len(files) > 1 and options.allows_workers:
-        from modelcheck.commands.workers import check_files
+    checking = Checking(options, out)
+    if emit is not None:
+        for file, names in files:
+            checking.emit(file, names, emit)
+    elif len(files) > 1 and options.allows_workers:
+        from modelcheck.commands.parallel_check import check_files
 
-        if check_files(options, out, files):
-            return
-    for file, names in files:
-        if emit is None:
-            Checking(options, out).check_file(file, names)
-        else:
-            Checking(options, out).emit(file, names, emit)
+        check_files(checking, files)
+    else:
+        for file, names in files:
+            checking.check_file(file, names)
 
 
 @program.command()
@@ -230,7 +233,18 @@ def check(
     show_default=True, help="Output format.",
 )  # fmt: skip
 @shared(but=("--format", "--stats"))
-def trace(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
+def trace(
+    options: Options,
+    out: Console,
+    file: str,
+    check: str | None,
+    properties: tuple[str, ...],
+    full: bool,
+    only: tuple[str, ...],
+    svg: Path | None,
+    html: Path | None,
+    theme: Theme,
+) -> None:
     """Show a check's counterexample step by step.
 
     CHECK is optional if the file has only one check. Without PROPERTY, the command shows the first
@@ -242,9 +256,9 @@ def trace(options: Options, out: Console, file: str, check: str | None, **how: A
     """
     from modelcheck.commands.trace import Tracing
 
-    properties = how.pop("properties")
+    tracing = Tracing(options, out, full=full, only=only, svg=svg, html=html, theme=theme)
     for each in _single(out, file, "`trace` takes a single file"):
-        Tracing(options, out, **how).trace(each, check or _only(each), properties)
+        tracing.trace(each, check or _only(each), properties)
 
 
 @program.command()
@@ -260,7 +274,16 @@ def trace(options: Options, out: Console, file: str, check: str | None, **how: A
 )  # fmt: skip
 @click.option("--no-open", is_flag=True, help="Print the address, but do not open a browser.")
 @shared("-D", "--without", "--faults", "--seconds", "--memory", "-j", "--trace-order", "--color")
-def browse(options: Options, out: Console, no_open: bool, **where: Any) -> None:
+def browse(
+    options: Options,
+    out: Console,
+    file: str | None,
+    check: str | None,
+    name: str | None,
+    at: int | None,
+    port: int,
+    no_open: bool,
+) -> None:
     """Explore runs in the browser, step by step.
 
     On the page you can take any enabled step, see why the other actions are disabled, change sizes
@@ -269,7 +292,7 @@ def browse(options: Options, out: Console, no_open: bool, **where: Any) -> None:
     """
     from modelcheck.commands.browse import Browsing
 
-    Browsing(options, out).browse(opens=not no_open, **where)
+    Browsing(options, out).browse(file, check, name, at, port, opens=not no_open)
 
 
 # --- record, replay --------------------------------------------------------------------
@@ -291,7 +314,9 @@ def browse(options: Options, out: Console, no_open: bool, **where: Any) -> None:
 )
 @shared("-j", "--seconds", "--memory", "--color")
 @selection("check")
-def record(options: Options, out: Console, selected: Selection, **how: Any) -> None:
+def record(
+    options: Options, out: Console, selected: Selection, into: Path, no_new_pages: bool
+) -> None:
     """Save counterexamples as files, to replay or to read.
 
     For each check that finds the violation it expects, the command writes a JSON trace, a picture
@@ -301,7 +326,7 @@ def record(options: Options, out: Console, selected: Selection, **how: Any) -> N
     from modelcheck.commands.loader import Loader
     from modelcheck.commands.record import Recording
 
-    recording = Recording(options, out, how["into"], not how["no_new_pages"])
+    recording = Recording(options, out, into, not no_new_pages)
     if recording.prepare():
         try:
             for file, names in Loader(out).to_check(selected):
@@ -312,6 +337,7 @@ def record(options: Options, out: Console, selected: Selection, **how: Any) -> N
 
 @program.command()
 @click.argument("traces", nargs=-1, required=True, metavar="TRACE...")
+@reports()
 @shared("--total-seconds", "-j", "--color")
 def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
     """Replay recorded counterexamples as regression tests.
@@ -335,11 +361,8 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
 @click.argument("file")
 @click.argument("check", required=False)
 @click.option("--no-traces", is_flag=True, help="Show only the table, without counterexamples.")
-@click.option(
-    "--format", "format_", type=click.Choice(["text", "markdown", "json"]), default="text",
-    show_default=True, help="Output format.",
-)  # fmt: skip
 @click.option("--html", type=_OUT, metavar="OUT", help="Write the table to OUT as a web page.")
+@reports(markdown=False, formats=("text", "markdown", "json", "github"))
 @shared(
     "-D", "--without", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color"
 )
@@ -395,8 +418,20 @@ def matrix(
     help="Give up an instance with more faults or larger sizes after at most N states, and a "
     "mutant after at least 10 times as many.  [default: 200,000]",
 )  # fmt: skip
-@shared("-j", "--format", "--color")
-def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **how: Any) -> None:
+@reports(markdown=False)
+@shared("-j", "--color")
+def audit(
+    options: Options,
+    out: Console,
+    file: str,
+    checks: tuple[str, ...],
+    lines: tuple[int, ...],
+    max_faults: int,
+    larger: int,
+    thorough: bool,
+    html: Path | None,
+    markdown_page: Path | None,
+) -> None:
     """Find the fault tolerance, and gaps in the properties.
 
     The command finds the fewest faults that violate each property. Then it puts one small bug at a
@@ -407,14 +442,21 @@ def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **
     `# audit(survivor): REASON`, 1 if there is one or a check fails, and 3 if the audit did not
     finish.
     """
+    from modelcheck.auditing.result import AuditSettings
     from modelcheck.commands.audit import audit_file
 
-    paths = {"html": how.pop("html"), "markdown": how.pop("markdown_page")}
-    pages: Any = {format: path for format, path in paths.items() if path}
-    if len({path.resolve() for path in pages.values()}) < len(pages):
-        raise click.UsageError("`--markdown` and `--html` name the same file")
-    for each in _single(out, file, "`audit` takes a single file"):
-        audit_file(options, out, each, checks, pages, **how)
+    settings = AuditSettings(
+        lines=lines,
+        max_faults=max_faults,
+        larger=larger,
+        thorough=thorough,
+        states=options.limits.states or AuditSettings().states,
+        seconds=options.limits.seconds,
+        processes=options.search.threads,
+        review=html is not None or markdown_page is not None,
+    )
+    for loaded in _single(out, file, "`audit` takes a single file"):
+        audit_file(options, out, loaded, checks, settings, html=html, markdown=markdown_page)
 
 
 # --- simulate --------------------------------------------------------------------------
@@ -459,8 +501,18 @@ def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **
     is_flag=True,
     help="Do all runs, even after the outcome of the check is known.",
 )
-@shared("-D", "--without", "--faults", "--seconds", "-j", "--format", "--color")
-def simulate(options: Options, out: Console, file: str, check: str | None, **how: Any) -> None:
+@reports()
+@shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
+def simulate(
+    options: Options,
+    out: Console,
+    file: str,
+    check: str | None,
+    runs: int | None,
+    seed: int,
+    steps: int,
+    weights: tuple[tuple[str, float], ...],
+) -> None:
     """Try random runs of a model that is too large to search.
 
     CHECK is optional if the file has only one check. The simulation stops when it has found every
@@ -469,9 +521,19 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
     violation.
     """
     from modelcheck.commands.simulate import simulate
+    from modelcheck.native.simulation.simulate import SimulationOptions
 
+    simulation_options = SimulationOptions(
+        runs=runs,
+        seed=seed,
+        steps=steps,
+        seconds=options.limits.seconds,
+        threads=options.search.threads,
+        keep_going=options.search.keep_going,
+        weights=weights,
+    )
     for each in _single(out, file, "`simulate` takes a single file"):
-        simulate(options, out, each, check or _only(each), **how)
+        simulate(options, out, each, check or _only(each), simulation_options)
 
 
 # --- drive -----------------------------------------------------------------------------
@@ -505,9 +567,21 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **how
     help="Fail if COMMAND does not answer a request within T seconds.",
 )  # fmt: skip
 @click.option("--svg", type=_OUT, metavar="OUT", help="Write a failed run as a picture.")
-@reports
+@reports()
 @shared("-D", "--without", "--faults", "--seconds", "--color")
-def drive(options: Options, out: Console, file: str, check: str, **given: Any) -> None:
+def drive(
+    options: Options,
+    out: Console,
+    file: str,
+    check: str,
+    command: tuple[str, ...],
+    cover: Cover,
+    steps: int | None,
+    seed: int,
+    patience: float,
+    timeout: float,
+    svg: Path | None,
+) -> None:
     """Generate tests from a model and run them on your code.
 
     COMMAND starts an adapter that reads requests and writes replies as JSON lines. The exit code
@@ -515,11 +589,20 @@ def drive(options: Options, out: Console, file: str, check: str, **given: Any) -
     too little was tested. See `modelcheck explain drive`.
     """
     from modelcheck.commands.drive import drive_command
+    from modelcheck.conformance.drive.options import DriveOptions
 
     if options.limits.seconds == 0:
         raise click.UsageError("`--seconds` must be positive")
+    drive_options = DriveOptions(
+        cover=cover,
+        steps=steps,
+        seconds=options.limits.seconds,
+        seed=seed,
+        patience=patience,
+        timeout=timeout,
+    )
     for each in _single(out, file, "`drive` takes a single model file"):
-        drive_command(options, out, each, check, **given)
+        drive_command(options, out, each, check, drive_options, command=command, svg=svg)
 
 
 # --- conform ---------------------------------------------------------------------------
@@ -553,7 +636,7 @@ def drive(options: Options, out: Console, file: str, check: str, **given: Any) -
     help="Give up if more than N states must be kept in memory at once.  [default: 100,000, "
     "or 2,000,000 with --object]",
 )  # fmt: skip
-@reports
+@reports()
 @shared("-D", "--without", "--faults", "--seconds", "--color")
 def conform(
     options: Options,
@@ -562,7 +645,8 @@ def conform(
     object: str | None,
     svg: Path | None,
     separately: bool,
-    **given: Any,
+    unlogged: tuple[str, ...],
+    opaque: tuple[str, ...],
 ) -> None:
     """Check the logs of a real system against a model.
 
@@ -571,7 +655,7 @@ def conform(
     does, 2 if a log is invalid, and 3 if the search was incomplete. See `modelcheck explain logs`.
     """
     if object is not None:
-        if any(given.values()) or options.settings:
+        if unlogged or opaque or options.settings:
             others = "-D, --without, --faults, --unlogged and --opaque"
             raise click.UsageError(f"{others} apply to a check, and --object uses none")
         _conform_object(options, out, object, arguments, svg, separately)
@@ -586,7 +670,7 @@ def conform(
 
     file, check, *logs = arguments
     for each in _single(out, file, "`conform` takes a single model file"):
-        check_logs(options, out, each, check, logs=logs, **given)
+        check_logs(options, out, each, check, logs=logs, unlogged=unlogged, opaque=opaque)
 
 
 def _conform_object(
@@ -641,7 +725,16 @@ def _conform_object(
     "--format",
     "--color",
 )
-def why_not(options: Options, out: Console, file: str, check: str, **query: Any) -> None:
+def why_not(
+    options: Options,
+    out: Console,
+    file: str,
+    check: str,
+    action: str,
+    arguments: tuple[str, ...],
+    at: int | None,
+    trace: str | None,
+) -> None:
     """Explain why an action is disabled.
 
     The command shows which guard is false, and finds the nearest state in which the action is
@@ -655,7 +748,7 @@ def why_not(options: Options, out: Console, file: str, check: str, **query: Any)
 
     out.answer["why_not"] = None
     for each in _single(out, file, "`why-not` takes a single file"):
-        WhyNot(options, out).ask(each, check, WhyNotQuery(**query))
+        WhyNot(options, out).ask(each, check, WhyNotQuery(action, arguments, at, trace))
 
 
 # --- prove -----------------------------------------------------------------------------
@@ -684,10 +777,18 @@ def why_not(options: Options, out: Console, file: str, check: str, **query: Any)
     "--bounded", "bound", type=click.IntRange(min=0), metavar="K",
     help="Run bounded model checking to depth K on the checks, instead of running the proofs.",
 )  # fmt: skip
-@reports
+@reports()
 @shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
 @selection("proof")
-def prove(options: Options, out: Console, selected: Selection, **how: Any) -> None:
+def prove(
+    options: Options,
+    out: Console,
+    selected: Selection,
+    query_seconds: float | None,
+    seed: int | None,
+    certificate: Path | None,
+    bound: int | None,
+) -> None:
     """Prove properties for every size of the model.
 
     The command runs all proofs in the files, or only the named ones. A proof covers every size of
@@ -699,14 +800,20 @@ def prove(options: Options, out: Console, selected: Selection, **how: Any) -> No
     reached, or bounded model checking finds no violation.
     """
     from modelcheck.commands.prove import Proving
+    from modelcheck.solver.queries import ProofOptions
 
-    bound = how.pop("bound")
-    how["seconds"] = how.pop("query_seconds")
     if bound is None and options.settings.sets_faults:
         raise click.UsageError("`--faults` needs `--bounded`: a proof uses the file's budgets")
-    if bound is not None and how["certificate"] is not None:
+    if bound is not None and certificate is not None:
         raise click.UsageError("`--certificate` cannot be combined with `--bounded`")
-    proving = Proving(options, out, {k: v for k, v in how.items() if v is not None})
+    default = ProofOptions()
+    proof_options = ProofOptions(
+        seconds=default.seconds if query_seconds is None else query_seconds,
+        threads=options.search.threads,
+        seed=default.seed if seed is None else seed,
+        certificate=certificate,
+    )
+    proving = Proving(options, out, proof_options)
     if bound is None:
         proving.prove(selected)
     else:

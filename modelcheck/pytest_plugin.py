@@ -20,9 +20,9 @@ from modelcheck.real_stderr import remember_stderr
 
 if TYPE_CHECKING:
     from modelcheck.api import File
+    from modelcheck.report.reports import Report, ReportOptions
     from modelcheck.resolve.file import CheckInfo, ProofInfo
     from modelcheck.results.outcome import Outcome
-    from modelcheck.results.proof import ProofResult
 
 SUFFIX = ".model"
 _NARROWEST = 40
@@ -32,20 +32,12 @@ class SpecificationWarning(pytest.PytestWarning):
     """A pytest warning for a problem in a specification that does not reject the file."""
 
 
-class NotAsExpected(Exception):
-    """Raised when a check's verdict differs from its expectation, or is undecided."""
+class NotPassed(Exception):
+    """Raised when a check or proof fails or is undecided."""
 
-    def __init__(self, outcome: Outcome) -> None:
-        super().__init__(outcome.check.name)
-        self.outcome = outcome
-
-
-class NotProved(Exception):
-    """Raised when a proof fails or the solver cannot decide it."""
-
-    def __init__(self, proof_result: ProofResult) -> None:
-        super().__init__(proof_result.proof.name)
-        self.proof_result = proof_result
+    def __init__(self, report: Report) -> None:
+        super().__init__(report.name)
+        self.report = report
 
 
 # --- options -------------------------------------------------------------------------
@@ -93,7 +85,7 @@ _VACUITY = ("error", "warn", "off")
 _LIMITS: tuple[tuple[str, str, Callable[[str], Any], str], ...] = (
     ("states", "N", _count(1), "stop each check when N states have been seen"),
     ("depth", "N", _count(0), "search at most N steps from the initial states"),
-    ("seconds", "T", _duration, "stop each check after T seconds"),
+    ("seconds", "T", _duration, "stop each check or proof after T seconds"),
 )
 
 
@@ -112,7 +104,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
             f"--modelcheck-{name}",
             metavar=metavar,
             type=parse,
-            help=f"{does}; a check left undecided fails",
+            help=f"{does}; an undecided result fails",
         )
         parser.addini(f"modelcheck_{name}", f"{does} of a .model file; empty: no limit", default="")
     parser.addini(
@@ -180,7 +172,7 @@ class ModelFile(pytest.File):
     def collect(self) -> Iterator[CheckItem | ProofItem]:
         """Load the file, and yield a test item for each check and each proof."""
         from modelcheck import api, shipped
-        from modelcheck.api.readable import describe
+        from modelcheck.description import describe
 
         self.add_marker("modelcheck")
         self.file = api.load_file(shipped.shown(self.path))
@@ -232,6 +224,35 @@ class _Item(pytest.Item):
 
         return command_line(["modelcheck", self.verb, shipped.called(self.file.path), self.name])
 
+    @property
+    def report_options(self) -> ReportOptions:
+        """The layout of this test's report."""
+        from modelcheck.report.reports import ReportOptions
+
+        width = _width(self.config)
+        return ReportOptions(width, line_width=width)
+
+    @contextmanager
+    def within_time_limit(self) -> Iterator[None]:
+        """Fail if the time limit ends work in the block that has no result to return."""
+        from modelcheck.model.deadline import Deadline
+        from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
+
+        deadline = Deadline(self.config.stash[_OPTIONS].seconds)
+        try:
+            with stopping_when(deadline.is_over, TRACE_GRACE_SECONDS):
+                yield
+        except OutOfTime:
+            pytest.fail("--modelcheck-seconds stopped the evaluation of constants", False)
+
+    def conclude(self, report: Report) -> None:
+        """Raise NotPassed unless the result has passed; otherwise attach its text to the test."""
+        from modelcheck.results.result import Status
+
+        if report.status is not Status.PASS:
+            raise NotPassed(report)
+        self.add_report_section("call", "modelcheck", report.text())
+
 
 class CheckItem(_Item):
     """The pytest item for a check, which passes if all verdicts are decided and as expected."""
@@ -239,25 +260,16 @@ class CheckItem(_Item):
     verb = "trace"
 
     def runtest(self) -> None:
-        """Run the check, and raise NotAsExpected unless its outcome is as expected."""
+        """Run the check, and raise NotPassed unless its outcome is as expected."""
         from modelcheck import api
-        from modelcheck.api.readable import describe
-        from modelcheck.model.deadline import Deadline
         from modelcheck.model.limits import Limits
-        from modelcheck.model.stopping import (
-            TRACE_GRACE_SECONDS,
-            OutOfTime,
-            stopping_when,
-        )
+        from modelcheck.report.check_report import check_report
 
         options = self.config.stash[_OPTIONS]
         limits = Limits(options.states, options.depth, options.seconds)
         with _interrupted_here():
-            try:
-                with stopping_when(Deadline(options.seconds).is_over, TRACE_GRACE_SECONDS):
-                    check = self.file[self.name]
-            except OutOfTime:
-                pytest.fail("--modelcheck-seconds stopped the evaluation of constants", False)
+            with self.within_time_limit():
+                check = self.file[self.name]
             if options.engine is None:
                 outcome = api.check(check, limits)
             else:
@@ -267,16 +279,18 @@ class CheckItem(_Item):
             ("states", outcome.stats.distinct),
             ("depth", outcome.stats.depth),
         ]
-        if not outcome.as_expected:
-            raise NotAsExpected(outcome)
+        self.conclude(
+            check_report(
+                outcome, self.report_options, self.file.path, lambda name: f"{self.command} {name}"
+            )
+        )
         self._report_vacuity(outcome, options.vacuity)
-        self.add_report_section("call", "modelcheck", describe(outcome, width=_width(self.config)))
 
     def _report_vacuity(self, outcome: Outcome, wanted: str | None) -> None:
-        """Report this check's vacuous properties as warnings or errors, as `wanted` says."""
+        """_FailureText this check's vacuous properties as warnings or errors, as `wanted` says."""
         if wanted in (None, "off"):
             return
-        from modelcheck.api.readable import describe
+        from modelcheck.description import describe
         from modelcheck.diagnostics import Severity, SpecError
         from modelcheck.lint.vacuity import file_warnings
 
@@ -294,18 +308,17 @@ class ProofItem(_Item):
     verb = "prove"
 
     def runtest(self) -> None:
-        """Run the proof, and raise NotProved unless everything is proved."""
+        """Run the proof, and raise NotPassed unless everything is proved."""
         from modelcheck import api
-        from modelcheck.api.readable import describe
-        from modelcheck.results.proof import ProofVerdict
+        from modelcheck.report.proof_report import proof_report
+        from modelcheck.solver.queries import ProofOptions
 
-        with _interrupted_here():
-            (proof_result,) = api.prove(self.file, self.name)
-        self.user_properties.append(("verdict", proof_result.verdict.value))
-        if proof_result.verdict is not ProofVerdict.PROVED:
-            raise NotProved(proof_result)
-        self.add_report_section(
-            "call", "modelcheck", describe(proof_result, width=_width(self.config))
+        options = ProofOptions().with_time_limit(self.config.stash[_OPTIONS].seconds)
+        with _interrupted_here(), self.within_time_limit():
+            (result,) = api.prove(self.file, self.name, options)
+        self.user_properties.append(("verdict", result.verdict.value))
+        self.conclude(
+            proof_report(result, self.report_options, self.file.path, self.info.span, self.command)
         )
 
 
@@ -325,7 +338,7 @@ def _interrupted_here() -> Iterator[None]:
 # --- failures ------------------------------------------------------------------------
 
 
-class Report:
+class _FailureText:
     """A failure report that pytest prints in place of a Python traceback.
 
     reprcrash  the location and message for pytest's short summary
@@ -358,29 +371,21 @@ class Place(NamedTuple):
 
 def _failure(
     node: ModelFile | _Item, excinfo: pytest.ExceptionInfo[BaseException], line: int
-) -> Report | None:
+) -> _FailureText | None:
     """Build the failure report for an exception; None for pytest's own control exceptions."""
     from modelcheck import shipped
-    from modelcheck.api.readable import describe
+    from modelcheck.description import describe
     from modelcheck.diagnostics import SpecError
-    from modelcheck.report.proof import title
-    from modelcheck.report.summary import result_text
+    from modelcheck.results.result import Status
     from modelcheck.text import visible
 
     width = _width(node.config)
     path = shipped.shown(node.path).as_posix()
     match excinfo.value:
-        case NotAsExpected(outcome=outcome):
-            assert isinstance(node, CheckItem)
-            text = describe(outcome, command=node.command, width=width)
-            message = result_text(outcome)
-            if outcome.as_expected is None:
+        case NotPassed(report=report):
+            text, message = report.text(width), report.summary
+            if report.status is Status.UNDECIDED and isinstance(node, CheckItem):
                 text += "\n\n" + UNDECIDED
-                message = f"undecided: {message}"
-        case NotProved(proof_result=proof_result):
-            assert isinstance(node, ProofItem)
-            text = describe(proof_result, command=node.command, width=width)
-            message = f"{proof_result.verdict.value}: {title(proof_result.proof)}"
         case SpecError() as error:
             text = describe(error, width=width)
             first, *others = error.diagnostics
@@ -398,7 +403,7 @@ def _failure(
             message = f"a bug in modelcheck: {excinfo.exconly()}".partition("\n")[0]
         case _:  # what pytest has for skipping, failing and leaving
             return None
-    return Report(text, Place(path, line, visible(message)))
+    return _FailureText(text, Place(path, line, visible(message)))
 
 
 UNDECIDED = "the search ended without a verdict; an undecided check counts as a failed test"

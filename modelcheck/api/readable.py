@@ -1,4 +1,4 @@
-"""Converts states and traces to plain Python values, and results to text, for API users.
+"""Converts states and traces to plain Python values, and traces to text, for API users.
 
     >>> import modelcheck
     >>> file = modelcheck.load("fencing/fenced_leader")
@@ -20,7 +20,6 @@ from typing import TypeAlias, assert_never
 from attrs import field
 
 from modelcheck.diagnose.proof_variables import with_proof_variables
-from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.types import (
@@ -38,14 +37,9 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import State, Value, show, values_of
-from modelcheck.report import proof
-from modelcheck.report.snippet import diagnostic
-from modelcheck.report.summary import line, remarks
 from modelcheck.report.trace.cells import member_name, step_name
-from modelcheck.report.violation import by_trace, report
-from modelcheck.report.words import unexpected_violations
+from modelcheck.report.violation import report
 from modelcheck.results.outcome import Outcome
-from modelcheck.results.proof import ProofResult
 from modelcheck.results.trace import Step, Trace
 from modelcheck.text import WIDTH
 
@@ -226,42 +220,6 @@ def arguments_as_dict(step: Step) -> dict[str, Plain]:
 
 
 # --- text ----------------------------------------------------------------------------
-
-
-def describe(
-    what: Outcome | ProofResult | SpecError | Diagnostic, *, command: str = "", width: int = WIDTH
-) -> str:
-    """Format an outcome, proof result or error as the command line does, without a final newline.
-
-    For an outcome this is the summary line and the unexpected violations. For a proof it is the
-    verdict and any counterexamples.
-
-    command  shows a trace again if the name of a property is added, or carries the proof out again;
-             "" if nothing does
-    width    columns in which to lay it out
-    """
-    match what:
-        case Outcome():
-            return _outcome(what, command, width)
-        case ProofResult():
-            return proof.report(what, command, width)
-        case SpecError():
-            return "\n\n".join(diagnostic(each, width) for each in what.diagnostics)
-        case Diagnostic():
-            return diagnostic(what, width)
-        case _:
-            assert_never(what)
-
-
-def _outcome(outcome: Outcome, command: str, width: int) -> str:
-    parts = ["\n".join([line(outcome, width=width), *remarks(outcome)])]
-    for group in by_trace(unexpected_violations(outcome)):
-        for number, result in enumerate(group):
-            again = f"{command} {result.name}" if command else ""
-            parts.append(
-                report(outcome, result, command=again, width=width, with_trace=number == 0)
-            )
-    return "\n\n".join(parts)
 
 
 def describe_trace(outcome: Outcome, name: str, *, full: bool = False, width: int = WIDTH) -> str:

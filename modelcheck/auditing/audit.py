@@ -77,7 +77,6 @@ def audit(
             "`max_faults` and `larger` must be at least 0, and `states` and `processes` at least 1"
         )
     file = file if isinstance(file, api.File) else api.load(file)
-    file.require_checks()
     settings = AuditSettings(
         lines=tuple(lines),
         max_faults=max_faults,
@@ -88,18 +87,29 @@ def audit(
         processes=processes,
         review=review,
     )
+    return audit_with(file, checks, settings, progress)
+
+
+def audit_with(
+    file: api.File,
+    checks: Sequence[str],
+    settings: AuditSettings,
+    progress: Callable[[AuditProgress], object] | None = None,
+) -> Audit:
+    """Audit a file as `audit` does, with the settings given as one value. Raises SpecError."""
+    file.require_checks()
     names = list(dict.fromkeys(checks or file))
     tree = file.resolved.module.file
     assert tree is not None
     parts = separated(tree)
     mutants = mutants_of(parts, file[names[0]].model)
-    if lines:
+    if lines := settings.lines:
         if missing := sorted(set(lines) - {each.line for each in mutants}):
             raise _nothing_to_audit(f"line {missing[0]} has nothing to mutate")
         mutants = [each for each in mutants if each.line in lines]
-    monitor = Monitor(seconds, progress)
-    bench = Bench(file, parts, mutants, 10 * states, monitor.is_over)
-    with closing(Workers(bench, monitor, processes)) as workers:
+    monitor = Monitor(settings.seconds, progress)
+    bench = Bench(file, parts, mutants, 10 * settings.states, monitor.is_over)
+    with closing(Workers(bench, monitor, settings.processes)) as workers:
         return _Stages(settings, workers, monitor, is_named=bool(checks)).run(names)
 
 

@@ -15,6 +15,7 @@ from modelcheck.report import json_output
 def record(audit: Audit) -> dict[str, Any]:
     """Convert an audit to JSON data, without the outcomes of its checks."""
     return {
+        "status": audit.status.value,
         "verdict": audit.verdict,
         "stopped": audit.stopped,
         "audited": list(audit.audited),

@@ -8,18 +8,9 @@ from itertools import groupby
 from modelcheck.auditing import words
 from modelcheck.auditing.result import Audit, Frontier, Tolerance
 from modelcheck.auditing.tolerance import budget_settings
-from modelcheck.report import fairness, snippet, summary
+from modelcheck.report import fairness
 from modelcheck.report.status import INDENT
-from modelcheck.text import WIDTH, clipped, visible, wrap, wrap_values
-
-
-def describe_audit(audit: Audit, *, width: int = WIDTH) -> str:
-    """Format an audit as `modelcheck audit` does, in `width` columns, with no final newline."""
-    checks = "\n".join(summary.line(each, width=width) for each in audit.outcomes)
-    diagnostics = [*(each.diagnostic for each in audit.open_findings), *audit.warnings]
-    findings = (snippet.diagnostic(each, width) for each in diagnostics)
-    end = "\n".join([words.verdict_text(audit), *notes(audit, width)])
-    return "\n\n".join([checks, *sections(audit, width), *findings, end])
+from modelcheck.text import clipped, visible, wrap, wrap_values
 
 
 def sections(audit: Audit, width: int) -> Iterator[str]:

@@ -1,29 +1,23 @@
 """Runs the tasks of an audit in several processes, and reports its progress.
 
-A mutant's time goes into Python and LLVM, where threads do not help. Results do not depend on the
-number of processes.
+Results do not depend on the number of processes.
 """
 
 from __future__ import annotations
 
 import multiprocessing
-import os
-import signal
-import sys
-import threading
 from collections.abc import Callable, Sequence
-from concurrent.futures import ProcessPoolExecutor, wait
+from concurrent.futures import wait
 from concurrent.futures.process import BrokenProcessPool
+from contextlib import suppress
 from typing import Any, TypeVar
 
 from modelcheck.auditing.bench import Bench
 from modelcheck.auditing.result import AuditProgress
 from modelcheck.model.deadline import Deadline
+from modelcheck.worker_pool import WorkerPool, can_fork
 
 T = TypeVar("T")
-
-_bench: Bench | None = None
-"""In a worker process, its copy of the bench."""
 
 
 class Monitor:
@@ -54,15 +48,15 @@ class Workers:
     def __init__(self, bench: Bench, monitor: Monitor, count: int) -> None:
         self.bench = bench
         self._monitor = monitor
-        self._pool: ProcessPoolExecutor | None = None
-        if count > 1 and sys.platform == "linux" and threading.active_count() == 1:
-            fork = multiprocessing.get_context("fork")
-            try:
-                self._must_stop = fork.RawValue("b", 0)
-                self._pool = ProcessPoolExecutor(count, fork, _start, (bench, self._must_stop))
-                self._pool.submit(int)  # the first task forks all processes
-            except OSError:
-                self._pool = None
+        self._pool: WorkerPool[Bench] | None = None
+        if count > 1 and can_fork():
+            with suppress(OSError):
+                self._must_stop = multiprocessing.RawValue("b", 0)
+                self._pool = WorkerPool(bench, count, self._prepare)
+
+    def _prepare(self, bench: Bench) -> None:
+        """Make a worker's bench obey the parent, which alone watches the time and the progress."""
+        bench.is_over = lambda: bool(self._must_stop.value)
 
     def map(self, stage: str, work: Callable[..., T], tasks: Sequence[tuple[Any, ...]]) -> list[T]:
         """Return `work(bench, *task)` for each task. Raises MemoryError if a worker is killed.
@@ -76,39 +70,17 @@ class Workers:
                 results.append(work(self.bench, *task))
             return results
         try:
-            futures = [self._pool.submit(_run, work, task) for task in tasks]
+            futures = [self._pool.submit(work, *task) for task in tasks]
             waiting = set(futures)
             while waiting:
                 self._monitor.so_far = AuditProgress(stage, len(tasks) - len(waiting), len(tasks))
                 self._must_stop.value = self._monitor.is_over()
                 waiting = wait(waiting, timeout=0.1).not_done
-            return [each.result() for each in futures]
+            return [future.result() for future in futures]
         except BrokenProcessPool:
             raise MemoryError("a worker process was killed") from None
 
     def close(self) -> None:
         """End the worker processes."""
         if self._pool is not None:
-            self._must_stop.value = True
-            self._pool.shutdown(cancel_futures=True)
-
-
-def _start(bench: Bench, must_stop: Any) -> None:
-    """Prepare a worker process, which leaves signals and progress reports to its parent."""
-    global _bench
-    _bench = bench
-    bench.is_over = lambda: bool(must_stop.value)
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)
-    threading.Thread(target=_exit_with_parent, daemon=True).start()
-
-
-def _exit_with_parent() -> None:
-    parent = multiprocessing.parent_process()
-    assert parent is not None
-    parent.join()
-    os._exit(1)
-
-
-def _run(work: Callable[..., T], task: tuple[Any, ...]) -> T:
-    return work(_bench, *task)
+            self._pool.close()

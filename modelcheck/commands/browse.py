@@ -74,7 +74,7 @@ class Browsing:
         options, limits = self.options, self.options.limits
         if limits.seconds is None:
             limits = evolve(limits, seconds=_SECONDS)
-        return search(options.with_search(limits=limits), check, check.name)
+        return search(options.with_search(evolve(options.search, limits=limits)), check, check.name)
 
 
 def _listening(port: int) -> Server:

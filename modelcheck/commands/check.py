@@ -23,16 +23,16 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import instance
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
+    BUG,
     NOT_AS_EXPECTED,
-    asking,
     complain,
     line_width,
     progress,
     report_bug,
-    worst,
+    stages,
 )
-from modelcheck.diagnostics import Severity
-from modelcheck.lazy_attrs import define
+from modelcheck.diagnostics import Diagnostic, Severity
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.lint import vacuity
 from modelcheck.lint.accepted import acceptance_of
 from modelcheck.lint.hollow import hollow_warnings
@@ -41,12 +41,13 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds, ExpectScenario
 from modelcheck.model.settings import Settings
-from modelcheck.report import cross_check, simulation, summary
+from modelcheck.report import cross_check, summary
 from modelcheck.report.advice import advice_lines, has_findings
+from modelcheck.report.check_report import check_report
 from modelcheck.report.larger_instances import larger_instances_lines
-from modelcheck.report.status import INDENT, Columns, result_line
-from modelcheck.report.unfinished import estimate_lines, smaller_instances_lines
-from modelcheck.report.words import unexpected_violations
+from modelcheck.report.reports import Report, ReportOptions, as_error
+from modelcheck.report.status import INDENT, UNALIGNED, Columns, result_line
+from modelcheck.report.unfinished import smaller_instances_lines
 from modelcheck.results import expectations
 from modelcheck.results.agreement import Agreement
 from modelcheck.results.outcome import Outcome, Proposal
@@ -67,34 +68,61 @@ class _Disagree(Exception):
     """The error reported when a search disagrees with bounded model checking or a proof."""
 
 
+@frozen
+class CheckedFile:
+    """All that is printed about a file whose checks a worker process has run.
+
+    vacuity   the warnings and errors about all its checks together
+    may_grow  true if `--grow` would have larger instances to try
+    """
+
+    reports: tuple[Report, ...]
+    vacuity: tuple[Diagnostic, ...]
+    may_grow: bool
+
+
 @define
 class Checking:
-    """The `check` command: runs the checks of files and prints their results."""
+    """The `check` command: runs the checks of files and prints their results.
+
+    outcomes  of the checks that this process has run, by the path of each file that was begun
+    """
 
     options: Options
     out: Console
+    outcomes: dict[str, list[Outcome]] = Factory(dict)
     _carried_out: dict[str, Sequence[ProofResult]] = Factory(dict)
 
     def check_file(self, file: api.File, names: Sequence[str] = ()) -> None:
         """Run the file's checks, or those of the given names, and show a line for each."""
-        chosen = [each for each in file.checks if not names or each.name in names]
-        self.out.outcomes.setdefault(file.path, [])
-        self.out.heading(shipped.called(file.path))
+        self._begin_file(file)
         if not file.checks:
             self.out.report(file.warnings)
             self.report_if_no_checks(file)
             return
-        columns = summary.columns_for(
-            ((each.name, each.expectations) for each in chosen), file.reachable
-        )
+        chosen, columns = chosen_checks(file, names)
         try:
-            for each in chosen:
+            for name in chosen:
                 interruption.leave()
-                self._check_one(file, each.name, columns)
+                self._check_one(file, name, columns)
         except KeyboardInterrupt:
             self._finish_file(file)
             raise
         self._finish_file(file)
+
+    def show_file(self, file: api.File, checked: CheckedFile) -> None:
+        """Print what `check_file` would print, for a file that a worker has checked."""
+        self._begin_file(file)
+        for report in checked.reports:
+            self.out.add(report)
+        self.out.report(file.warnings)
+        self._show_vacuity(file, checked.vacuity)
+        self._suggest_growing(checked.may_grow)
+
+    def _begin_file(self, file: api.File) -> None:
+        self.outcomes.setdefault(file.path, [])
+        self.out.files.setdefault(file.path, {"checks": []})
+        self.out.heading(shipped.called(file.path))
 
     def report_if_no_checks(self, file: api.File) -> None:
         """Report an error if the file has no checks."""
@@ -103,36 +131,68 @@ class Checking:
 
     def _check_one(self, file: api.File, name: str, columns: Columns) -> None:
         """Run a check and show its line."""
-        outcomes, counted = self.out.outcomes[file.path], len(self.out.codes)
+        outcomes, counted = self.outcomes[file.path], len(self.out.codes)
         # JSON and the cross-check need all traces; the text shows only the unexpected ones.
         brief = not self.out.as_json and not self.options.cross_check
         outcome = self.run(file, name, unexpected_only=brief)
-        if outcome is not None:
-            outcomes.append(outcome)
-            self._show_line(file, outcome, columns)
-            if self.options.cross_check:
-                outcomes[-1] = self._cross_check(file, outcome)
-            if self.options.grow is not None and outcome.verdict == "holds":
-                with self.out.guarded(f"larger instances of {name} of {file.path}"):
-                    outcomes[-1] = self._grow(file, outcomes[-1], self.options.grow)
-            elif is_too_large(outcome) and self._may_shrink():
-                with self.out.guarded(f"smaller instances of {name} of {file.path}"):
-                    outcomes[-1] = self._shrink(file, outcomes[-1])
-            if self.options.advice or _deserves_advice(outcomes[-1]):
-                with self.out.guarded(f"advice for {name} of {file.path}"):
-                    outcomes[-1] = self._advise(file, outcomes[-1])
-            if self.out.wants_cases:
-                from modelcheck.commands.reports import of_check
-
+        if outcome is None:
+            return
+        outcomes.append(outcome)
+        report = None
+        with self.out.guarded(f"report of {name} of {file.path}"):
+            report = report_of(self.options, self.out.report_options, file, outcome, columns)
+            self.out.add(report)
+        # The line is printed first, because what follows may take much longer than the search.
+        try:
+            self._follow_up(file, outcomes)
+        finally:
+            has_bug = BUG in self.out.codes[counted:]
+            if report is not None and (has_bug or outcomes[-1] is not outcome):
                 with self.out.guarded(f"report of {name} of {file.path}"):
-                    code = worst(self.out.codes[counted:])
-                    self.out.record(of_check(self.options, file.path, outcomes[-1], code))
+                    self._revise(file, report, outcomes[-1], has_bug=has_bug)
+
+    def _follow_up(self, file: api.File, outcomes: list[Outcome]) -> None:
+        """Run the further analyses of the last outcome, and replace it after each."""
+        outcome = outcomes[-1]
+        name = outcome.check.name
+        if self.options.cross_check:
+            outcomes[-1] = self._cross_check(file, outcome)
+        if self.options.grow is not None and outcome.verdict == "holds":
+            with self.out.guarded(f"larger instances of {name} of {file.path}"):
+                outcomes[-1] = self._grow(file, outcomes[-1], self.options.grow)
+        elif is_too_large(outcome) and self._may_shrink():
+            with self.out.guarded(f"smaller instances of {name} of {file.path}"):
+                outcomes[-1] = self._shrink(file, outcomes[-1])
+        if self.options.advice or _deserves_advice(outcomes[-1]):
+            with self.out.guarded(f"advice for {name} of {file.path}"):
+                outcomes[-1] = self._advise(file, outcomes[-1])
+
+    def _revise(self, file: api.File, earlier: Report, outcome: Outcome, *, has_bug: bool) -> None:
+        """Put the results of the further analyses into the JSON document and the CI files."""
+        from modelcheck.commands.ci_files import BUG_SUMMARY
+
+        if not (self.out.as_json or self.out.wants_ci):
+            return
+        parts = self.out.report_options
+        report = report_of(self.options, parts, file, outcome)
+        if (grown := outcome.larger_instances) is not None:
+            phrases = [report.summary, *map(str.strip, larger_instances_lines(grown))]
+            if grown.failed is not None:
+                # CI has one test for each check, and a larger instance that fails makes it fail.
+                sizes, failed = grown.failed
+                options = self.options.with_settings(grown.settings(sizes))
+                larger = report_of(options, evolve(parts, data=False), file, failed)
+                report = evolve(larger, data=report.data, seconds=report.seconds)
+            report = evolve(report, summary="; ".join(phrases))
+        if has_bug:
+            report = as_error(report, f"{BUG_SUMMARY}; {report.summary}")
+        self.out.revise(earlier, report)
 
     def _may_shrink(self) -> bool:
         """Return true if no other check has tried smaller instances, and memory suffices."""
         from modelcheck.native.memory import available_memory
 
-        done = any(each.smaller_instances for ran in self.out.outcomes.values() for each in ran)
+        done = any(each.smaller_instances for ran in self.outcomes.values() for each in ran)
         return not done and available_memory() >= _BYTES_TO_COMPILE
 
     def _shrink(self, file: api.File, first: Outcome) -> Outcome:
@@ -141,7 +201,8 @@ class Checking:
 
         def attempt(sizes: Settings, limits: Limits) -> Proposal:
             options = self.options.with_settings(sizes)
-            options = options.with_search(limits=limits, checkpoint=None, cluster=None)
+            local = evolve(options.search, limits=limits, checkpoint=None, cluster=None)
+            options = options.with_search(local)
             outcome = _search_resized(options, file, name, at_any_size)
             command = ["modelcheck", "check", shipped.called(file.path), name, *options.words]
             return Proposal(sizes, command_line(command), outcome)
@@ -176,50 +237,44 @@ class Checking:
         def larger(sizes: Settings, seconds: float) -> Outcome:
             nonlocal options
             limits = evolve(self.options.limits, seconds=seconds)
-            options = self.options.with_settings(sizes).with_search(limits=limits)
+            options = self.options.with_settings(sizes).with_search(
+                evolve(options.search, limits=limits)
+            )
             return _search_resized(options, file, name, _expecting_to_hold)
 
         grown = grow(first, seconds, larger)
         self.out.say("\n".join(larger_instances_lines(grown)))
         if grown.failed is not None:
-            outcome = grown.failed[1]
-            self.out.tally(outcome.status, selected=False)
-            self.out.say(summary.line(outcome, width=line_width()))
-            command = partial(options.command, shipped.called(file.path), name)
-            self.out.show_findings(outcome, unexpected_violations(outcome), command)
+            parts = evolve(self.out.report_options, problems=False, data=False)
+            report = report_of(options, parts, file, grown.failed[1])
+            self.out.tally(report.status, selected=False)
+            self.out.show(report)
         return evolve(first, larger_instances=grown)
 
     def _finish_file(self, file: api.File) -> None:
         """Print the warnings and statistics that concern a file as a whole."""
-        outcomes, called = self.out.outcomes[file.path], shipped.called(file.path)
+        outcomes = self.outcomes[file.path]
         self.out.report(file.warnings)
         with self.out.guarded(f"warnings of {file.path}"):
-            # Vacuity is a property of all checks together, so it has a result line of its own.
-            if errors := self._report_vacuity(file, outcomes):
-                self.out.tally(Status.FAIL, selected=False)
-                text = f"{plural(errors, 'vacuity error')} (`--vacuity error`)"
-                self.out.say(result_line(Status.FAIL, called, text, width=line_width()))
+            self._show_vacuity(file, vacuity_of(self.options, file, outcomes))
         if self.options.stats:
-            self.out.say(f"{visible(called)}: {summary.spent(outcomes)}")
-        if self.options.grow is None and sys.stdout.isatty() and any(map(_may_grow, outcomes)):
+            self.out.say(f"{visible(shipped.called(file.path))}: {summary.spent(outcomes)}")
+        self._suggest_growing(any(map(may_grow, outcomes)))
+
+    def _suggest_growing(self, is_possible: bool) -> None:
+        if is_possible and self.options.grow is None and sys.stdout.isatty():
             self.out.remark("`--grow 30s` tries larger instances")
 
-    def _report_vacuity(self, file: api.File, outcomes: Sequence[Outcome]) -> int:
-        """Report vacuous properties and unused actions; return how many count as errors."""
-        wanted = self.options.vacuity
-        whole = len(outcomes) == len(file.checks) and self.options.as_written
-        if wanted == "off" or (wanted is None and not whole):
-            return 0
-        found = vacuity.file_warnings(outcomes, error=wanted == "error")
-        found += (
-            evolve(each, severity=Severity.ERROR) if wanted == "error" else each
-            for each in hollow_warnings(outcomes, file.rule_guards, found)
-            if each.primary is None or acceptance_of(each.id, each.primary.span) is None
-        )
-        errors = [each for each in found if each.severity is Severity.ERROR]
-        self.out.report([each for each in found if each.severity is Severity.WARNING])
+    def _show_vacuity(self, file: api.File, found: Sequence[Diagnostic]) -> None:
+        errors = [item for item in found if item.severity is Severity.ERROR]
+        self.out.report([item for item in found if item.severity is Severity.WARNING])
         self.out.report(errors, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
-        return len(errors)
+        # Vacuity is a property of all checks together, so it has a result line of its own.
+        if errors:
+            self.out.tally(Status.FAIL, selected=False)
+            text = f"{plural(len(errors), 'vacuity error')} (`--vacuity error`)"
+            called = shipped.called(file.path)
+            self.out.say(result_line(Status.FAIL, called, text, width=line_width()))
 
     def run(
         self, file: api.File, name: str, *, unexpected_only: bool = False, until: Sequence[str] = ()
@@ -249,21 +304,6 @@ class Checking:
             return outcome
         return None
 
-    def _show_line(self, file: api.File, outcome: Outcome, columns: Columns) -> None:
-        self.out.tally(outcome.status, cached=outcome.stats.cached)
-        with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
-            line = summary.line(outcome, columns, line_width())
-            self.out.say("\n".join([line, *remarks(outcome), *estimate_lines(outcome)]))
-            if self.options.stats:
-                self.out.say("\n".join(summary.measured(outcome)))
-            command = partial(self.options.command_for, shipped.called(file.path), outcome)
-            unexpected = unexpected_violations(outcome)
-            # `trace` would not find what a random run found. One command may repeat several runs.
-            sampled = (each for each in outcome.results if each.origin and each not in unexpected)
-            for again in dict.fromkeys(command(each.name) for each in sampled):
-                self.out.say(f"{INDENT}reproduce: {again}")
-            self.out.show_findings(outcome, unexpected, command, simulation.origin)
-
     def _cross_check(self, file: api.File, outcome: Outcome) -> Outcome:
         """Cross-check an outcome and print the result; save a reproducer on a disagreement."""
         name = outcome.check.name
@@ -289,7 +329,8 @@ class Checking:
 
             deadline = interruption.deadline.within(self.options.limits.seconds)
             settings = ProofOptions(suggest=False, deadline=deadline)
-            with asking("proofs") as advance:
+            with stages("proofs") as bar:
+                advance = bar.show_or_leave
                 proof_results = api.prove(file, None, settings, advance) if file.proofs else ()
             self._carried_out[file.path] = proof_results
         return self._carried_out[file.path]
@@ -306,6 +347,47 @@ class Checking:
                 comment = ";" if what == "ir" else "#"
                 self.out.printer.show(f"{comment} {visible(shipped.called(file.path))} {each.name}")
                 self.out.printer.show(show(check))
+
+
+def chosen_checks(file: api.File, names: Sequence[str]) -> tuple[list[str], Columns]:
+    """Return the named checks, or all, in file order, and the columns for their result lines."""
+    chosen = [check for check in file.checks if not names or check.name in names]
+    expectations = ((check.name, check.expectations) for check in chosen)
+    return [check.name for check in chosen], summary.columns_for(expectations, file.reachable)
+
+
+def report_of(
+    options: Options,
+    report_options: ReportOptions,
+    file: api.File,
+    outcome: Outcome,
+    columns: Columns = UNALIGNED,
+) -> Report:
+    """Build the report of a check that was searched with the options of this command line."""
+    unfair = no_fairness(outcome.check)
+    return check_report(
+        outcome,
+        report_options,
+        file.path,
+        partial(options.command_for, shipped.called(file.path), outcome),
+        columns=columns,
+        stats=options.stats,
+        warnings=() if unfair is None else (unfair,),
+    )
+
+
+def vacuity_of(options: Options, file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic]:
+    """Find the vacuous properties and unused actions, as warnings or errors as `--vacuity` says."""
+    wanted = options.vacuity
+    whole = len(outcomes) == len(file.checks) and options.as_written
+    if wanted == "off" or (wanted is None and not whole):
+        return []
+    found = vacuity.file_warnings(outcomes, error=wanted == "error")
+    return found + [
+        evolve(warning, severity=Severity.ERROR) if wanted == "error" else warning
+        for warning in hollow_warnings(outcomes, file.rule_guards, found)
+        if warning.primary is None or acceptance_of(warning.id, warning.primary.span) is None
+    ]
 
 
 def search(
@@ -343,7 +425,8 @@ def _search_resized(
     should_hold = ExpectHolds() in expectations.wanted(check.expectations)
     until = (ANY_VIOLATION,) if should_hold else ()
     label = f"{name} {' '.join(options.words)}"
-    return search(options.with_search(hunt=None), check, label, unexpected_only=True, until=until)
+    options = options.with_search(evolve(options.search, hunt=None))
+    return search(options, check, label, unexpected_only=True, until=until)
 
 
 def _expecting_to_hold(check: Check) -> Check:
@@ -358,7 +441,8 @@ def _deserves_advice(outcome: Outcome) -> bool:
     return is_large and outcome.smaller_instances is not None
 
 
-def _may_grow(outcome: Outcome) -> bool:
+def may_grow(outcome: Outcome) -> bool:
+    """Return true if a check holds and has sizes that `--grow` can raise."""
     return outcome.verdict == "holds" and bool(outcome.check.growth().sizes)
 
 

@@ -4,26 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from attrs import evolve
-
 from modelcheck import api
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import counting_events, line_width, terminal_width
-from modelcheck.conformance.logs import json_output, report
+from modelcheck.commands.terminal import stages
 from modelcheck.conformance.logs.checker import conform
-from modelcheck.conformance.logs.result import LogResult
-from modelcheck.report.ci import cases
-
-_RESULT_WIDTH = 80
-"""The width of the result line without a terminal. Paths and lifted bounds make it long."""
-
-_CASE_STATUS: dict[str, cases.Status] = {
-    "explained": "passed",
-    "rejected": "failed",
-    "undecided": "not decided",
-}
+from modelcheck.conformance.logs.log_report import log_report
 
 
 def check_logs(
@@ -41,7 +28,7 @@ def check_logs(
     unlogged, opaque  the values of the options, each a list of names separated by commas
     """
     with out.guarded(f"logs against {check} of {file.path}"):
-        with counting_events(check) as advance:
+        with stages(check, "events") as bar:
             result = conform(
                 file,
                 check,
@@ -50,25 +37,12 @@ def check_logs(
                 opaque=_names(opaque),
                 settings=options.settings,
                 limits=options.limits,
-                progress=advance,
+                progress=lambda so_far: bar.show(*so_far),
             )
         out.start_item()  # the report gets its own time, even if the search has used up its own
-        out.tally(result.status)
-        out.files[file.path] = {"logs": json_output.record(result)}
-        if out.wants_cases:
-            out.record(_case(file, result))
-        out.say(report.line(result, line_width() or _RESULT_WIDTH))
-        for paragraph in report.details(result, terminal_width()):
-            out.say_apart(paragraph)
+        out.add(log_report(result, out.report_options, file.path))
     interruption.leave()
 
 
 def _names(values: Sequence[str]) -> list[str]:
     return [name.strip() for value in values for name in value.split(",")]
-
-
-def _case(file: api.File, result: LogResult) -> cases.Case:
-    check = result.check
-    status = _CASE_STATUS[result.verdict]
-    case = cases.plain(file.path, check.name, check.span, status, report.verdict_text(result))
-    return evolve(case, text="\n\n".join(report.details(result)), seconds=result.seconds)

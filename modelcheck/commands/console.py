@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import json
-import math
 import os
 import re
 import sys
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from functools import partial
 from pathlib import Path
 from time import monotonic
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from attrs import Factory
 
@@ -27,6 +25,7 @@ from modelcheck.commands.terminal import (
     OutputLost,
     Printer,
     complain,
+    line_width,
     report_bug,
     terminal_width,
     worst,
@@ -35,13 +34,11 @@ from modelcheck.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
 from modelcheck.report import snippet
+from modelcheck.report.reports import Report, ReportOptions, diagnostic_report, with_own_problem
 from modelcheck.report.status import summary_line
-from modelcheck.results.outcome import Outcome, PropertyResult
-from modelcheck.results.result import Status
+from modelcheck.results.result import Result, Status
+from modelcheck.source import Span
 from modelcheck.text import visible
-
-if TYPE_CHECKING:
-    from modelcheck.report.ci.cases import Case
 
 EXIT_CODES = {Status.PASS: AS_EXPECTED, Status.FAIL: NOT_AS_EXPECTED, Status.UNDECIDED: NOT_DECIDED}
 
@@ -52,22 +49,22 @@ def _now() -> float:
 
 @define
 class Console:
-    """The output and exit code of one command. JSON and CI reports are written by `close`.
+    """The output and exit code of one command. JSON and CI files are written by `close`.
 
-    seconds   the value of `--seconds`
-    reports   the report files that `close` writes, by format
+    A command passes the report of each result to `add`. Everything else follows from that.
+
+    ci_files  the files that `close` writes, by format
     codes     the exit codes of the results so far
-    outcomes  the outcomes for the JSON document, by path
-    files     ready-made JSON entries, by path, for results that are not in `outcomes`
+    files     what the JSON entry of each file has before any report, by path
     answer    JSON entries that replace the document's list of files
+    seconds   the value of `--seconds`
     selected  the number of checks or proofs that the command is to run, by path
     """
 
     printer: Printer
     format: str = "text"
-    reports: dict[str, Path] = Factory(dict)
+    ci_files: dict[str, Path] = Factory(dict)
     codes: list[int] = Factory(list)
-    outcomes: dict[str, list[Outcome]] = Factory(dict)
     files: dict[str, dict[str, Any]] = Factory(dict)
     answer: dict[str, Any] = Factory(dict)
     seconds: float | None = None
@@ -80,7 +77,8 @@ class Console:
     _remarks: list[str] = Factory(list)
     _needs_summary: bool = False
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
-    _cases: dict[object, Case] = Factory(dict)
+    _reports: list[Report] = Factory(list)
+    _announced: dict[tuple[str, str], int] = Factory(dict)
     _begun: bool = False
     _has_printed: bool = False
     _apart: bool = False
@@ -91,18 +89,64 @@ class Console:
         return self.format == "json"
 
     @property
-    def wants_cases(self) -> bool:
-        """True if a CI report was requested, so that test cases must be recorded."""
-        return bool(self.reports) or self.format == "github"
+    def wants_ci(self) -> bool:
+        """True if a file or annotations for CI were requested."""
+        return bool(self.ci_files) or self.format == "github"
 
     @property
     def code(self) -> int:
         """The command's exit code: the most severe code of the results so far."""
         return worst(self.codes)
 
-    def count(self, outcome: Outcome) -> None:
-        """Record the exit code of an outcome: as expected, not as expected, or undecided."""
-        self.codes.append(EXIT_CODES[outcome.status])
+    @property
+    def report_options(self) -> ReportOptions:
+        """The options with which to build a report for `add`: only what will be written."""
+        return ReportOptions(
+            terminal_width(),
+            line_width(),
+            details=not self.as_json or self.wants_ci,
+            problems=self.wants_ci,
+            data=self.as_json,
+            guard=self._guarded_part,
+        )
+
+    def add(self, report: Report) -> None:
+        """Print a report, and count it for the exit code, the summary, JSON and the CI files."""
+        self.record(report)
+        self.show(report)
+
+    def record(self, report: Report) -> None:
+        """Do as `add` does, for a report whose text the command prints in a form of its own."""
+        self.tally(report.status, cached=report.cached)
+        position = self._announced.pop((report.path, report.name), None)
+        if position is None:
+            self._reports.append(report)
+        else:
+            self._reports[position] = report
+
+    def show(self, report: Report) -> None:
+        """Print the text of a report."""
+        for paragraph in report.preamble:
+            self.say_apart(paragraph)
+        self.report(report.diagnostics, NOT_AS_EXPECTED)
+        (self.say_apart if report.set_apart else self.say)(report.line)
+        for paragraph in report.details:
+            self.say_apart(paragraph)
+
+    def revise(self, earlier: Report, report: Report) -> None:
+        """Replace an added report in the JSON and CI files. The exit code can only get worse."""
+        self.codes.append(EXIT_CODES[report.status])
+        self._reports = [report if kept is earlier else kept for kept in self._reports]
+
+    def announce(self, path: str, name: str, at: Span) -> None:
+        """Enter a check or proof as undecided, so that whatever ends the command leaves it so."""
+        self._announced[path, name] = len(self._reports)
+        unfinished = Report(path, name, Status.UNDECIDED, "did not finish", at=at)
+        self._reports.append(with_own_problem(unfinished))
+
+    def count(self, result: Result) -> None:
+        """Count a result for the exit code at once, in case its report is never added."""
+        self.codes.append(EXIT_CODES[result.status])
 
     def heading(self, name: str) -> None:
         """Begin the results of a file. Its name is printed if the command has several files."""
@@ -151,29 +195,25 @@ class Console:
         self._apart = self._apart or len(self.selected) > 1
         self.say(line, blank_after=True)
 
-    def record(self, case: Case) -> None:
-        """Add a test case to the CI reports, replacing an earlier case for the same check."""
-        self._cases[case.path, case.name, case.at.start if case.at else case.description] = case
-
-    def empty_reports(self) -> bool:
-        """Truncate the report files, so that no stale report survives a kill; false on failure."""
-        for path in self.reports.values():
+    def empty_ci_files(self) -> bool:
+        """Truncate the CI files, so that no stale report survives a kill; false on failure."""
+        for path in self.ci_files.values():
             with self.guarded(f"writing {path}"):
                 write_file(path, "")
         return not self.codes
 
-    def _write_reports(self) -> None:
-        from modelcheck.commands.reports import completed, written
+    def _write_ci_files(self) -> None:
+        from modelcheck.commands.ci_files import completed, written
 
-        files = dict(self.reports)
+        files = dict(self.ci_files)
         if self.format == "github" and (summary := os.environ.get("GITHUB_STEP_SUMMARY")):
             files["summary"] = Path(summary)
         for format, path in files.items():
             with self.guarded(f"writing {path}"):
-                text = written(format, completed(self._cases.values(), self.code))
+                text = written(format, completed(self._reports, self.code))
                 write_file(path, f"{text}\n", "a" if format == "summary" else "w")
         if self.format == "github" and (
-            text := written(self.format, completed(self._cases.values(), self.code))
+            text := written(self.format, completed(self._reports, self.code))
         ):
             self.printer.show(text)
 
@@ -189,20 +229,26 @@ class Console:
 
     def _write_documents(self) -> None:
         """Write the CI reports and the JSON document, holding back interrupts meanwhile."""
-        if self.wants_cases:
+        if self.wants_ci:
             with interruption.held():
-                self._write_reports()
+                self._write_ci_files()
         if not (self.as_json and self._begun):
             return
         from modelcheck.report import json_output
 
-        # The document must be whole: only its optional parts are stopped (`if_time_allows`).
-        with stopping_when(interruption.item_is_over, math.inf):
-            document = json_output.document(self._diagnostics.values(), self.outcomes.items())
-        by_path = dict(zip(self.outcomes, document.pop("files"), strict=True)) | self.files
-        files = [{"path": path, **entry} for path, entry in by_path.items()]
         with interruption.held():
-            self.printer.show(json.dumps(document | (self.answer or {"files": files}), indent=2))
+            document = json_output.document(self._diagnostics.values(), self._json_results())
+            self.printer.show(json.dumps(document, indent=2))
+
+    def _json_results(self) -> dict[str, Any]:
+        """Merge the data of the reports into `answer` if there is one, or else into `files`."""
+        answer = dict(self.answer)
+        files = {path: dict(entry) for path, entry in self.files.items()}
+        for report in self._reports:
+            for key, value in report.data.items():
+                entry = answer or files.setdefault(report.path, {})
+                entry[key] = entry.get(key, []) + value if isinstance(value, list) else value
+        return answer or {"files": [{"path": path, **entry} for path, entry in files.items()]}
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
         """Print a text, unless the output format is JSON."""
@@ -227,32 +273,8 @@ class Console:
                 self._diagnostics[text] = diagnostic
                 self._errors += diagnostic.severity is Severity.ERROR and code == INVALID_INPUT
                 self.say_apart(text)
-                if self.wants_cases:
-                    from modelcheck.commands.reports import of_diagnostic
-
-                    self.record(of_diagnostic(diagnostic, code))
-
-    def show_findings(
-        self,
-        outcome: Outcome,
-        findings: Sequence[PropertyResult],
-        command: Callable[[str], str],
-        notes: Callable[[PropertyResult], Sequence[str]] = lambda _: (),
-        **how: Any,
-    ) -> None:
-        """Print property results with their traces, showing a shared trace only once.
-
-        `command` returns the command line that shows the trace of a named property again.
-        """
-        if not findings:
-            return
-        from modelcheck.report import violation
-
-        report = partial(violation.report, outcome, width=terminal_width())
-        for group in violation.by_trace(findings):
-            for number, each in enumerate(group):
-                how |= {"command": command(each.name), "notes": notes(each)}
-                self.say_apart(report(each, with_trace=number == 0, **how))
+                if self.wants_ci:
+                    self._reports.append(_report_of_diagnostic(diagnostic, code))
 
     def start_item(self) -> None:
         """Restart the `--seconds` time limit for the next piece of work."""
@@ -280,6 +302,25 @@ class Console:
             if "KeyboardInterrupt" in repr(error):  # ctypes wraps one that meets a native call
                 raise KeyboardInterrupt from None
             self.codes.append(report_bug(stage, error))
+
+    @contextmanager
+    def _guarded_part(self, stage: str) -> Iterator[None]:
+        """Guard the building of a part of a report, so that the result line is still printed."""
+        try:
+            with self.guarded(stage):
+                yield
+        except KeyboardInterrupt:
+            # `came` stays true, so the next `interruption.leave()` ends the command.
+            if not interruption.came:
+                raise
+
+
+def _report_of_diagnostic(diagnostic: Diagnostic, code: int) -> Report:
+    if diagnostic.severity is not Severity.ERROR:
+        return diagnostic_report(diagnostic, Status.PASS, "warning")
+    if code == NOT_AS_EXPECTED:  # a finding, not a file that cannot be read
+        return diagnostic_report(diagnostic, Status.FAIL, None)
+    return diagnostic_report(diagnostic, Status.UNDECIDED, "error")
 
 
 def write_file(path: Path, text: str, mode: str = "w") -> None:

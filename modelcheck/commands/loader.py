@@ -79,13 +79,10 @@ class Loader:
         selected = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
         selected = [(file, names) for file, names in selected if names or not words]
         self.out.selected = {file.path: len(names or self._names(file)) for file, names in selected}
-        if self.out.wants_cases:
-            from modelcheck.commands.reports import not_run
-
-            for file, names in selected:
-                for each in file.proofs if self.proofs else file.checks:
-                    if not names or each.name in names:
-                        self.out.record(not_run(file.path, each.name, each.span))
+        for file, names in selected:
+            for declared in file.proofs if self.proofs else file.checks:
+                if not names or declared.name in names:
+                    self.out.announce(file.path, declared.name, declared.span)
         return selected
 
     def to_check(self, selection: Selection) -> list[tuple[api.File, list[str]]]:

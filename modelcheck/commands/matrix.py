@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from itertools import product
 from pathlib import Path
 
@@ -19,6 +20,7 @@ from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.lazy_attrs import define
 from modelcheck.report import markup, violation
 from modelcheck.report import matrix as tables
+from modelcheck.report.check_report import check_report
 from modelcheck.report.status import Columns
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import Outcome, PropertyResult
@@ -86,6 +88,8 @@ class MatrixSearch:
             write_file(self.html, page(matrix_document(file, matrix)))
         if self.out.as_json:
             self.out.files[file.path] = {"matrix": tables.record(matrix)}
+        self._record_results(file, name, matrix)
+        if self.out.as_json:
             return
         called, markdown = shipped.called(file.path), self.out.format == "markdown"
         head = f"{called}: {matrix.common}" if matrix.common else called
@@ -100,6 +104,20 @@ class MatrixSearch:
         self._show_results(matrix)
         self.out.remark(tables.cells_that_hold(matrix))
 
+    def _record_results(self, file: api.File, name: str, matrix: Matrix) -> None:
+        """Count the checks of the file and the undecided cells; `name` is the check of the others.
+
+        The table is the text of these reports, and the JSON entry of the matrix has their data.
+        """
+        called = shipped.called(file.path)
+        parts = evolve(self.out.report_options, details=self.out.wants_ci, data=False)
+        for outcome in matrix.checked:
+            command = partial(self.options.command, called, outcome.check.name)
+            self.out.record(check_report(outcome, parts, file.path, command))
+        for cell, outcome in matrix.undecided_cells:
+            report = check_report(outcome, parts, file.path, lambda _: "")
+            self.out.record(evolve(report, name=f"{name} with {tables.at(matrix, cell)}"))
+
     def _show_results(self, matrix: Matrix) -> None:
         """Print a result line for each check of the file, and for each undecided cell.
 
@@ -107,14 +125,11 @@ class MatrixSearch:
         """
         outcomes = matrix.checked + [
             evolve(outcome, check=evolve(outcome.check, name="(cell)"))
-            for cell, outcome in matrix.cells
-            if not cell.named and outcome.as_expected is None
+            for _, outcome in matrix.undecided_cells
         ]
         if not outcomes:
             return
         columns = Columns(max(len(each.check.name) for each in outcomes))
-        for each in outcomes:
-            self.out.tally(each.status)
         text = "\n".join(tables.check_line(each, columns, line_width()) for each in outcomes)
         self.out.say_apart(markup.code_block(text) if self.out.format == "markdown" else text)
 

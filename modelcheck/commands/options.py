@@ -194,19 +194,26 @@ _REPORTS = {
 }
 
 
-def reports(command: Command) -> Command:
-    """Add the CI report options and `--format` to a command that has the shared options.
+def reports(
+    *, markdown: bool = True, formats: tuple[str, ...] = ("text", "json", "github")
+) -> Callable[[Command], Command]:
+    """Give a command that has the shared options `--format` and the options for CI files.
 
-    `--format` selects what goes to the standard output. Each report file has its own option.
+    markdown  false if the command gives Markdown another meaning
+    formats   the choices of `--format`, which selects what goes to the standard output
     """
-    file = Output(dir_okay=False, path_type=Path)
-    for name, help in reversed(_REPORTS.items()):
-        click.option(f"--{name}", type=file, metavar="OUT", help=help)(command)
-    return click.option(
-        "--format", "format_", type=click.Choice(["text", "json", "github"]),
-        default="text", show_default=True,
-        help="Output format. `github` adds annotations and a job summary for GitHub Actions.",
-    )(command)  # fmt: skip
+
+    def add(command: Command) -> Command:
+        file = Output(dir_okay=False, path_type=Path)
+        for name, help in reversed(_REPORTS.items()):
+            if markdown or name != "markdown":
+                click.option(f"--{name}", type=file, metavar="OUT", help=help)(command)
+        return click.option(
+            "--format", "format_", type=click.Choice(formats), default="text", show_default=True,
+            help="Output format. `github` adds annotations and a job summary for GitHub Actions.",
+        )(command)  # fmt: skip
+
+    return add
 
 
 def selection(kind: str) -> Callable[[Command], Command]:
@@ -256,10 +263,10 @@ def _name(option: Callable[[Any], Any]) -> str:
 
 def _reject_same_files(given: dict[str, Any]) -> None:
     """Raise click.UsageError if an output file is also an input or another output."""
-    read = filter(None, (given.get("file"), *given.get("arguments", ()), *given.get("logs", ())))
+    read = filter(None, (given.get("file"), *given.get("arguments", ()), *given.get("traces", ())))
     named = {os.path.realpath(each): "FILE" for each in read if os.path.isfile(each)}
-    for name in filter(given.get, (*_REPORTS, "svg", "html")):
-        option = f"`--{name}`"
+    for name in filter(given.get, (*_REPORTS, "svg", "html", "markdown_page")):
+        option = f"`--{name.removesuffix('_page')}`"
         if (other := named.setdefault(os.path.realpath(given[name]), option)) != option:
             raise click.UsageError(f"{other} and {option} name the same file")
 
@@ -336,7 +343,7 @@ def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Comman
             out.start_item()
             try:
                 with interruption.within(given.pop("total_seconds", None)), closing(out):
-                    if out.empty_reports():
+                    if out.empty_ci_files():
                         settings = _read_settings(definitions, faults, out)
                         if settings is not None:
                             command(options.with_settings(settings), out, **given)

@@ -4,57 +4,47 @@ from __future__ import annotations
 
 import shlex
 from pathlib import Path
-from typing import Any
 
 from attrs import evolve
 
 from modelcheck import api, shipped
 from modelcheck.commands import bug_report
-from modelcheck.commands.console import EXIT_CODES, Console
+from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, Selection, instance
-from modelcheck.commands.reports import STATUS
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     INVALID_INPUT,
-    asking,
     complain,
-    line_width,
     report_bug,
+    stages,
     terminal_width,
 )
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
 from modelcheck.proving.solver_trace import Disagreement
-from modelcheck.report import bounded, proof, proof_json
-from modelcheck.report.ci import cases
+from modelcheck.report import proof
+from modelcheck.report.check_report import bounded_report
+from modelcheck.report.proof_report import proof_report
 from modelcheck.report.usage_errors import no_checks, no_proofs
-from modelcheck.report.words import relevant_results
-from modelcheck.results.outcome import VIOLATED
-from modelcheck.results.proof import Interrupted, ProofResult, ProofVerdict
+from modelcheck.results.proof import Interrupted, ProofResult
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.text import command_line
 
 
 @frozen
 class Proving:
-    """The `prove` command: runs proofs or bounded model checking, and prints the results.
-
-    given  the solver's settings that the call names: seconds (of a query), seed, certificate
-    """
+    """The `prove` command: runs proofs or bounded model checking, and prints the results."""
 
     options: Options
     out: Console
-    given: dict[str, Any]
+    proof_options: ProofOptions
 
-    def _settings(self) -> ProofOptions:
-        """Return the solver settings for a proof or bounded search that starts now."""
-        threads = self.options.search.threads
-        settings, seconds = ProofOptions(threads=threads, **self.given), self.options.limits.seconds
-        if seconds is not None:
-            settings = evolve(settings, pdr_seconds=seconds)
+    def _starting_now(self) -> ProofOptions:
+        """Return the solver's options for a proof or bounded search that starts now."""
         # The solver does not hear the alarm of `--total-seconds`, so it gets that deadline too.
-        return evolve(settings, deadline=interruption.deadline.within(seconds))
+        options = evolve(self.proof_options, deadline=interruption.deadline)
+        return options.with_time_limit(self.options.limits.seconds)
 
     def prove(self, selection: Selection) -> None:
         """Run the selected proofs and print their results."""
@@ -77,7 +67,7 @@ class Proving:
 
         def show_early(proof_result: ProofResult) -> None:
             nonlocal early
-            advance("")
+            bar.show_or_leave("")
             with interruption.held():
                 self.out.say_apart(
                     proof.findings(proof_result, self._command(file, name), terminal_width())
@@ -85,10 +75,10 @@ class Proving:
                 early = proof_result
 
         try:
-            with asking(name) as advance:
+            with stages(name) as bar:
                 replaced = self.options.settings
                 (proof_result,) = api.prove(
-                    file, name, self._settings(), advance, replaced, show_early
+                    file, name, self._starting_now(), bar.show_or_leave, replaced, show_early
                 )
         except Interrupted as interrupted:
             self._show(file, interrupted.proof_result, early)
@@ -96,7 +86,7 @@ class Proving:
         except Disagreement as disagreement:
             self._report_bug(file, name, disagreement)
         except OSError as error:
-            if "certificate" not in self.given:
+            if self.proof_options.certificate is None:
                 raise
             self.out.codes.append(INVALID_INPUT)
             complain(f"cannot write the certificate: {error}")
@@ -112,24 +102,17 @@ class Proving:
 
     def _show(self, file: api.File, proof_result: ProofResult, early: ProofResult | None) -> None:
         """Report a proof, of which an early result may have been shown."""
-        name, status = proof_result.proof.name, proof_result.status
-        command, width = self._command(file, name), terminal_width()
+        name = proof_result.proof.name
+        at = next(declared.span for declared in file.proofs if declared.name == name)
+        command = self._command(file, name)
         with interruption.held(), self.out.guarded(f"report of {name} of {file.path}"):
-            self.out.tally(status)
-            self.out.files[file.path]["proofs"].append(proof_json.record(proof_result))
+            report = proof_report(proof_result, self.out.report_options, file.path, at, command)
             if early is None:
-                say = (
-                    self.out.say
-                    if proof_result.verdict is ProofVerdict.PROVED
-                    else self.out.say_apart
-                )
-                say(proof.report(proof_result, command, width))
-            elif text := proof.sequel(early, proof_result, command, width):
+                self.out.add(report)
+                return
+            self.out.record(report)
+            if text := proof.sequel(early, proof_result, command, terminal_width()):
                 self.out.say_apart(text)
-            if self.out.wants_cases:
-                at = next(each.span for each in file.proofs if each.name == name)
-                ci_status = STATUS[EXIT_CODES[status]]
-                self.out.record(cases.of_proof(file.path, at, proof_result, ci_status, command))
 
     def search(self, selection: Selection, bound: int) -> None:
         """Run bounded model checking to depth `bound` on the selected checks."""
@@ -145,25 +128,21 @@ class Proving:
                         self._search_one(file, check, bound)
 
     def _search_one(self, file: api.File, check: Check, bound: int) -> None:
-        with asking(check.name) as advance:
+        with stages(check.name, "steps") as bar:
             outcome = api.bounded(
-                check, bound, self._settings(), lambda done, _: advance(f"{done} of {bound} steps")
+                check,
+                bound,
+                self._starting_now(),
+                lambda done, _: bar.show_or_leave("searching", done, bound),
             )
-        self.out.tally(outcome.status)
-        self.out.files[file.path]["checks"].append(bounded.record(outcome, bound))
-        with self.out.guarded(f"report of {check.name} of {file.path}"):
-            self.out.say(bounded.line(outcome, bound, line_width()))
-            violated = [each for each in relevant_results(outcome) if each.verdict in VIOLATED]
-            command = self._command(file, check.name, "--bounded", str(bound))
-            self.out.show_findings(outcome, violated, lambda _: command)
-            if self.out.wants_cases:
-                text = f"{bounded.verdict(outcome, bound)}: {bounded.result_text(outcome, bound)}"
-                case = cases.of_check(file.path, outcome, STATUS[self.out.codes[-1]], text)
-                self.out.record(cases.with_violations(case, outcome, lambda _: command))
+        command = self._command(file, check.name, "--bounded", str(bound))
+        self.out.add(bounded_report(outcome, bound, self.out.report_options, file.path, command))
 
     def _command(self, file: api.File, name: str, *mode: str) -> str:
         words = ["modelcheck", "prove", *mode]
-        for key, option, style in (("seconds", "--query-seconds", "g"), ("seed", "--seed", "d")):
-            if key in self.given:
-                words += [option, format(self.given[key], style)]
+        given, default = self.proof_options, ProofOptions()
+        if given.seconds != default.seconds:
+            words += ["--query-seconds", f"{given.seconds:g}"]
+        if given.seed != default.seed:
+            words += ["--seed", str(given.seed)]
         return command_line([*words, shipped.called(file.path), name, *self.options.words])

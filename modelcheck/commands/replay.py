@@ -16,20 +16,18 @@ from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.replay import (
     Departure,
+    ReplayResult,
     follow,
 )
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.report.recorded import Unreadable, read
-from modelcheck.report.status import result_line
-from modelcheck.report.why_not import reasons
+from modelcheck.report.replay_report import replay_report
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.recorded import Recorded
-from modelcheck.results.result import Status
 
 
 @define
@@ -56,26 +54,19 @@ class Replay:
         except OSError as error:
             reason = (error.strerror or type(error).__name__).lower()
             raise SpecError([_not_recorded(path, reason)]) from None
-        name = f"{recorded.file} {recorded.check}"
+        result = self._follow(recorded, path)
+        self.out.add(replay_report(result, self.out.report_options, path.as_posix()))
+
+    def _follow(self, recorded: Recorded, path: Path) -> ReplayResult:
+        at = None
         try:
             check = self._check(recorded, path)
+            at = check.span
             for run in recorded.runs:
                 follow(check, run, self._search)
         except Departure as departure:
-            where = f"step {departure.step}: " if departure.step else ""
-            self._show(Status.FAIL, name, f"{where}{departure.reason}")
-            if (disabled := departure.disabled) is not None:
-                width = terminal_width()
-                self.out.say_apart(
-                    reasons(disabled.action, disabled.state, disabled.attempts, width)
-                )
-            return
-        verdicts = ", ".join(run.text for run in recorded.runs)
-        self._show(Status.PASS, name, f"{verdicts}, as recorded")
-
-    def _show(self, status: Status, name: str, text: str) -> None:
-        self.out.tally(status)
-        self.out.say(result_line(status, name, text, width=line_width()))
+            return ReplayResult(recorded, at, departure)
+        return ReplayResult(recorded, at)
 
     def _check(self, recorded: Recorded, path: Path) -> Check:
         """Load the current version of a record's check; `path` is the record's file."""

@@ -5,8 +5,6 @@ This is separate from `options.py`, which `--help` loads and which must import q
 
 from __future__ import annotations
 
-import sys
-import threading
 from collections.abc import Sequence
 from typing import Any, Literal, TypeAlias
 
@@ -56,22 +54,20 @@ class Options:
 
     @property
     def allows_workers(self) -> bool:
-        """True if worker processes can be forked, and no option rules them out."""
+        """True if no option rules out checking files in worker processes."""
         limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
         limited = limited or bool(self.search.checkpoint or self.search.cluster)
         special = self.stats or self.cross_check or self.advice or self.search.engine != "native"
-        return (
-            sys.platform == "linux" and threading.active_count() == 1 and not (limited or special)
-        )
+        return not (limited or special)
 
     @property
     def words(self) -> list[str]:
         """The overridden settings and fault budgets, as command-line arguments."""
         return self.settings.arguments()
 
-    def with_search(self, **changes: Any) -> Options:
-        """A copy in which some fields of `search` are replaced."""
-        return evolve(self, search=evolve(self.search, **changes))
+    def with_search(self, search: SearchOptions) -> Options:
+        """Return a copy with other options for its searches."""
+        return evolve(self, search=search)
 
     def with_settings(self, settings: Settings) -> Options:
         """Return a copy that also overrides the given settings."""
@@ -89,7 +85,8 @@ class Options:
             return self.command(path, check.name, name)
         # The runs beside a search skip liveness in these cases, so `simulate` must not stop there.
         keep_going = check.model.constraint is not None or self.limits.depth is not None
-        return self.with_search(keep_going=keep_going).simulation(path, check.name, origin)
+        options = self.with_search(evolve(self.search, keep_going=keep_going))
+        return options.simulation(path, check.name, origin)
 
     def simulation(
         self, path: str, check: str, origin: Origin, weights: Sequence[tuple[str, float]] = ()

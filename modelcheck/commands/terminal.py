@@ -249,59 +249,40 @@ def _rounded(count: int) -> str:
     return f"{digits[0]}.{digits[1]}e{len(digits) - 1}"
 
 
-@contextmanager
-def walking(label: str, runs: int | None) -> Iterator[Callable[[int, int], None]]:
-    """Provide a progress callback for a simulation, which shows its runs and steps.
+class StageBar:
+    """The progress line of all work but a search: a stage, and how much of it is done."""
 
-    The callback raises KeyboardInterrupt when the process is interrupted.
-    """
-    if not sys.stderr.isatty():
-        yield lambda _done, _steps: interruption.leave()
-        return
-    from tqdm import tqdm
+    def __init__(self, label: str, unit: str, bar: Any) -> None:
+        self._label = label
+        self._unit = unit
+        self._bar = bar  # None without a terminal
 
-    with tqdm(desc=label, total=runs, unit=" runs", delay=1.0, leave=False, file=sys.stderr) as bar:
+    def show(self, stage: str, done: int | None = None, total: int | None = None) -> bool:
+        """Show a stage, or clear the line for "". Return true if the process is interrupted."""
+        if self._bar is not None and not stage:
+            self._bar.clear()
+        elif self._bar is not None:
+            text = f"{self._label}: {stage}"
+            if done is not None:
+                of_total = "" if total is None else f" of {total:,}"
+                text += f", {done:,}{of_total} {self._unit}".rstrip()
+            # A stage without counts is announced only once, so it must not be skipped.
+            self._bar.mininterval = 0 if done is None else 0.1
+            self._bar.set_description_str(text, refresh=False)
+            self._bar.update()
+        return interruption.came
 
-        def advance(done: int, steps: int) -> None:
-            bar.set_postfix({"steps": f"{steps:,}"}, refresh=False)
-            bar.update(done - bar.n)
-            interruption.leave()
-
-        yield advance
-
-
-@contextmanager
-def counting_events(label: str) -> Iterator[Callable[[tuple[str, int, int | None]], bool]]:
-    """Provide a progress callback for logs, which shows the stage and the events done of all.
-
-    The callback returns true when the process is interrupted.
-    """
-    if not sys.stderr.isatty():
-        yield lambda _: interruption.came
-        return
-    from tqdm import tqdm
-
-    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    with tqdm(desc=label, bar_format="{desc} [{elapsed}]", **how) as bar:
-
-        def advance(so_far: tuple[str, int, int | None]) -> bool:
-            stage, done, total = so_far
-            events = f"{done:,}" if total is None else f"{done:,} of {total:,}"
-            bar.set_description_str(f"{label}: {stage}, {events} events", refresh=False)
-            bar.update()
-            return interruption.came
-
-        yield advance
+    def show_or_leave(self, stage: str, done: int | None = None, total: int | None = None) -> None:
+        """Do as `show` does, for work that is stopped by KeyboardInterrupt."""
+        if self.show(stage, done, total):
+            raise KeyboardInterrupt
 
 
 @contextmanager
-def counting_items(label: str) -> Iterator[Callable[[str, int, int | None], bool]]:
-    """Provide a progress callback that takes a stage, its finished items, and their total or None.
-
-    The callback returns true when the process is interrupted.
-    """
+def stages(label: str, unit: str = "") -> Iterator[StageBar]:
+    """Provide a progress line on standard error, if that is a terminal. `unit` is a plural."""
     if not sys.stderr.isatty():
-        yield lambda _stage, _done, _total: interruption.came
+        yield StageBar(label, unit, None)
         return
     from tqdm import tqdm
 
@@ -309,41 +290,9 @@ def counting_items(label: str) -> Iterator[Callable[[str, int, int | None], bool
     monitor, tqdm.monitor_interval = tqdm.monitor_interval, 0  # a thread would rule out `fork`
     try:
         with tqdm(desc=label, bar_format="{desc} [{elapsed}]", **how) as bar:
-
-            def advance(stage: str, done: int, total: int | None) -> bool:
-                counts = "" if total is None else f", {done:,} of {total:,}"
-                bar.set_description_str(f"{label}: {stage}{counts}", refresh=False)
-                bar.update()
-                return interruption.came
-
-            yield advance
+            yield StageBar(label, unit, bar)
     finally:
         tqdm.monitor_interval = monitor
-
-
-@contextmanager
-def asking(label: str) -> Iterator[Callable[[str], None]]:
-    """Provide a progress callback for the solver, which shows a status text; "" clears it.
-
-    The callback raises KeyboardInterrupt when the process is interrupted.
-    """
-    if not sys.stderr.isatty():
-        yield lambda _: interruption.leave()
-        return
-    from tqdm import tqdm
-
-    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    with tqdm(desc=label, bar_format="{desc} [{elapsed}]", mininterval=0, **how) as bar:
-
-        def advance(text: str) -> None:
-            interruption.leave()
-            bar.set_description_str(f"{label}: {text}", refresh=False)
-            if text:
-                bar.update()
-            else:
-                bar.clear()
-
-        yield advance
 
 
 def size_text(size: int) -> str:

@@ -12,12 +12,14 @@ from modelcheck.browse.page import page
 from modelcheck.commands.check import Checking, remarks
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import line_width
+from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.why_not import unknown_property
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
-from modelcheck.report import summary, words
+from modelcheck.model.stopping import running_to_the_end
+from modelcheck.report import json_output, summary, words
+from modelcheck.report.check_report import traces
 from modelcheck.report.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
@@ -49,7 +51,9 @@ class Tracing:
         outcome = Checking(self.options, self.out).run(file, name, until=wanted)
         if outcome is None:
             return
-        self.out.outcomes.setdefault(file.path, []).append(outcome)
+        if self.out.as_json:
+            with self.out.guarded(f"report of {name} of {file.path}"), running_to_the_end():
+                self.out.files[file.path] = {"checks": [json_output.check(outcome)]}
         line = summary.line(outcome, width=line_width())
         self.out.say("\n".join([line, *remarks(outcome)]))
         with self.out.guarded(f"report of {name} of {file.path}"):
@@ -62,7 +66,9 @@ class Tracing:
                     self.out.say_apart(mermaid(self._picture(outcome.check, each)))
             elif not (traced and (self.svg or self.html)):
                 command = partial(self.options.command, shipped.called(file.path), name)
-                self.out.show_findings(outcome, chosen, command, full=self.full, only=self.only)
+                width = terminal_width()
+                for text in traces(outcome, chosen, command, width, full=self.full, only=self.only):
+                    self.out.say_apart(text)
             if self.svg or self.html:
                 self._write(file, outcome.check, traced)
             elif not chosen and not wanted:

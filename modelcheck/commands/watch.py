@@ -14,6 +14,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TypeAlias
 
+from attrs import evolve
+
 from modelcheck import shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
@@ -44,7 +46,8 @@ def watch_files(options: Options, out: Console, selection: Selection) -> None:
         return
     files, known = _Files(selection.arguments), _Results()
     with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
-        options = options.with_search(cache=options.search.cache or Path(scratch))
+        cache = options.search.cache or Path(scratch)
+        options = options.with_search(evolve(options.search, cache=cache))
         while True:
             files.wait_for_save()
             with suppress(KeyboardInterrupt), interruption.also(files.were_saved):
@@ -57,18 +60,19 @@ def _round(options: Options, out: Console, selection: Selection, known: _Results
     """Check once. Raises KeyboardInterrupt if the result is out of date before it is whole."""
     if sys.stdout.isatty():
         write(_CLEAR)
+    checking = Checking(options, out)
     for file, names in Loader(out).to_check(selection):
-        Checking(options, out).check_file(file, names)
+        checking.check_file(file, names)
     interruption.leave()
     results = {
         (path, outcome.check.name): result(outcome)
-        for path, outcomes in out.outcomes.items()
+        for path, outcomes in checking.outcomes.items()
         for outcome in outcomes
     }
     lines = []
     for (path, name), new in results.items():
         if (old := known.get((path, name), new)) != new:
-            where = f"{shipped.called(path)} " if len(out.outcomes) > 1 else ""
+            where = f"{shipped.called(path)} " if len(checking.outcomes) > 1 else ""
             lines.append(visible(f"changed  {where}{name}: {old} -> {new}"))
     if lines:
         out.say_apart("\n".join(lines))

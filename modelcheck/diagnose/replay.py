@@ -21,8 +21,10 @@ from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.itf import encode, encode_state
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
-from modelcheck.results.recorded import Entry, Run, shown
+from modelcheck.results.recorded import Entry, Recorded, Run, shown
+from modelcheck.results.result import Result, Status
 from modelcheck.results.trace import Step, Trace
+from modelcheck.source import Span
 
 _MOST_DIFFERENCES = 3
 """The maximum number of differing variables that a message lists."""
@@ -54,6 +56,21 @@ class Departure(Exception):
         self.step = step
         self.reason = reason
         self.disabled = disabled
+
+
+@frozen
+class ReplayResult(Result):
+    """The result of replaying all runs of a record. It passes if none leaves the model.
+
+    at  the place of the check; None if the check no longer exists
+    """
+
+    recorded: Recorded
+    at: Span | None
+    departure: Departure | None = None
+
+    def _status_of_verdict(self) -> Status:
+        return Status.PASS if self.departure is None else Status.FAIL
 
 
 def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:

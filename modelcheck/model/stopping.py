@@ -10,6 +10,7 @@ Whoever opens a block catches the exception, and must not use a result that was 
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
@@ -71,6 +72,14 @@ _CURRENT: ContextVar[StopCondition | None] = ContextVar("stop condition", defaul
 def stopping_when(is_over: Callable[[], object], grace: float = 0.0) -> Iterator[None]:
     """Open a block in which `poll` raises OutOfTime `grace` seconds after `is_over()` is true."""
     with StopCondition(is_over, grace).applied():
+        yield
+
+
+@contextmanager
+def running_to_the_end() -> Iterator[None]:
+    """Open a block that `poll` never ends. Work under `if_time_allows` is still stopped."""
+    condition = _CURRENT.get()
+    with stopping_when(bool if condition is None else condition.is_over, math.inf):
         yield
 
 

@@ -33,7 +33,7 @@ def has_findings(advice: Advice) -> bool:
     return bool(advice.dead or _worth_naming(advice))
 
 
-def describe_advice(advice: Advice, width: int = 80) -> str:
+def advice_text(advice: Advice, width: int = 80) -> str:
     """Format advice as `modelcheck check --advice` prints it, in lines of at most `width`."""
     lines: list[str] = []
     for indent, text in _paragraphs(advice):
@@ -46,7 +46,7 @@ def describe_advice(advice: Advice, width: int = 80) -> str:
 
 def advice_lines(advice: Advice, width: int | None) -> list[str]:
     """Return the lines that show advice below the result of a check; None means 80 columns."""
-    text = describe_advice(advice, max(20, (width or 80) - len(INDENT)))
+    text = advice_text(advice, max(20, (width or 80) - len(INDENT)))
     return [INDENT + each for each in text.split("\n")]
 
 

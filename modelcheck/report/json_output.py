@@ -25,7 +25,7 @@ from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.report.trace import timeline
 from modelcheck.report.trace.cells import member_name
 from modelcheck.report.unfinished import estimate_of
-from modelcheck.report.violation import explained, timeline_of
+from modelcheck.report.violation import explained, timeline_of, violation_id
 from modelcheck.report.words import expectation, mismatch, unexpected_violations
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.expectations import matters
@@ -45,15 +45,9 @@ from modelcheck.source import Span
 SCHEMA = 1
 
 
-def document(
-    diagnostics: Iterable[Diagnostic], files: Iterable[tuple[str, Iterable[Outcome]]]
-) -> dict[str, Any]:
-    """Build the top-level JSON document, with all diagnostics and check results of one command."""
-    return {
-        "schema": SCHEMA,
-        "diagnostics": [diagnostic(item) for item in diagnostics],
-        "files": [{"path": path, "checks": list(map(check, outcomes))} for path, outcomes in files],
-    }
+def document(diagnostics: Iterable[Diagnostic], results: dict[str, Any]) -> dict[str, Any]:
+    """Build the top-level JSON document of a command; `results` has its keys, such as `files`."""
+    return {"schema": SCHEMA, "diagnostics": [diagnostic(item) for item in diagnostics], **results}
 
 
 # --- diagnostics ---------------------------------------------------------------------
@@ -138,7 +132,10 @@ def _unexpected(model: Model, result: PropertyResult) -> dict[str, Any]:
     """Convert an unexpected violation to JSON data: its headline, location and notes."""
     explanation = explained(result.model_of_trace(model), result)
     at = explanation.at or next((each.span for each in explanation.marks if each.primary), None)
+    id_ = violation_id(result)
     return {
+        "id": id_,
+        "message": explanation.headline.removeprefix(f"violated[{id_}]: "),
         "headline": explanation.headline,
         "place": at and place(at),
         "notes": list(explanation.all_notes),

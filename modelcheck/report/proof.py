@@ -56,7 +56,12 @@ def report(proof_result: ProofResult, command: str = "", width: int = WIDTH) -> 
 
     command  the command line that repeats the proof; "" if there is none
     """
-    return "\n\n".join([findings(proof_result, command, width), *_advice(proof_result, width)])
+    return "\n\n".join([summary(proof_result, width), *details(proof_result, command, width)])
+
+
+def details(proof_result: ProofResult, command: str, width: int) -> list[str]:
+    """Return the paragraphs below a proof's summary: found lemmas, counterexamples and advice."""
+    return [*_findings(proof_result, command, width), *_advice(proof_result, width)]
 
 
 def sequel(
@@ -74,7 +79,11 @@ def sequel(
 
 def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """Format the first part of a proof's report: summary and counterexamples, without advice."""
-    parts = [summary(proof_result, width)]
+    return "\n\n".join([summary(proof_result, width), *_findings(proof_result, command, width)])
+
+
+def _findings(proof_result: ProofResult, command: str, width: int) -> list[str]:
+    parts: list[str] = []
     known: list[str] = []
     for each in proof_result.lines:
         if each.lemma_text is not None and each.verdict is ProofVerdict.PROVED:
@@ -93,7 +102,7 @@ def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -
         goals = listing(proof_result.proof.goal_names, "or")
         head = f"a lemma is false, but the search found no run that violates {goals}"
         parts.append(_noted(head, _searched(proof_result.goals_searched), width))
-    return "\n\n".join(parts)
+    return parts
 
 
 def verdict(proof_result: ProofResult) -> str:

@@ -65,6 +65,11 @@ class _Layout:
     hanging: bool
 
 
+def diagnostics(items: Iterable[Diagnostic], width: int = WIDTH) -> str:
+    """Format several diagnostics, with an empty line between them."""
+    return "\n\n".join(diagnostic(item, width) for item in items)
+
+
 def diagnostic(item: Diagnostic, width: int = WIDTH) -> str:
     """The diagnostic as text, without a line end; its excerpts and notes fit `width`."""
     marks = [] if item.primary is None else [Mark(item.primary.span, item.primary.text)]

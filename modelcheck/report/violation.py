@@ -193,6 +193,11 @@ def abstract_of(model: Model, name: str) -> Model | None:
     return None
 
 
+def violation_id(result: PropertyResult) -> str:
+    """Return the id in the brackets of a violation's headline: `invariant`, `always-possible`."""
+    return result.kind.replace(" ", "-") if result.failure is None else result.failure.kind
+
+
 def explained(model: Model, result: PropertyResult) -> Explanation:
     """The headline, marks and notes of a violation.
 
@@ -215,7 +220,7 @@ def _explained(model: Model, result: PropertyResult) -> Explanation:
     try:
         prop = model.property(result.name)
     except KeyError:
-        return Explanation(f"violated[{result.kind}]: {result.name}")
+        return Explanation(f"violated[{violation_id(result)}]: {result.name}")
     explanation = _property(model, prop, result)
     line = timeline_of(model, result)
     return (
@@ -229,7 +234,7 @@ def _explained(model: Model, result: PropertyResult) -> Explanation:
 
 
 def _property(model: Model, prop: Property, result: PropertyResult) -> Explanation:
-    kind = result.kind.replace(" ", "-")
+    kind = violation_id(result)
     trace = result.trace
     whole = prop.span
     match prop:

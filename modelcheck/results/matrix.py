@@ -10,6 +10,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome
+from modelcheck.results.result import Status
 
 _WORST_FIRST = (False, None, True)
 """Values of `Outcome.as_expected`."""
@@ -77,6 +78,12 @@ class Matrix:
     def checked(self) -> list[Outcome]:
         """The outcomes of all checks of the file that were run."""
         return [*(outcome for cell, outcome in self.cells if cell.named), *self.others]
+
+    @property
+    def undecided_cells(self) -> list[tuple[Cell, Outcome]]:
+        """The cells that have neither a check in the file nor a verdict."""
+        unnamed = ((cell, outcome) for cell, outcome in self.cells if not cell.named)
+        return [(cell, outcome) for cell, outcome in unnamed if outcome.status is Status.UNDECIDED]
 
     @property
     def common(self) -> Settings:

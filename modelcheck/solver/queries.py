@@ -70,6 +70,13 @@ class ProofOptions:
         """Return a copy whose overall deadline is at most `seconds` from now."""
         return evolve(self, deadline=self.deadline.within(seconds))
 
+    def with_time_limit(self, seconds: float | None) -> ProofOptions:
+        """Return a copy for a proof that starts now and may take `seconds`; None is no limit.
+
+        The limit also replaces `pdr_seconds`, so that a user who allows more time gets it.
+        """
+        return self if seconds is None else evolve(self.within(seconds), pdr_seconds=seconds)
+
     def each_within(self, seconds: float) -> ProofOptions:
         """Return a copy whose time limit per query is at most `seconds`."""
         return evolve(self, seconds=seconds if self.seconds is None else min(self.seconds, seconds))

@@ -49,7 +49,7 @@ def case(path: Path):
 )
 def test_the_audit_of_a_protocol_is_clean(path: Path) -> None:
     audit = modelcheck.audit(path, max_faults=0, **LARGE.get(corpus.short_name(path), {}))
-    assert (audit.verdict, audit.warnings) == ("clean", ()), modelcheck.describe_audit(audit)
+    assert (audit.verdict, audit.warnings) == ("clean", ()), modelcheck.describe(audit)
 
 
 @pytest.mark.parametrize("name", sorted(NOTHING_TO_AUDIT))

@@ -17,9 +17,9 @@ from random import Random
 from modelcheck.conformance.drive import criteria
 from modelcheck.conformance.drive.evidence import confirms
 from modelcheck.conformance.drive.graph import Edge, Input, Node
+from modelcheck.conformance.drive.options import DEFAULT_SECONDS, DEFAULT_STEPS, DriveOptions
 from modelcheck.conformance.drive.planner import Path, Planner
 from modelcheck.conformance.drive.run import Run, Session
-from modelcheck.conformance.drive.settings import DEFAULT_SECONDS, DEFAULT_STEPS, Settings
 from modelcheck.conformance.drive.walker import Walker
 from modelcheck.model.deadline import Deadline
 from modelcheck.results.trace import Trace
@@ -51,17 +51,17 @@ class Campaign:
     cut_short        true if the budget ended before the required runs did
     """
 
-    def __init__(self, session: Session, settings: Settings) -> None:
+    def __init__(self, session: Session, options: DriveOptions) -> None:
         self.session = session
-        self.settings = settings
+        self.options = options
         self.graph = graph = session.graph
         self.counterexamples = 0
         self.cut_short = False
-        self._random = Random(settings.seed)
+        self._random = Random(options.seed)
         self._walker = Walker(self._random)
-        self._has_budget = settings.steps is not None or settings.seconds is not None
-        self._most_steps = settings.steps if self._has_budget else DEFAULT_STEPS
-        self._deadline = Deadline(settings.seconds if self._has_budget else DEFAULT_SECONDS)
+        self._has_budget = options.steps is not None or options.seconds is not None
+        self._most_steps = options.steps if self._has_budget else DEFAULT_STEPS
+        self._deadline = Deadline(options.seconds if self._has_budget else DEFAULT_SECONDS)
         self._required_are_done = False
         self._initial_of: dict[Node, Node] = {}
 
@@ -83,12 +83,12 @@ class Campaign:
             "pairs": [*basic, *self._details, self._pairs],
             "transitions": [*basic, self._transitions],
             "random": [],
-        }[settings.cover]
+        }[options.cover]
 
     def run_all(self, counterexamples: Iterable[Trace]) -> None:
         """Make all runs. The counterexamples may come from other instances of the model."""
         self._find_starts()
-        if self.settings.cover == "random":
+        if self.options.cover == "random":
             self._random_runs()
             self.outcomes.survey()
             return

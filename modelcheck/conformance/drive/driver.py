@@ -16,14 +16,15 @@ from modelcheck.conformance.drive.criteria import AfterFault
 from modelcheck.conformance.drive.diagnosis import diagnose
 from modelcheck.conformance.drive.evidence import changed_variables
 from modelcheck.conformance.drive.graph import Graph
-from modelcheck.conformance.drive.report import full_text
+from modelcheck.conformance.drive.options import DriveOptions
+from modelcheck.conformance.drive.report import drive_report
 from modelcheck.conformance.drive.result import Coverage, DriveResult
 from modelcheck.conformance.drive.run import Session
-from modelcheck.conformance.drive.settings import Settings
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
+from modelcheck.report.reports import ReportOptions
 from modelcheck.report.trace.cells import lanes
 from modelcheck.results.trace import Trace
 from modelcheck.text import plural
@@ -42,7 +43,7 @@ _SEARCH_STATES = 1_000_000
 def drive_adapter(
     subject: Subject,
     adapter: Adapter,
-    settings: Settings,
+    options: DriveOptions,
     *,
     width: int,
     on_step: Callable[[], None] = lambda: None,
@@ -56,15 +57,15 @@ def drive_adapter(
     """
     began = time.monotonic()
     check = _with_enough_capacity(subject.check())
-    is_full = settings.cover == "transitions"
+    is_full = options.cover == "transitions"
     try:
         interface = adapter.interface(check.model)
         graph = Graph(check.model, interface, MOST_EDGES_FOR_TRANSITIONS if is_full else MOST_EDGES)
         if not graph.initial:
             headline = f"check `{check.name}` has no initial state, so there is nothing to drive"
             raise SpecError([Diagnostic("no-initial-state", headline)])
-        session = Session(graph, adapter, settings.patience, on_step)
-        campaign = Campaign(session, settings)
+        session = Session(graph, adapter, options.patience, on_step)
+        campaign = Campaign(session, options)
         not_found: list[str] = []
         campaign.run_all(_counterexamples(subject, not_found))
         result = _summary(check, campaign, not_found)
@@ -78,7 +79,7 @@ def drive_adapter(
         )
         result = DriveResult(check, *counts, seconds=0.0, failure=failure_found)
     result = evolve(result, seconds=time.monotonic() - began)
-    return evolve(result, text=full_text(result, width))
+    return evolve(result, text=drive_report(result, ReportOptions(width), subject.file.path).text())
 
 
 def _with_enough_capacity(check: Check) -> Check:
@@ -192,7 +193,7 @@ def _undecided_reason(campaign: Campaign) -> str:
         return "the budget ended before the required goals were covered"
     if not session.varied:
         return "nothing was tested: no step changed a variable that `observe` reports"
-    if campaign.settings.cover == "transitions" and not campaign.outcomes.complete:
+    if campaign.options.cover == "transitions" and not campaign.outcomes.complete:
         return "the model is too large to cover all transitions"
     if not campaign.outcomes.covered:
         return "no goal was confirmed: `observe` leaves open which steps the system took"

@@ -9,19 +9,18 @@ import warnings
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
 from pathlib import Path
-from typing import TypedDict, Unpack
 
 from modelcheck import api
-from modelcheck.api.readable import describe
 from modelcheck.conformance.drive.calls import Caller
 from modelcheck.conformance.drive.driver import drive_adapter
+from modelcheck.conformance.drive.options import Cover, DriveOptions
 from modelcheck.conformance.drive.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.report import picture
 from modelcheck.conformance.drive.result import DriveResult
-from modelcheck.conformance.drive.settings import Cover, Settings
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.settings import SettingsLike
+from modelcheck.report import snippet
 
 _WIDTH = 76
 """The width of reports: pytest puts four characters before each line of an exception."""
@@ -53,17 +52,7 @@ class CoverageWarning(UserWarning):
     """Issued by `drive` if a test passes with gaps, such as an action that was never taken."""
 
 
-class DriveOptions(TypedDict, total=False):
-    """The keyword arguments of `drive`."""
-
-    cover: Cover
-    steps: int | None
-    seconds: float | None
-    seed: int
-    patience: float
-    timeout: float
-    settings: SettingsLike
-    svg: str | os.PathLike[str] | None
+_DEFAULTS = DriveOptions()
 
 
 def drive(
@@ -72,7 +61,15 @@ def drive(
     adapter: type,
     /,
     *arguments: object,
-    **options: Unpack[DriveOptions],
+    options: DriveOptions = _DEFAULTS,
+    cover: Cover | None = None,
+    steps: int | None = None,
+    seconds: float | None = None,
+    seed: int | None = None,
+    patience: float | None = None,
+    timeout: float | None = None,
+    settings: SettingsLike = None,
+    svg: str | os.PathLike[str] | None = None,
 ) -> DriveResult:
     """Test a real system against a check of a model, and return what was covered.
 
@@ -80,14 +77,8 @@ def drive(
     compares what `observe()` returns with the model's state after each step. Disabled steps are
     called too, and must change nothing. docs/reference/drive.md describes adapters.
 
-    cover     the required goals: "guards" (each outcome of each guard, and again after each kind
-              of fault), "pairs" or "transitions"; or "random" for unplanned, enabled steps
-    steps     the budget of the whole test, in calls of step methods
-    seconds   the same in seconds. Without a budget the required goals are always finished, and
-              optional ones are added until the test has taken 5,000 steps or 20 seconds
-    seed      for the random choices among the optional goals (default 0)
-    patience  the seconds to wait for a fair step of `by_itself` (default 2)
-    timeout   the seconds that one call of the adapter may take (default 30)
+    options   what to cover, and for how long. The keywords from `cover` to `timeout` replace the
+              fields of the same names; see `DriveOptions`
     settings  parameters, sorts, rules and fault budgets to override, as for `File.instance`
     svg       a file to which the picture of a failed run is written
 
@@ -97,7 +88,8 @@ def drive(
     issued as `CoverageWarning`.
     """
     __tracebackhide__ = True
-    return _accepted(_run(path, check, adapter, arguments, options))
+    options = _overridden(options, cover, steps, seconds, seed, patience, timeout)
+    return _accepted(_run(path, check, adapter, arguments, options, settings, svg))
 
 
 async def drive_async(
@@ -106,7 +98,15 @@ async def drive_async(
     adapter: type,
     /,
     *arguments: object,
-    **options: Unpack[DriveOptions],
+    options: DriveOptions = _DEFAULTS,
+    cover: Cover | None = None,
+    steps: int | None = None,
+    seconds: float | None = None,
+    seed: int | None = None,
+    patience: float | None = None,
+    timeout: float | None = None,
+    settings: SettingsLike = None,
+    svg: str | os.PathLike[str] | None = None,
 ) -> DriveResult:
     """Do the same as `drive`, but call the adapter in the running event loop.
 
@@ -114,6 +114,7 @@ async def drive_async(
     loop of its own.
     """
     __tracebackhide__ = True
+    options = _overridden(options, cover, steps, seconds, seed, patience, timeout)
     loop = asyncio.get_running_loop()
     cancelled = threading.Event()
 
@@ -122,7 +123,9 @@ async def drive_async(
             raise InterruptedError
 
     work = asyncio.ensure_future(
-        asyncio.to_thread(_run, path, check, adapter, arguments, options, loop, on_step)
+        asyncio.to_thread(
+            _run, path, check, adapter, arguments, options, settings, svg, loop, on_step
+        )
     )
     try:
         return _accepted(await asyncio.shield(work))
@@ -133,28 +136,45 @@ async def drive_async(
         raise
 
 
+def _overridden(
+    options: DriveOptions,
+    cover: Cover | None,
+    steps: int | None,
+    seconds: float | None,
+    seed: int | None,
+    patience: float | None,
+    timeout: float | None,
+) -> DriveOptions:
+    """Replace the fields for which a keyword argument was given. Raises ValueError."""
+    return DriveOptions(
+        cover=options.cover if cover is None else cover,
+        steps=options.steps if steps is None else steps,
+        seconds=options.seconds if seconds is None else seconds,
+        seed=options.seed if seed is None else seed,
+        patience=options.patience if patience is None else patience,
+        timeout=options.timeout if timeout is None else timeout,
+    )
+
+
 def _run(
     path: str | os.PathLike[str],
     check: str,
     adapter: type,
     arguments: Sequence[object],
     options: DriveOptions,
+    settings: SettingsLike,
+    svg: str | os.PathLike[str] | None,
     loop: asyncio.AbstractEventLoop | None = None,
     on_step: Callable[[], None] = lambda: None,
 ) -> DriveResult:
     __tracebackhide__ = True
-    others = options.copy()
-    overrides = others.pop("settings", None)
-    svg = others.pop("svg", None)
-    settings = Settings(**others)  # type: ignore[misc]
-    settings.validate()
     try:
-        subject = Subject(api.load(path), check, overrides)
-        with closing(Caller(settings.timeout, loop)) as caller:
+        subject = Subject(api.load(path), check, settings)
+        with closing(Caller(options.timeout, loop)) as caller:
             connection = PythonAdapter(adapter, arguments, caller)
-            result = drive_adapter(subject, connection, settings, width=_WIDTH, on_step=on_step)
+            result = drive_adapter(subject, connection, options, width=_WIDTH, on_step=on_step)
     except SpecError as error:
-        error.add_note(describe(error, width=_WIDTH))
+        error.add_note(snippet.diagnostics(error.diagnostics, _WIDTH))
         raise error.with_traceback(None) from error.__cause__
     if result.failure is not None and svg is not None:
         Path(svg).parent.mkdir(parents=True, exist_ok=True)

@@ -9,6 +9,7 @@ from attrs import asdict, evolve
 
 from modelcheck.conformance.drive.result import Coverage, DriveResult, FailedRun
 from modelcheck.report import json_output, snippet
+from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.status import INDENT, result_line
 from modelcheck.report.trace.picture.build import drawn_picture_of
 from modelcheck.report.trace.picture.data import Finding
@@ -21,15 +22,32 @@ _MOST_UNCONFIRMED = 3
 _WIDEST_RESULT_LINE = 80
 
 
-def full_text(result: DriveResult, width: int) -> str:
-    """Format the result line, followed by the coverage or by the failed run."""
+def drive_report(result: DriveResult, options: ReportOptions, path: str) -> Report:
+    """Build the report of driving a check of the file at `path`: the coverage or the failed run."""
+    failure = result.failure
+    return assemble(
+        result,
+        options,
+        path=path,
+        name=result.check.name,
+        at=result.check.span,
+        summary="; ".join([verdict(result), *result.warnings]),
+        line=_line(result, options.width),
+        details=lambda: [] if failure is None else [_failure_text(result, failure, options.width)],
+        data=lambda: {"drive": record(result)},
+        seconds=result.seconds,
+    )
+
+
+def _line(result: DriveResult, width: int) -> str:
+    """Format the result line, followed by the coverage unless a run has failed."""
     settings = str(result.check.model.settings)
     line_width = min(width, _WIDEST_RESULT_LINE)
     line = result_line(
         result.status, result.check.name, verdict(result), settings, width=line_width
     )
     if result.failure is not None:
-        return f"{line}\n\n{_failure_text(result, result.failure, width)}"
+        return line
     notes = (wrap(visible(note), width - len(INDENT), "  ") for note in _coverage_notes(result))
     return "\n".join([line, *(INDENT + each for note in notes for each in note)])
 

@@ -11,6 +11,7 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.values import naming_members, show
 from modelcheck.report.reasons import stopped_by
+from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.status import result_line
 from modelcheck.report.trace import timeline as timelines
 from modelcheck.report.trace.picture.timeline_svg import timeline_svg
@@ -21,12 +22,20 @@ _CONTEXT = 8
 _LONGEST_NOTE = 600
 
 
-def describe_history(result: HistoryResult, *, width: int = WIDTH) -> str:
-    """Format the result of `check_history` as the command line does, without a final newline.
-
-    width  the number of columns in which to lay it out
-    """
-    return "\n\n".join([line(result, width), *details(result, width)])
+def history_report(result: HistoryResult, options: ReportOptions) -> Report:
+    """Build the report of a history."""
+    return assemble(
+        result,
+        options,
+        path=result.paths[0],
+        name=result.claim.name,
+        at=None,
+        summary=verdict_text(result),
+        line=line(result, options.line_width),
+        details=lambda: details(result, options.width),
+        data=lambda: {"histories": [record(result)]},
+        seconds=result.seconds,
+    )
 
 
 def name(result: HistoryResult) -> str:

@@ -43,14 +43,6 @@ _LONGEST_VALUE = 400
 _MOST_VARIABLES = 60
 
 
-def describe_logs(result: LogResult, *, width: int = WIDTH) -> str:
-    """Format the result of `conform` as the command line does, without a final newline.
-
-    width  the number of columns in which to lay it out
-    """
-    return "\n\n".join([line(result, width), *details(result, width)])
-
-
 def line(result: LogResult, width: int | None = None) -> str:
     """Format the result line. With a `width` it is wrapped."""
     settings = ", ".join(

@@ -1,1 +1,1 @@
-"""Reports for CI services. `cases` collects the results; each other module writes one format."""
+"""Writes reports in the formats of CI services, one format in each module."""

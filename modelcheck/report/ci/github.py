@@ -8,7 +8,8 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from modelcheck.report import markup
-from modelcheck.report.ci.cases import Case, Problem, Status, path_from
+from modelcheck.report.ci.paths import path_from
+from modelcheck.report.reports import CiLabel, Problem, Report
 from modelcheck.text import clipped, plural, visible, visible_lines
 
 MOST_ANNOTATIONS = 10
@@ -20,7 +21,7 @@ SUMMARY_BYTES = 1 << 20
 _LONGEST_MESSAGE = 4000
 _LONGEST_TEXT = 12_000
 _LONGEST_LINE = 500
-_MARKS: dict[Status, str] = {
+_MARKS: dict[CiLabel, str] = {
     "failed": "❌",
     "error": "❌",
     "not decided": "❓",
@@ -29,15 +30,15 @@ _MARKS: dict[Status, str] = {
 }
 
 
-def annotate(cases: Sequence[Case], root: Path) -> Iterator[str]:
+def annotate(reports: Sequence[Report], root: Path) -> Iterator[str]:
     """Yield a GitHub annotation command for each problem, failures first.
 
     Paths are relative to `root`. Problems beyond GitHub's limit are counted in a final notice.
     """
     counts = Counter[str]()
-    for case in _worst_first(cases):
-        kind = "warning" if case.status == "warning" else "error"
-        for problem in case.problems:
+    for report in _worst_first(reports):
+        kind = "warning" if report.ci_label == "warning" else "error"
+        for problem in report.problems:
             counts[kind] += 1
             if counts[kind] <= MOST_ANNOTATIONS:
                 yield _annotation(kind, problem, root)
@@ -65,25 +66,25 @@ def _escaped(text: str, also: str = "") -> str:
     return visible(re.sub(f"[%\r\n{also}]", lambda sign: f"%{ord(sign[0]):02X}", text))
 
 
-def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
+def markdown(reports: Sequence[Report], most_bytes: int = COMMENT_BYTES) -> str:
     """Format the Markdown summary for GitHub: totals, a section per failure, and a table of passes.
 
-    Cases that do not fit into `most_bytes` bytes of UTF-8 are counted in a last line.
+    Reports that do not fit into `most_bytes` bytes of UTF-8 are counted in a last line.
     """
-    cases = _worst_first(cases)
-    counts = Counter(each.status for each in cases)
+    reports = _worst_first(reports)
+    counts = Counter(report.ci_label for report in reports)
     totals = [
         plural(count, status) if status in ("error", "warning") else f"{count:,} {status}"
         for status, count in counts.items()
     ]
-    worst: Status = next((each for each in counts if each != "warning"), "warning")
+    worst: CiLabel = next((each for each in counts if each != "warning"), "warning")
     parts = [f"## {_MARKS[worst]} modelcheck: {', '.join(totals) or 'nothing to check'}\n"]
     rows: list[str] = []
     free_bytes = most_bytes - 1000  # the rest is for the lines around them
     left = 0
-    for case in cases:
-        passed = case.status == "passed"
-        part = _row(case) if passed else _section(case)
+    for report in reports:
+        passed = report.ci_label == "passed"
+        part = _row(report) if passed else _section(report)
         if (size := len(part.encode()) + 1) > free_bytes:
             left += 1
         else:
@@ -97,24 +98,25 @@ def markdown(cases: Sequence[Case], most_bytes: int = COMMENT_BYTES) -> str:
     return "\n".join(parts)
 
 
-def _worst_first(cases: Sequence[Case]) -> list[Case]:
-    return sorted(cases, key=lambda each: list(_MARKS).index(each.status))
+def _worst_first(reports: Sequence[Report]) -> list[Report]:
+    return sorted(reports, key=lambda report: list(_MARKS).index(report.ci_label))
 
 
-def _row(case: Case) -> str:
-    return f"| {' | '.join(map(_words, (case.path, case.name, case.description)))} |"
+def _row(report: Report) -> str:
+    return f"| {' | '.join(map(_words, (report.path, report.name, report.summary)))} |"
 
 
-def _section(case: Case) -> str:
-    where = f" in {_words(case.path)}" if case.path else ""
-    parts = [f"### {_MARKS[case.status]} {_words(case.name)}{where}"]
-    if case.description not in case.text:
-        parts.append("\n".join(f"- {_words(phrase)}" for phrase in case.description.split("; ")))
-    if drawn := next((each for each in case.problems if each.diagram), None):
+def _section(report: Report) -> str:
+    where = f" in {_words(report.path)}" if report.path else ""
+    parts = [f"### {_MARKS[report.ci_label]} {_words(report.name)}{where}"]
+    text = report.text()
+    if report.summary not in text:
+        parts.append("\n".join(f"- {_words(phrase)}" for phrase in report.summary.split("; ")))
+    if drawn := next((each for each in report.problems if each.diagram), None):
         parts += [drawn.diagram, _code(drawn.excerpt)]
-        parts += ["<details><summary>All traces as text</summary>", _code(case.text), "</details>"]
-    elif case.text:
-        parts.append(_code(case.text))
+        parts += ["<details><summary>All traces as text</summary>", _code(text), "</details>"]
+    elif text:
+        parts.append(_code(text))
     return "\n\n".join(parts) + "\n"
 
 

@@ -14,7 +14,8 @@ from urllib.parse import quote
 
 from modelcheck.diagnostics import Label
 from modelcheck.report import explanations
-from modelcheck.report.ci.cases import Case, Problem, path_from
+from modelcheck.report.ci.paths import path_from
+from modelcheck.report.reports import Problem, Report
 from modelcheck.source import Span
 from modelcheck.text import plural, visible_lines
 
@@ -23,8 +24,8 @@ MOST_RELATED = 100
 MOST_BYTES_ZIPPED = 10_000_000
 
 
-def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
-    """Format CI cases as a SARIF document in ASCII, with paths relative to `root`.
+def sarif(reports: Sequence[Report], root: Path, version: str) -> str:
+    """Format reports as a SARIF document in ASCII, with paths relative to `root`.
 
     Errors come before warnings. GitHub accepts no result without a location, so such a problem
     becomes a notification; if it is an error, the run is marked as unsuccessful.
@@ -33,16 +34,16 @@ def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
     results = []
     notifications = []
     seen = Counter[str]()
-    for case in sorted(cases, key=lambda each: each.status == "warning"):
-        for problem in case.problems:
-            level = "warning" if case.status == "warning" else "error"
+    for report in sorted(reports, key=lambda report: report.ci_label == "warning"):
+        for problem in report.problems:
+            level = "warning" if report.ci_label == "warning" else "error"
             description = {"level": level, "message": _message(problem.message)}
             if problem.at is None:
                 notifications.append(description)
                 continue
             if problem.rule not in rules:
                 rules[problem.rule] = _rule(problem)
-            seen[identity := _identity(case, problem, root)] += 1
+            seen[identity := _identity(report, problem, root)] += 1
             prints = {"primaryLocationLineHash": f"{identity}:{seen[identity]}"}
             description |= _places(problem.at, problem, root)
             results.append({"ruleId": problem.rule, **description, "partialFingerprints": prints})
@@ -64,10 +65,10 @@ def sarif(cases: Sequence[Case], root: Path, version: str) -> str:
         kept = max(1, min(kept, len(results)) // 2)
 
 
-def _identity(case: Case, problem: Problem, root: Path) -> str:
+def _identity(report: Report, problem: Problem, root: Path) -> str:
     """Return a fingerprint made of names only, so that an alert survives edits of its file."""
-    names = [path_from(root, case.path).as_posix(), case.name, problem.rule]
-    if case.name == problem.rule and problem.at is not None:  # a diagnostic
+    names = [path_from(root, report.path).as_posix(), report.name, problem.rule]
+    if report.name == problem.rule and problem.at is not None:  # a diagnostic
         names.append(problem.at.text)
     return hashlib.sha256(json.dumps(names).encode()).hexdigest()[:16]
 

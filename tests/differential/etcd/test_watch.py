@@ -45,7 +45,7 @@ def sample(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def test_the_module_explains_what_etcd_does(sample: Path) -> None:
     result = modelcheck.conform(MODEL, "logs", sample)
-    assert result, modelcheck.describe_logs(result)
+    assert result, modelcheck.describe(result)
 
 
 @pytest.mark.parametrize("name", MUTANTS)
@@ -62,4 +62,4 @@ def test_a_module_that_differs_from_etcd_is_noticed(
 @pytest.mark.nightly
 def test_the_module_explains_many_schedules(tmp_path: Path) -> None:
     result = modelcheck.conform(MODEL, "logs", recorded(tmp_path / "many.jsonl", range(100, 200)))
-    assert result, modelcheck.describe_logs(result)
+    assert result, modelcheck.describe(result)

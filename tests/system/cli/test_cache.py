@@ -103,12 +103,17 @@ def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
     assert set(folder.iterdir()) == entries
 
 
-@pytest.mark.parametrize("trouble", ["", "_SECONDS_A_CHECK = 0", "_recorded = None"])
+@pytest.mark.parametrize(
+    "trouble",
+    ["", "_SECONDS_A_CHECK = 0", "vacuity_of = None", "may_grow = lambda _: workers.os._exit(9)"],
+    ids=["none", "no time", "an exception", "a crash"],
+)
 def test_workers_change_nothing(tmp_path: Path, trouble: str) -> None:
     text = "protocol P\nstate\n  s\n    x: 0..3 = 0\n    y: bool = false\naction a\n  s.x += 1\n"
     for name, expected in zip("abcd", ["range", "range", "range", "holds"], strict=True):
         (tmp_path / f"{name}.model").write_text(f"{text}check c\n  expect {expected}\n")
-    before = f"from modelcheck.commands import workers\nworkers.{trouble or 'check_files'}"
+    before = "from modelcheck.commands import parallel_check as workers\n"
+    before += f"workers.{trouble or 'check_files'}"
     helped = check(str(tmp_path), "-j3", before=before)
     assert helped == check(str(tmp_path), "-j1") and helped[0] == 1
     if not trouble:

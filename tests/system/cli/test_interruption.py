@@ -268,7 +268,7 @@ def test_what_is_done_in_time_is_not_disturbed(here: Path) -> None:
 def test_the_time_ends_what_asks_nobody_and_a_surprise_still_counts(here: Path) -> None:
     script = (
         "import time; from modelcheck import cli; from modelcheck.commands.console import Console\n"
-        "Console.empty_reports = lambda out: (out.codes.append(1), time.sleep(1000))\n"
+        "Console.empty_ci_files = lambda out: (out.codes.append(1), time.sleep(1000))\n"
         "cli.main(['short.model', '--total-seconds', '1'])"
     )
     process = started(here, "-c", script)

@@ -10,7 +10,7 @@ import pytest
 
 from examples.support.bugs import Bug
 from examples.support.servers import Server
-from modelcheck.conformance.drive.settings import DEFAULT_STEPS
+from modelcheck.conformance.drive.options import DEFAULT_STEPS
 from modelcheck.results.result import Status
 from tests.markers import nightly_after
 

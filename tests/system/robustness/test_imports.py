@@ -10,8 +10,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api, shipped
-from modelcheck.api import readable
+from modelcheck import api, describe, shipped
 from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
 from modelcheck.lsp.workspace import Workspace
@@ -73,7 +72,7 @@ def test_an_import_of_another_kind_of_file_is_rejected_unread(
     with pytest.raises(SpecError) as refused:
         api.load_file(file)
     assert [each.id for each in refused.value.diagnostics] == [error]
-    assert f'import "{path}"' in readable.describe(refused.value)
+    assert f'import "{path}"' in describe(refused.value)
     assert [each.id for each in Workspace().analysis(str(file)).diagnostics] == [error]
     assert shipped.stamp([file])  # as `--watch` and `browse` do
 

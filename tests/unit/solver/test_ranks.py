@@ -17,7 +17,7 @@ from modelcheck.lsp.workspace import Workspace
 from modelcheck.parse.formatter import format_text
 from modelcheck.reference.replay import replay
 from modelcheck.report import proof, proof_json
-from modelcheck.report.ci import cases
+from modelcheck.report.problems import proof_problems
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.results.agreement import Agreement, Disagreement
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
@@ -418,7 +418,7 @@ def test_json_and_reports_for_ci_say_what_fails() -> None:
         "helper": None,
     }
     assert result.proof.span is not None
-    (problem,) = cases.of_proof("box.model", result.proof.span, result, "failed", "").problems
+    (problem,) = proof_problems("box.model", result.proof.span, result, "")
     assert problem.title == "down increases the rank of Live"
 
 

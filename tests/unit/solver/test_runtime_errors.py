@@ -11,7 +11,7 @@ import re
 import pytest
 
 from modelcheck.report import proof, proof_json
-from modelcheck.report.ci import cases
+from modelcheck.report.problems import proof_problems
 from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 
@@ -220,7 +220,7 @@ def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> 
     assert result.verdict is ProofVerdict.NOT_INDUCTIVE
     assert "unproved[range]: `v.y` would become 2, outside 0..1, in up" in proof.report(result)
     assert result.proof.span is not None
-    (problem,) = cases.of_proof("errors.model", result.proof.span, result, "failed", "").problems
+    (problem,) = proof_problems("errors.model", result.proof.span, result, "")
     assert problem.title.startswith("no lemma rules out a runtime error")
     met = result.runtime_errors.counterexample
     assert met is not None and met.suggestion is not None and met.suggestion.proves

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api, describe_advice
+from modelcheck import api, describe
 from modelcheck.checking.advice import advise
 from modelcheck.cli import program
 from modelcheck.commands import check as command
@@ -150,7 +150,7 @@ def test_a_smaller_instance_stands_in_for_a_large_one(monkeypatch: pytest.Monkey
     monkeypatch.setattr(advise, "MOST_STATES", 7**3 - 1)
     assert api.advise(workers(count=4), "c").sizes == Settings({"Worker": 2})
     monkeypatch.setattr(advise, "MOST_STATES", 7**2 - 1)
-    assert "no instance" in describe_advice(api.advise(workers(count=4), "c"))
+    assert "no instance" in describe(api.advise(workers(count=4), "c"))
 
 
 def test_data_that_only_the_large_instance_reads_is_not_dead(

@@ -152,7 +152,7 @@ def compare(seeds: range, folder: Path) -> Counter[str]:
         result = modelcheck.conform(file, "two", logs, unlogged=unlogged)
         expected = "explained" if is_explained(files, unlogged) else "rejected"
         assert result.verdict == expected, f"seed {seed}"
-        assert modelcheck.describe_logs(result)
+        assert modelcheck.describe(result)
         verdicts[expected] += 1
     return verdicts
 

@@ -45,7 +45,7 @@ def test_random_runs_are_explained_whole_thinned_and_split(path: Path, tmp_path:
 
     result = modelcheck.conform(file, check, logs)
 
-    assert result, modelcheck.describe_logs(result)
+    assert result, modelcheck.describe(result)
     assert result.explained == sum(map(len, files))
     assert result.runs == 3 * RUNS
 
@@ -64,4 +64,4 @@ def test_a_run_beyond_the_bounds_of_the_check_is_explained(path: Path, tmp_path:
 
     result = modelcheck.conform(file, check, write_log(tmp_path / "log.jsonl", lines))
 
-    assert result, modelcheck.describe_logs(result)
+    assert result, modelcheck.describe(result)

@@ -65,7 +65,7 @@ def test_foreign_lines_and_fields_are_allowed(tmp_path: Path) -> None:
     ],
 )
 def test_a_result_says_what_was_never_logged(tmp_path: Path, line: str, absent: str) -> None:
-    assert absent in modelcheck.describe_logs(conform(tmp_path, line))
+    assert absent in modelcheck.describe(conform(tmp_path, line))
 
 
 def test_an_event_with_maybe_is_not_called_a_gap(tmp_path: Path) -> None:

@@ -38,7 +38,7 @@ def conform(tmp_path: Path) -> Conform:
         else:
             (tmp_path / "small.model").write_text(f"protocol Small\n{model}", "utf-8")
             result = modelcheck.conform(tmp_path / "small.model", "small", log, **options)
-        assert modelcheck.describe_logs(result)
+        assert modelcheck.describe(result)
         return result
 
     return run
@@ -248,12 +248,12 @@ def test_a_log_fails_only_if_every_explaining_run_violates_a_property(conform: C
     assert result.dead_end and isinstance(result.dead_end.mismatch, Violation)
     later = conform(ZERO, [step("write"), step("read", v=2)])
     assert later.verdict == "rejected"
-    assert "abandoned because NotTwo fails" in modelcheck.describe_logs(later)
+    assert "abandoned because NotTwo fails" in modelcheck.describe(later)
 
 
 def test_the_initial_state_is_checked(conform: Conform) -> None:
     result = conform(ZERO.replace("!= 2", "!= 0"), [step("write", v=1)])
-    assert "NotTwo fails in the initial state" in modelcheck.describe_logs(result)
+    assert "NotTwo fails in the initial state" in modelcheck.describe(result)
     assert result.verdict == "rejected"
 
 
@@ -325,7 +325,7 @@ def test_a_rejection_names_the_variable_and_the_broken_check(conform: Conform) -
     result = conform(FENCED, lines)
     assert result.dead_end and isinstance(result.dead_end.mismatch, Differs)
     assert [each.name for each in result.allowed_by] == ["read_before_fence"]
-    assert "store.fence: the model has 1, the log has 0" in modelcheck.describe_logs(result)
+    assert "store.fence: the model has 1, the log has 0" in modelcheck.describe(result)
     assert not result
 
 
@@ -344,7 +344,7 @@ def test_a_gap_that_the_search_did_not_try_is_not_blamed(conform: Conform) -> No
     lines = [step("put"), {"step": "?"}]
     result = conform(f"{model}check small\n  expect holds\n", lines, limits=Limits(states=5))
     assert result.obstacles == (Stop(StopReason.STATES, 5),)
-    assert "no action is enabled" not in modelcheck.describe_logs(result)
+    assert "no action is enabled" not in modelcheck.describe(result)
 
 
 def test_an_interruption_says_how_far_the_search_got(conform: Conform) -> None:
@@ -354,7 +354,7 @@ def test_an_interruption_says_how_far_the_search_got(conform: Conform) -> None:
     result = conform(counter("limit s.x < MAX"), UP * 3000, progress=stop)
     assert (result.verdict, result.obstacles) == ("undecided", (Stop(StopReason.INTERRUPTED),))
     assert 1000 < result.explained < 3000
-    assert f"after {result.explained:,} of 3,000 events" in modelcheck.describe_logs(result)
+    assert f"after {result.explained:,} of 3,000 events" in modelcheck.describe(result)
 
 
 def test_a_time_limit_is_undecided(conform: Conform) -> None:

@@ -17,8 +17,10 @@ from attrs import evolve, frozen
 
 from modelcheck import api, cli
 from modelcheck.diagnostics import Label
-from modelcheck.report.ci import cases, github, junit, sarif
+from modelcheck.report.ci import github, junit, sarif
+from modelcheck.report.reports import Report, with_own_problem
 from modelcheck.results.agreement import Disagreement
+from modelcheck.results.result import Status
 from modelcheck.source import Source, Span
 from tests.command import run
 from tests.system.cli.test_cli import BROKEN, COUNTER, TOO_FAR
@@ -216,9 +218,11 @@ def test_two_checks_that_violate_one_line_have_two_fingerprints():
     assert len({str(each["partialFingerprints"]) for each in results}) == len(results) == 2
 
 
-def case_at(path: str, text: str, word: str, said: str = "said", status="failed") -> cases.Case:
+def case_at(path: str, text: str, word: str, summary="said", *, is_warning=False) -> Report:
     start = text.index(word)
-    return cases.plain(path, "c", Span(Source(path, text), start, start + len(word)), status, said)
+    at = Span(Source(path, text), start, start + len(word))
+    status, notice = (Status.PASS, "warning") if is_warning else (Status.FAIL, None)
+    return with_own_problem(Report(path, "c", status, summary, at=at, notice=notice))
 
 
 def test_columns_count_as_each_format_asks(project):
@@ -257,7 +261,7 @@ def test_sarif_keeps_errors_first_and_counts_the_rest(project, monkeypatch):
     error = case_at("a.model", "word", "word", "{0}")
     related = (Label(error.at, "here"),) * 101
     error = evolve(error, problems=(evolve(error.problems[0], related=related),))
-    found = [case_at("a.model", "word", "word", status="warning")] * 5000 + [error]
+    found = [case_at("a.model", "word", "word", is_warning=True)] * 5000 + [error]
     (only,) = json.loads(sarif.sarif(found, project, "1"))["runs"]
     first = only["results"][0]
     assert (len(only["results"]), len(first["relatedLocations"])) == (5000, 100)
@@ -272,7 +276,7 @@ def test_sarif_keeps_errors_first_and_counts_the_rest(project, monkeypatch):
 
 @pytest.mark.parametrize("count", [10, 11])
 def test_there_are_ten_annotations_of_a_kind(count, project):
-    found = [case_at("a", "x", "x", status=each) for each in ("warning", "failed")] * count
+    found = [case_at("a", "x", "x", is_warning=flag) for flag in (True, False)] * count
     lines = list(github.annotate(found, project))
     assert [each.split()[0] for each in lines[:20]] == ["::error"] * 10 + ["::warning"] * 10
     more = ["::notice::1 more error in the log", "::notice::1 more warning in the log"]
@@ -281,14 +285,14 @@ def test_there_are_ten_annotations_of_a_kind(count, project):
 
 def test_no_text_breaks_out_of_its_place(project):
     evil = "100%\n::stop-commands::x\r\x1b\x00 </details> <img src=x> | [a](b) ``` ]]>"
-    case = evolve(case_at("a,b:c%\n é.model", "x", "x", evil), text=f"```\n{evil}!"[::-1])
+    case = evolve(case_at("a,b:c%\n é.model", "x", "x", evil), line=f"```\n{evil}!"[::-1])
     (line,) = github.annotate([case], project)
     assert ",file=a%2Cb%3Ac%25%0A é.model," in line and "::c: 100%25%0A::stop" in line
     assert line.isprintable()
     assert "a%2Cb%3Ac%25%0A%20%C3%A9.model" in sarif.sarif([case], project, "1")
     assert len(list(ElementTree.fromstring(junit.junit([case])).iter("failure"))) == 1
     page = cmarkgfm.github_flavored_markdown_to_html(
-        github.markdown([case, evolve(case, status="passed")]), cmarkgfm.Options.CMARK_OPT_UNSAFE
+        github.markdown([case, evolve(case, status=Status.PASS)]), cmarkgfm.Options.CMARK_OPT_UNSAFE
     )
     counts = {tag: page.count(f"<{tag}") for tag in ("img", "a ", "/details", "td", "pre")}
     assert counts == {"img": 0, "a ": 0, "/details": 1, "td": 3, "pre": 1}
@@ -296,7 +300,7 @@ def test_no_text_breaks_out_of_its_place(project):
 
 @pytest.mark.parametrize("most", [github.COMMENT_BYTES, github.SUMMARY_BYTES])
 def test_a_summary_fits_and_counts_what_it_leaves_out(most):
-    text = github.markdown([evolve(case_at("a", "x", "x"), text="é" * 9000)] * 99, most)
+    text = github.markdown([evolve(case_at("a", "x", "x"), line="é" * 9000)] * 99, most)
     assert most - 20_000 < len(text.encode()) <= most and "99 failed" in text
     assert f"{99 - text.count('###')} more did not fit" in text
 

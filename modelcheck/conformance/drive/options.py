@@ -14,8 +14,18 @@ DEFAULT_SECONDS = 20.0
 
 
 @frozen
-class Settings:
-    """What to cover, and for how long. docs/reference/drive.md describes each field."""
+class DriveOptions:
+    """What `drive` covers, and for how long. Raises ValueError if a field is out of range.
+
+    cover     the required goals: "guards" (each outcome of each guard, and again after each kind
+              of fault), "pairs" or "transitions"; or "random" for unplanned, enabled steps
+    steps     the budget of the whole test, in calls of step methods
+    seconds   the same in seconds. Without a budget the required goals are always finished, and
+              optional ones are added until the test has taken 5,000 steps or 20 seconds
+    seed      for the random choices among the optional goals
+    patience  the seconds to wait for a fair step of `by_itself`
+    timeout   the seconds that one call of the adapter may take
+    """
 
     cover: Cover = "guards"
     steps: int | None = None
@@ -24,8 +34,7 @@ class Settings:
     patience: float = 2.0
     timeout: float = 30.0
 
-    def validate(self) -> None:
-        """Raise ValueError if a field is out of range."""
+    def __attrs_post_init__(self) -> None:
         if self.cover not in get_args(Cover):
             raise ValueError(f"`cover` must be one of {get_args(Cover)}, not {self.cover!r}")
         for name in ("steps", "seconds", "patience", "timeout"):

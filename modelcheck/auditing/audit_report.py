@@ -1,0 +1,77 @@
+"""The report of an audit: its checks, what it has measured, its findings, and last its verdict."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck import shipped
+from modelcheck.auditing import json_output, text, words
+from modelcheck.auditing.result import Audit
+from modelcheck.report import summary
+from modelcheck.report.check_report import traces
+from modelcheck.report.json_output import check as check_as_json
+from modelcheck.report.problems import check_problems
+from modelcheck.report.reports import Problem, Report, ReportOptions, assemble
+from modelcheck.report.status import result_line
+from modelcheck.report.words import unexpected_violations
+
+
+def audit_report(
+    audit: Audit, options: ReportOptions, command: Callable[[str, str], str]
+) -> Report:
+    """Build the report of an audit.
+
+    command  maps the names of a check and a property to the command line that shows the trace
+    """
+    path, verdict = audit.file.path, words.verdict_text(audit)
+    line = result_line(audit.status, shipped.called(path), verdict, width=options.line_width)
+
+    def problems() -> Iterator[Problem]:
+        for outcome in audit.outcomes:
+            yield from check_problems(path, outcome, partial(command, outcome.check.name))
+
+    report = assemble(
+        audit,
+        options,
+        path=path,
+        name="audit",
+        at=audit.outcomes[0].check.span,
+        summary=verdict,
+        line="\n".join([line, *text.notes(audit, options.width)]),
+        details=lambda: [*_checks(audit, options, command), *text.sections(audit, options.width)],
+        data=lambda: {
+            "checks": list(map(check_as_json, audit.outcomes)),
+            "audit": json_output.record(audit),
+        },
+        problems=problems,
+    )
+    findings = (finding.diagnostic for finding in audit.open_findings)
+    # The details run to many screens, so they go above the verdict, which then stays in sight.
+    return evolve(
+        report,
+        preamble=report.details,
+        details=(),
+        diagnostics=(*findings, *audit.warnings),
+        set_apart=True,
+    )
+
+
+def _checks(
+    audit: Audit, options: ReportOptions, command: Callable[[str, str], str]
+) -> Iterator[str]:
+    """Yield the result lines of the checks as one paragraph, except where a trace interrupts it."""
+    checks = [outcome.check for outcome in audit.outcomes]
+    columns = summary.columns_for((check.name, check.expectations) for check in checks)
+    lines = []
+    for outcome in audit.outcomes:
+        lines.append(summary.line(outcome, columns, options.line_width))
+        if unexpected := unexpected_violations(outcome):
+            yield "\n".join(lines)
+            lines.clear()
+            again = partial(command, outcome.check.name)
+            yield from traces(outcome, unexpected, again, options.width)
+    if lines:
+        yield "\n".join(lines)

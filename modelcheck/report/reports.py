@@ -1,0 +1,186 @@
+"""`Report`: what is said about one result, as plain data that a worker process can return.
+
+The text, the JSON document, the CI files, the summary line, the exit code and the pytest plugin
+are all made from reports. Each kind of result has one function that calls `assemble`.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager, nullcontext
+from typing import Any, Literal, TypeAlias
+
+from attrs import evolve, field
+
+from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.stopping import running_to_the_end
+from modelcheck.report import snippet
+from modelcheck.results.result import Result, Status
+from modelcheck.source import Span
+from modelcheck.text import WIDTH
+
+Notice: TypeAlias = Literal["error", "warning"]
+CiLabel: TypeAlias = Literal["passed", "failed", "not decided", "error", "warning"]
+
+_CI_LABELS: dict[Status, CiLabel] = {
+    Status.PASS: "passed",
+    Status.FAIL: "failed",
+    Status.UNDECIDED: "not decided",
+}
+
+
+@frozen
+class Problem:
+    """One problem in a CI report, with its source location, for an annotation or a SARIF result.
+
+    rule     `violated/NoLostUpdate`, `not-decided`, or the id of a diagnostic
+    title    the rule in words
+    at       the location; None if there is none
+    related  further locations: the values of expressions, declarations
+    flow     the steps of the trace, each at its action, then the violation
+    diagram  the trace as Mermaid; "" without a trace
+    excerpt  the text below the diagram: the violated lines with their values
+    """
+
+    rule: str
+    title: str
+    message: str
+    at: Span | None
+    related: tuple[Label, ...] = ()
+    flow: tuple[Label, ...] = ()
+    diagram: str = ""
+    excerpt: str = ""
+
+
+@frozen
+class Report:
+    """The report of one result, or of an error or warning that CI files list beside the results.
+
+    path         the file that it is about; "" if there is none
+    summary      the result in one line, without its status and name
+    line         the result line, with the notes directly below it
+    details      the paragraphs below the line, such as traces
+    problems     what CI services annotate; at least one, unless the result has passed
+    data         its part of the file's entry in the JSON document; lists are concatenated there
+    at           the place of the check or proof
+    preamble     the paragraphs above the line
+    diagnostics  the warnings and findings that are shown between the preamble and the line
+    set_apart    true if the line has an empty line before and after it
+    cached       true if the result came from the verdict cache
+    notice       set if this is no verdict, but an error (which is undecided) or a warning
+    """
+
+    path: str
+    name: str
+    status: Status
+    summary: str
+    line: str = ""
+    details: tuple[str, ...] = ()
+    problems: tuple[Problem, ...] = ()
+    data: dict[str, Any] = field(factory=dict, hash=False)
+    at: Span | None = None
+    seconds: float = 0.0
+    preamble: tuple[str, ...] = ()
+    diagnostics: tuple[Diagnostic, ...] = ()
+    set_apart: bool = False
+    cached: bool = False
+    notice: Notice | None = None
+
+    @property
+    def ci_label(self) -> CiLabel:
+        """The word for the status in JUnit files and GitHub summaries."""
+        return self.notice or _CI_LABELS[self.status]
+
+    def text(self, width: int = WIDTH) -> str:
+        """Return the whole text, without a final newline. `width` is that of the diagnostics."""
+        diagnostics = (snippet.diagnostic(diagnostic, width) for diagnostic in self.diagnostics)
+        return "\n\n".join(filter(None, [*self.preamble, *diagnostics, self.line, *self.details]))
+
+
+@frozen
+class ReportOptions:
+    """The layout of a report, and which of its expensive parts are built.
+
+    width       the columns for traces and excerpts
+    line_width  the column at which the result line wraps; None for a single line
+    details, problems, data
+                whether to build these fields of `Report`
+    guard       given a stage in words, returns the context in which a part is built. If the context
+                swallows an exception, the report lacks that part and keeps its status and line
+    """
+
+    width: int = WIDTH
+    line_width: int | None = None
+    details: bool = True
+    problems: bool = False
+    data: bool = False
+    guard: Callable[[str], AbstractContextManager[object]] = nullcontext
+
+
+def assemble(
+    result: Result,
+    options: ReportOptions,
+    *,
+    path: str,
+    name: str,
+    at: Span | None,
+    summary: str,
+    line: str,
+    details: Callable[[], Iterable[str]],
+    data: Callable[[], dict[str, Any]],
+    problems: Callable[[], Iterable[Problem]] = tuple,
+    seconds: float = 0.0,
+) -> Report:
+    """Build the report of a result, calling the functions for the parts that `options` asks for.
+
+    The status is taken from the result here and nowhere else. The other arguments are the fields
+    of `Report`.
+    """
+    report = Report(path, name, result.status, summary, line, at=at, seconds=seconds)
+    stage = f"report of {name} of {path}"
+    if options.details:
+        with options.guard(stage):
+            report = evolve(report, details=tuple(details()))
+    if options.data:
+        # The JSON document must be whole, so a time limit stops only its optional parts.
+        with options.guard(stage), running_to_the_end():
+            report = evolve(report, data=data())
+    if options.problems and not result:
+        with options.guard(stage):
+            report = evolve(report, problems=tuple(problems()))
+    is_explained = report.status is Status.FAIL and report.problems
+    return report if result or is_explained else with_own_problem(report)
+
+
+def with_own_problem(report: Report) -> Report:
+    """Put a problem first that states the summary, so that no CI format shows a success."""
+    title = "not as expected" if report.ci_label == "failed" else report.ci_label
+    message = f"{report.name}: {report.summary}"
+    problem = Problem(title.replace(" ", "-"), title, message, report.at)
+    return evolve(report, problems=(problem, *report.problems))
+
+
+def as_error(report: Report, summary: str) -> Report:
+    """Turn a report into an error, such as a bug in modelcheck. Its verdict no longer counts."""
+    error = evolve(report, status=Status.UNDECIDED, notice="error", summary=summary, problems=())
+    return with_own_problem(error)
+
+
+def diagnostic_report(diagnostic: Diagnostic, status: Status, notice: Notice | None) -> Report:
+    """Build the report of a diagnostic; one about an option such as `-D` has no location."""
+    primary, id_ = diagnostic.primary, diagnostic.id
+    at = primary.span if primary and os.path.isfile(primary.span.source.path) else None
+    helps = (f"help: {help}" for help in diagnostic.help)
+    message = "\n".join([diagnostic.headline, *diagnostic.notes, *helps])
+    return Report(
+        at.source.path if at else "",
+        id_,
+        status,
+        diagnostic.headline,
+        details=(snippet.diagnostic(diagnostic),),
+        problems=(Problem(id_, id_.replace("-", " "), message, at, diagnostic.labels),),
+        at=at,
+        notice=notice,
+    )
