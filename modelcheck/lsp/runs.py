@@ -8,7 +8,6 @@ from __future__ import annotations
 import asyncio
 import json
 import os
-import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -133,10 +132,12 @@ class Runs:
                 yield self.verdicts[name]
 
     def _violation(self, check: str, unexpected: dict[str, Any]) -> Diagnostic:
-        kind, headline = re.findall(r"\[(.*?)\]: (.*)", unexpected["headline"])[0]
         place = self._label(unexpected["place"]) or self._check(check)
         return Diagnostic(
-            kind, headline, place, notes=(f"in the check `{check}`", *unexpected["notes"])
+            unexpected["id"],
+            unexpected["message"],
+            place,
+            notes=(f"in the check `{check}`", *unexpected["notes"]),
         )
 
     def _check(self, name: str) -> Label | None:
