@@ -43,7 +43,7 @@ def test_the_models_of_this_repository_agree(path):
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", FILES)
+@pytest.mark.parametrize("path", corpus.sweep(corpus.COVERING, id=corpus.short_name))
 def test_the_models_of_this_repository_agree_in_many_states(path):
     file = api.load(path)
     for name in list(file)[:_FULL_CHECKS]:

@@ -24,6 +24,7 @@ from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.solver import bounded
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
+from tests.corpus import COVERING, sweep
 from tests.fuzz.generate.drawn import draft
 from tests.seeds import NewSeeds
 from tests.unit.solver.test_deadlines import FILE as SLOW
@@ -32,8 +33,6 @@ from tests.unit.solver.tokens import opened
 from .corpus import FILES
 
 MOST_STEPS = 4
-HARD = ("two_sinks", "zab")
-"""Their fourth step takes the solver minutes, and a question may run out of time."""
 FIRST = 1
 QUICK_MODELS = 6
 
@@ -72,11 +71,11 @@ def test_the_first_check_of_a_file(path: Path) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", FILES)
+@pytest.mark.parametrize("path", sweep(COVERING))
 def test_the_first_checks_of_a_file(path: Path) -> None:
     file = api.load(path)
     for name in list(file)[:3]:
-        compare(file[name], MOST_STEPS - (path.stem in HARD))
+        compare(file[name], MOST_STEPS)
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + QUICK_MODELS))

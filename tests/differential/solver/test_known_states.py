@@ -13,6 +13,7 @@ import pytest
 from modelcheck import api
 from modelcheck.model.model import Model
 from modelcheck.solver.formulas.symbols import Unsupported
+from tests.corpus import COVERING, sweep
 from tests.differential.native.small import model
 from tests.differential.sharing import every_let_shared
 from tests.fuzz.generate.drawn import draft
@@ -83,7 +84,7 @@ def test_the_first_check_of_a_file(path: Path) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", FILES)
+@pytest.mark.parametrize("path", sweep(COVERING))
 def test_the_first_checks_of_a_file(path: Path) -> None:
     compare_file(path, checks=3, most=12)
 

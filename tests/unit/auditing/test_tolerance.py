@@ -192,7 +192,7 @@ FEW_STATES = 5000
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
+@pytest.mark.parametrize("path", corpus.sweep(corpus.COVERING))
 def test_the_frontier_of_a_shipped_protocol_is_that_of_brute_force(path):
     file = modelcheck.load(path)
     bench = Bench(file, separated(file.resolved.module.file), [], 0, lambda: False)

@@ -103,7 +103,7 @@ def test_files_of_the_repository(path: Path, name: str) -> None:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", corpus.sweep(FILES))
+@pytest.mark.parametrize("path", corpus.sweep(corpus.COVERING))
 def test_more_checks_of_each_file_searched_further(path: Path) -> None:
     """To the end where that is near, else as far as the referee comes in a few seconds."""
     file = api.load(path)
