@@ -83,7 +83,8 @@ class Runs:
             good = sum(line.startswith("PASS") for line in lines)
             lines = [f"{good} of {len(checks)} checks passed"]
         errors = [e.headline for e in self.diagnostics[name] if e.severity is Severity.ERROR]
-        summary = "; ".join(lines or errors[:1] or [complaint.strip() or "no verdict"])
+        verdicts = lines or errors[:1] or [complaint.strip() or "no verdict"]
+        summary = "; ".join([*verdicts, *_qualifications(document)])
         return code == 0, f"{name or Path(path).name}: {summary}"
 
     async def _call(
@@ -161,6 +162,18 @@ class Runs:
             for at in (place, place["end"])
         )
         return Label(Span(source, start, end), place.get("text", ""))
+
+
+def _qualifications(document: dict[str, Any]) -> Iterator[str]:
+    """Yield the notes that qualify the verdicts of a JSON report, such as a limit that was reached.
+
+    Those that are also diagnostics are left out, because the editor shows them at their place.
+    """
+    placed = {diagnostic["headline"] for diagnostic in document["diagnostics"]}
+    for file in document["files"]:
+        for check in file.get("checks", ()):
+            notes = (note for note in check["warnings"] if note not in placed)
+            yield from (f"note on `{check['name']}`: {note}" for note in notes)
 
 
 def _saved(path: str) -> list[str] | None:

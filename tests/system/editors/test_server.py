@@ -71,6 +71,8 @@ WITH_SEARCH = [
         e.body.startswith("$ modelcheck check example.model\n") for e in document.of("console")[:1]
     )
 ]
+NOTES = {"after-error", "at-limit", "maybe-not-shortest", "removed-rule", "within-constraint"}
+"""The pages of `WITH_SEARCH` that explain a note below a result line, and not a diagnostic."""
 
 
 def shown(editor: Editor, folder: Path) -> set[tuple[Any, ...]]:
@@ -132,7 +134,10 @@ def test_what_takes_a_search_is_at_the_same_place_after_a_run(
         (each.code, str(each.range.start.line + 1), str(each.range.start.character + 1))
         for each in editor.diagnostics[path.as_uri()]
     ]
-    assert id in [code for code, _, _ in found]
+    # A note below a result line has no place in the file, so it is in the message after the run.
+    notes = re.findall(r"^ +note: (.*)", report, re.MULTILINE)
+    assert [note for note in notes if note not in editor.messages[-1]] == []
+    assert notes if id in NOTES else id in [code for code, _, _ in found]
     assert {code for code, _, _ in found} == {code for code, _, _ in wanted}
     assert {each for each in wanted if each[1]} <= set(found)
 
