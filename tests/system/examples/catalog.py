@@ -101,7 +101,7 @@ EXAMPLES = [
         "commit/two_phase",
         "correct",
         servers=("postgresql", "postgresql"),
-        drive_options={"faults": "reboot=1"},
+        drive_options={"settings": modelcheck.Settings(budgets={"reboot": 1})},
     ),
 ]
 

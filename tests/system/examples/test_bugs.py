@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 
+import modelcheck
 from examples.support.bugs import Bug
 from examples.support.servers import Server
 from modelcheck.conformance.drive.options import DEFAULT_STEPS
@@ -50,6 +52,13 @@ def test_every_bug_fits_its_implementation() -> None:
             edited = bug.applied_to(path.read_text("utf-8"))
             assert edited != path.read_text("utf-8")
             compile(edited, path, "exec")
+
+
+def test_the_options_of_every_example_fit_the_api() -> None:
+    """Most examples are driven only in the nightly run, which would notice this a day later."""
+    for example in EXAMPLES:
+        inspect.signature(modelcheck.drive).bind_partial(**example.drive_options)
+        inspect.signature(modelcheck.conform).bind_partial(**example.conform_options)
 
 
 @pytest.mark.parametrize("source", ["other text", "old old"])
