@@ -27,6 +27,8 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import Value
+from modelcheck.report.check_report import check_report
+from modelcheck.report.reports import ReportOptions
 
 NODE = Sort("Node", 2, "n")
 COLOUR = Union("Colour", (Form("Red"), Form("Blue")))
@@ -188,11 +190,15 @@ def test_what_is_not_expected_is_described_with_its_trace(tmp_path: Path) -> Non
         "utf-8",
     )
     outcome = modelcheck.check(modelcheck.load(path)["small"])
-    text = modelcheck.describe(outcome, command="modelcheck trace lamp small")
+    text = modelcheck.describe(outcome)
     assert " 1  switch  true" in text
     assert "violated[invariant]: Dark, after step 1" in text
-    assert text.endswith("= reproduce: modelcheck trace lamp small Dark")
-    assert "reproduce" not in modelcheck.describe(outcome)
+    # Only the command line and the pytest plugin know a command that shows the trace again.
+    assert "reproduce" not in text
+    report = check_report(
+        outcome, ReportOptions(100), "", lambda name: f"modelcheck trace lamp small {name}"
+    )
+    assert report.text().endswith("= reproduce: modelcheck trace lamp small Dark")
 
 
 def test_a_trace_is_described_as_a_table(outcome: modelcheck.Outcome) -> None:
