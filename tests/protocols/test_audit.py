@@ -21,7 +21,6 @@ NOTHING_TO_AUDIT = {"streams/batch_latency"}
 
 LARGE: dict[str, dict[str, int]] = {
     "consensus/raft": {"larger": 0},
-    "consensus/reconfiguration": {},
     "consensus/zab": {"larger": 0},
     "exactly_once/lineage_chain": {"larger": 0},
     "streams/exactly_once_matrix": {"larger": 0},
@@ -31,7 +30,7 @@ LARGE: dict[str, dict[str, int]] = {
     "streams/millwheel": {"larger": 0},
     "streams/spark_microbatch": {"larger": 0},
 }
-"""The protocols with the longest audits, each with the settings under which it is clean.
+"""The protocols whose audits need other settings than the defaults, with those settings.
 
 With `larger=0`, the audit tries no instances beyond the checks of the file.
 """

@@ -3,7 +3,7 @@
 A ```console block holds commands (`$ ...`), each with its output below it. A line `...` in the
 output stands for any number of lines; durations may differ; `$ echo $?` shows the exit code of the
 command before it, which otherwise must be 0. The ```pycon blocks of a document are one Python
-session. `pytest -n0 --accept` rewrites the outputs that differ.
+session. `pytest --accept tests/system/documents/test_readme.py` rewrites the outputs that differ.
 """
 
 from __future__ import annotations

@@ -2,7 +2,8 @@
 
 A ```model block is added at the end of the file, unless it is there. A ```diff block changes it;
 an empty line separates its changes. A ```console block is run, and read as in `test_readme.py`.
-`pytest --accept` writes the outputs that differ, the picture and the whole file anew.
+`pytest --accept tests/system/documents/test_tutorial.py` writes the outputs that differ, the
+picture and the whole file anew.
 """
 
 from __future__ import annotations

@@ -75,7 +75,7 @@ def loaded(path: Path) -> api.File:
 
 
 def marks(path: Path, large: tuple[str, ...]) -> list[pytest.MarkDecorator]:
-    """The marks of a sweep, and `full` if the name of the file is in `large`."""
+    """The marks of a sweep, and `nightly` if the name of the file is in `large`."""
     return corpus.marks(path) + ([pytest.mark.nightly] if path.stem in large else [])
 
 

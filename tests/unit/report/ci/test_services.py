@@ -1,6 +1,6 @@
 """The action, the hooks and the documented CI files, run as far as possible without the services.
 
-Only `--full` installs; otherwise this environment stands in for the new one.
+Only the nightly cases install; in the others this environment stands in for the new one.
 """
 
 from __future__ import annotations

@@ -121,6 +121,7 @@ def compare_or_accept(path: Path, old: str, new: str, accept: bool) -> None:
     if old == new:
         return
     if not accept:
-        assert old == new, f"{path.name}: run `pytest --accept`, and review the difference"
+        command = "pytest --accept tests/unit/report/diagnostics"
+        assert old == new, f"{path.name}: run `{command}`, and review the difference"
     path.write_text(new, "utf-8")
     pytest.skip(f"{path.name} rewritten")
