@@ -18,6 +18,7 @@ from modelcheck.source import Source, Span
 
 _UPPER_NAME = re.compile(r"[A-Z]\w*", re.ASCII)
 _LOWER_NAME = re.compile(r"[a-z_]\w*(\.[a-z_]\w*)*", re.ASCII)
+_COMMA_BEFORE_SETTING = re.compile(r",(?=\s*(?:[A-Z]\w*\s*=(?!=)|with(?:out)?\s))", re.ASCII)
 _MAX_LITERAL = 2**63 - 1
 
 
@@ -27,6 +28,16 @@ def read_options(definitions: Iterable[tuple[str, str]], faults: str | None) -> 
     if faults is None:
         return settings
     return settings | settings_of((), parse_budgets(faults, f"--faults {faults}"))
+
+
+def read_line(text: str) -> Settings:
+    """Read values and rules as `str(settings)` lists them: `Node = 3, without fenced`.
+
+    Raises SpecError.
+    """
+    # The grammar does not allow values and rules on one line, so each is parsed by itself.
+    phrases = filter(None, map(str.strip, _COMMA_BEFORE_SETTING.split(text)))
+    return settings_of(node for phrase in phrases for node in parse_settings(phrase, phrase))
 
 
 def as_overrides(settings: Settings) -> Overrides:

@@ -23,7 +23,7 @@ from urllib.parse import parse_qs
 from attrs import evolve
 
 from modelcheck import api, shipped
-from modelcheck.api.settings import read_options
+from modelcheck.api.settings import read_line, read_options
 from modelcheck.browse.documents import matrix_document, run_document
 from modelcheck.browse.hints import hints
 from modelcheck.browse.outline import outline
@@ -113,13 +113,12 @@ class Site:
         self, file: api.File, parameters: Mapping[str, str], shown: Sequence[str], live: Document
     ) -> Document:
         """Build the page data for the `run` route, and add the server-only data to `live`."""
-        left, _, right = parameters.get("set", "").partition("=")
-        definitions = [(left.strip(), right.strip())] if left.strip() else []
         name = parameters.get("check") or next(iter(file), "")
         as_written = self._checks[parameters["file"]]
         with contextlib.suppress(SpecError):  # reported below, unless the settings avoid the error
             live["hints"] = hints(as_written(name).model)
-        settings = read_options(definitions, parameters.get("faults") or None)
+        settings = read_line(parameters.get("set", ""))
+        settings |= read_options((), parameters.get("faults") or None)
         check = file.instance(name, settings, shown=shown)
         result = title = None
         if "then" not in parameters:

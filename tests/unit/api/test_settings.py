@@ -7,12 +7,17 @@ import pytest
 
 import modelcheck
 from modelcheck.api import settings as api_settings
-from modelcheck.api.settings import as_overrides, read_options
+from modelcheck.api.settings import as_overrides, read_line, read_options
 from modelcheck.model.settings import Settings
 from modelcheck.parse import tree
 from modelcheck.parse.fragments import parse_budgets, parse_settings
 
 FENCED = "fencing/fenced_leader"
+
+
+@pytest.mark.parametrize("text", ["", "without a, S = {A, B}, with b.c, without d, N = 1"])
+def test_the_text_of_settings_is_read_back(text: str) -> None:
+    assert str(read_line(text)) == text
 
 
 def test_options_are_read_into_typed_values() -> None:

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from pathlib import Path
+from urllib.parse import urlencode
 
 import pytest
 
 from modelcheck import api, shipped
-from modelcheck.api.settings import read_options
+from modelcheck.api.settings import read_line, read_options
 from modelcheck.browse.hints import hints
 from modelcheck.browse.outline import outline
 from modelcheck.browse.site import Site
 from modelcheck.model.model import ExpectHolds
+from modelcheck.model.settings import Settings
 from modelcheck.text import prose
 from tests import corpus
 
@@ -29,6 +31,22 @@ def test_a_missing_file_is_listed_with_its_error(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    "definitions",
+    [
+        [("fence_on_takeover", "without")],
+        [("fence_on_takeover", "without"), ("Node", "1")],
+        [("Node", "1"), ("MAX_VALUE", "1"), ("fence_on_takeover", "with")],
+    ],
+)
+def test_a_page_has_the_settings_of_the_command_line(definitions: list[tuple[str, str]]) -> None:
+    name, settings = "fencing/fenced_leader", Settings.from_text(definitions)
+    query = urlencode({"file": name, "check": "fenced", "set": str(settings), "then": ""})
+    page = Site(shipped.protocols(), api.check).answer("run", query)
+    assert str(api.load(name).instance("fenced", settings).model.settings) in page
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("path", corpus.sweep(corpus.ALL))
 def test_the_outline_is_right_and_the_hints_are_accepted(path: Path) -> None:
     file = api.load(path)
@@ -41,6 +59,6 @@ def test_the_outline_is_right_and_the_hints_are_accepted(path: Path) -> None:
 
     check = file.checks[0].name
     examples = hints(file[check].model)
-    settings = [tuple(examples["set"].split(" = ", 1))] if examples["set"] else []
+    settings = read_line(examples["set"]) | read_options((), examples["faults"] or None)
     shown = [examples["show"]] if examples["show"] else []
-    file.instance(check, read_options(settings, examples["faults"] or None), shown=shown)
+    file.instance(check, settings, shown=shown)
