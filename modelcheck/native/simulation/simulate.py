@@ -67,7 +67,7 @@ _MOST_STARTS = 64
 
 @frozen
 class SimulationOptions:
-    """The options of a random simulation.
+    """The options of a random simulation. Raises ValueError if a field is out of range.
 
     runs      the number of runs; None for as many as `seconds` allows, or RUNS without a time limit
     steps     the maximum length of a run, counted from an initial state
@@ -86,6 +86,9 @@ class SimulationOptions:
     liveness: bool = True
 
     def __attrs_post_init__(self) -> None:
+        for name, least in (("runs", 0), ("steps", 0), ("threads", 1)):
+            if (value := getattr(self, name)) is not None and value < least:
+                raise ValueError(f"`{name}` must be at least {least}, not {value}")
         for name, weight in self.weights:
             if weight and not LIGHTEST <= weight <= HEAVIEST:
                 raise ValueError(f"the weight of {name} must be 0 or from {LIGHTEST} to {HEAVIEST}")

@@ -376,3 +376,9 @@ def test_shortening_a_trace_starts_no_thread_for_each_state(
     check = load("consensus/paxos").instance("forgets", {"Acceptor": 5, "BALLOTS": 4})
     assert simulate(check, SimulationOptions(steps=250)).outcome["Agreement"].trace is not None
     assert 0 < started.call_count < 1000  # the search for shortcuts expands over 10,000 states
+
+
+@pytest.mark.parametrize(("name", "value"), [("runs", -1), ("steps", -1), ("threads", 0)])
+def test_an_option_that_is_too_small_is_rejected(name, value):
+    with pytest.raises(ValueError, match=f"`{name}` must be at least"):
+        SimulationOptions(**{name: value})
