@@ -44,7 +44,7 @@ def proved(text: str, settings: ProofOptions) -> ProofResult:
     with tempfile.TemporaryDirectory() as scratch:
         path = Path(scratch) / "protocol.model"
         path.write_text(text, "utf-8")
-        (result,) = api.load_file(path).prove(settings=settings)
+        (result,) = api.load_file(path).prove(options=settings)
     return result
 
 

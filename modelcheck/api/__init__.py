@@ -331,18 +331,18 @@ class File:
     def prove(
         self,
         name: str | None = None,
-        settings: ProofOptions | None = None,
-        replaced: SettingsLike = None,
+        options: ProofOptions | None = None,
+        settings: SettingsLike = None,
     ) -> ProofResults:
         """Run the proof `name`, or all proofs, and return their results. Raises SpecError.
 
-        replaced  settings as for `instance`; fault budgets raise ValueError
+        settings  as for `instance`; fault budgets raise ValueError
 
         >>> (result,) = load("tests/unit/solver/models/lock_server.model").prove()
         >>> result.verdict.value, result.proof.general
         ('proved', ('Client',))
         """
-        return prove(self, name, settings, replaced=replaced)
+        return prove(self, name, options, settings=settings)
 
 
 @_rejecting_long_chains()
@@ -576,7 +576,7 @@ def advise(
 @_rejecting_long_chains()
 def simulate(
     check: Check,
-    settings: SimulationOptions | None = None,
+    options: SimulationOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> SimulationResult:
     """Simulate random runs of a check, which can find violations only.
@@ -598,14 +598,14 @@ def simulate(
     from modelcheck.diagnose.why_not import unknown_action
     from modelcheck.native.simulation.simulate import SimulationOptions
 
-    settings = settings or SimulationOptions()
+    options = options or SimulationOptions()
     actions = check.model.actions
-    if unknown := dict(settings.weights).keys() - {each.name for each in actions}:
+    if unknown := dict(options.weights).keys() - {each.name for each in actions}:
         raise SpecError(unknown_action(name, actions) for name in sorted(unknown))
-    deadline = Deadline(settings.seconds)
+    deadline = Deadline(options.seconds)
     scenarios = run_scenarios(check, deadline.remaining())
     with rejecting_uncompiled():
-        sampled = simulate(check, settings, deadline, progress)
+        sampled = simulate(check, options, deadline, progress)
     outcome = with_edge_of_runs(sampled.outcome)
     return evolve(sampled, outcome=with_scenarios(outcome, scenarios))
 
@@ -614,9 +614,9 @@ def simulate(
 def prove(
     file: File,
     name: str | None = None,
-    settings: ProofOptions | None = None,
+    options: ProofOptions | None = None,
     progress: Callable[[str], None] | None = None,
-    replaced: SettingsLike = None,
+    settings: SettingsLike = None,
     early: Callable[[ProofResult], None] | None = None,
 ) -> ProofResults:
     """Run a file's proof `name`, or all its proofs, and return the results.
@@ -625,7 +625,8 @@ def prove(
     Raises SpecError if the file has no proof, none of that name, or an invalid one. Each solver
     query may take 20 seconds unless the options set other limits.
 
-    replaced  settings as for `File.instance`; a name in the proof's `for any` line is then fixed.
+    options   the solver's time limits, threads and seed
+    settings  as for `File.instance`; a name in the proof's `for any` line is then fixed.
               Fault budgets raise ValueError, because a proof uses those of the file
     progress  called with what is being done, in a few words
     early     called with counterexamples to induction, before lemmas are looked for
@@ -637,7 +638,7 @@ def prove(
     from modelcheck.results.proof import ProofResults
     from modelcheck.solver.queries import ProofOptions
 
-    overrides = as_overrides(Settings.of(replaced))
+    overrides = as_overrides(Settings.of(settings))
     if overrides.faults is not None:
         raise ValueError("a proof uses the fault budgets of the file; they cannot be overridden")
     others = overrides.settings
@@ -654,7 +655,7 @@ def prove(
         prove(
             proof,
             instances(file.resolved, proof.name, others),
-            settings or ProofOptions(),
+            options or ProofOptions(),
             progress,
             early,
             check_scopes(file.resolved, proof),
@@ -668,7 +669,7 @@ def prove(
 def bounded(
     check: Check,
     steps: int,
-    settings: ProofOptions | None = None,
+    options: ProofOptions | None = None,
     progress: Callable[[int, int], None] | None = None,
 ) -> Outcome:
     """Run bounded model checking to depth `steps` with the solver. Raises SpecError.
@@ -681,9 +682,9 @@ def bounded(
     from modelcheck.proving import bounded
 
     def search(sized: Check, most: int | None = None) -> Outcome:
-        return bounded.check(sized, steps if most is None else most, settings, progress)
+        return bounded.check(sized, steps if most is None else most, options, progress)
 
-    scenarios = run_scenarios(check, None if settings is None else settings.deadline.remaining())
+    scenarios = run_scenarios(check, None if options is None else options.deadline.remaining())
     return with_scenarios(with_enough_capacity(check, search, probe=search), scenarios)
 
 

@@ -28,5 +28,5 @@ def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     check = file[next(iter(file))]
     searched = api.check(check, engine="reference", keep_going=True)
     assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
-    for proved in file.prove(settings=ProofOptions(suggest=False)) if file.proofs else ():
+    for proved in file.prove(options=ProofOptions(suggest=False)) if file.proofs else ():
         assert (proved.verdict is ProofVerdict.PROVED) == (not violations(searched))

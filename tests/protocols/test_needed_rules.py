@@ -76,7 +76,7 @@ def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> Non
         pytest.skip("the check enables a fault that the proof assumes not to happen")
     switches = evolve(info.settings.excluding(proof.general).excluding_faults(), restrictions={})
 
-    (result,) = api.prove(file, proof.name, replaced=switches)
+    (result,) = api.prove(file, proof.name, settings=switches)
 
     assert result.verdict is ProofVerdict.VIOLATED
     assert not any(each.queries for each in result.lines), "the solver was not needed"

@@ -226,7 +226,7 @@ proof Any
 )
 def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool) -> None:
     (result,) = load(JOURNAL.format(capacity=3, goal=goal)).prove(
-        settings=ProofOptions(suggest=False)
+        options=ProofOptions(suggest=False)
     )
     assert (result.verdict is ProofVerdict.PROVED) == is_proved
 

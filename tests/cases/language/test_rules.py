@@ -92,4 +92,4 @@ def test_the_command_line_knows_them(tmp_path: Path) -> None:
 def test_a_proof_fails_without_its_rule() -> None:
     file = load(RULES + "invariant Low\n  s.x < 2\nproof P\n  Low by induction\n")
     assert file.prove()[0].verdict.value == "proved"
-    assert file.prove(replaced=Settings(rules={"capped": False}))[0].verdict.value != "proved"
+    assert file.prove(settings=Settings(rules={"capped": False}))[0].verdict.value != "proved"

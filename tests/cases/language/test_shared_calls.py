@@ -78,7 +78,7 @@ def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None
     ("name", "is_proved"), [("numbers", True), ("violated", False), ("undefined", False)]
 )
 def test_the_prover_gets_through_thirty_levels(name: str, is_proved: bool) -> None:
-    (result,) = load(CHAINS[name]).prove(settings=ProofOptions(suggest=False))
+    (result,) = load(CHAINS[name]).prove(options=ProofOptions(suggest=False))
     assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
 

@@ -43,7 +43,7 @@ def verdicts_only(file: api.File, drawn: Drawn) -> ProofResult:
 
 def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
     without = Settings(rules=dict.fromkeys(drawn.without, False))
-    (proved,) = api.prove(file, PROOF, settings, replaced=without)
+    (proved,) = api.prove(file, PROOF, settings, settings=without)
     return proved
 
 

@@ -106,4 +106,4 @@ def test_what_cannot_be_overridden_is_not_ignored() -> None:
     with pytest.raises(ValueError, match="cannot be overridden"):
         file.instance("fenced", Settings(restrictions={"init": "false"}))
     with pytest.raises(ValueError, match="cannot be overridden"):
-        file.prove(replaced=Settings(budgets={"crash": 1}))
+        file.prove(settings=Settings(budgets={"crash": 1}))

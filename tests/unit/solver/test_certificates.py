@@ -60,7 +60,7 @@ def certified(
     path: Path, name: str, directory: Path, replaced: SettingsLike = None
 ) -> list[dict[str, Any]]:
     settings = ProofOptions(certificate=directory)
-    (proved,) = api.prove(loaded(path), name, settings, replaced=replaced)
+    (proved,) = api.prove(loaded(path), name, settings, settings=replaced)
     assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {

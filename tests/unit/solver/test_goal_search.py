@@ -71,7 +71,7 @@ def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def prove(text: str, replaced: SettingsLike = None, **settings: Any) -> ProofResult:
     file = api.load_source(Source("tank.model", text))
-    (result,) = api.prove(file, None, ProofOptions(**settings), replaced=replaced)
+    (result,) = api.prove(file, None, ProofOptions(**settings), settings=replaced)
     return result
 
 

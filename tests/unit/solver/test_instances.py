@@ -107,7 +107,7 @@ def test_rings_are_built_where_a_search_could_not_find_them() -> None:
 
 @pytest.mark.slow
 def test_a_counterexample_to_induction_has_a_ring_of_three() -> None:
-    (proved,) = api.load_file(RING).prove(settings=ProofOptions(suggest=False))
+    (proved,) = api.load_file(RING).prove(options=ProofOptions(suggest=False))
     (concluded,) = proved.goal_results
     met = concluded.counterexample
     assert met is not None
@@ -175,7 +175,7 @@ def test_the_instance_of_a_check_is_searched_too() -> None:
 
 
 def test_larger_instances_are_left_alone_if_no_advice_is_wanted() -> None:
-    (proved,) = opened(LATE).prove(settings=ProofOptions(suggest=False))
+    (proved,) = opened(LATE).prove(options=ProofOptions(suggest=False))
     (concluded,) = proved.goal_results
     assert concluded.verdict is ProofVerdict.NOT_INDUCTIVE and not concluded.searched_larger
     assert [each.instance for each in concluded.searched] == [(("MAX", "1"),), (("MAX", "2"),)]

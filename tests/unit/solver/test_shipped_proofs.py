@@ -193,7 +193,7 @@ def test_most_files_have_broken_variants() -> None:
 
 
 def is_not_proved(file: api.File, variant: Variant) -> None:
-    (proved,) = api.prove(file, variant.proof, SETTINGS, replaced=variant.switches)
+    (proved,) = api.prove(file, variant.proof, SETTINGS, settings=variant.switches)
     about = [
         each
         for each in proved.goal_results

@@ -20,7 +20,7 @@ PATIENT = ProofOptions().within(1e6)
 
 @cache
 def line(text: str, settings: ProofOptions = PATIENT) -> GoalResult:
-    (proved,) = loaded(text).prove(settings=settings)
+    (proved,) = loaded(text).prove(options=settings)
     return proved.goal_results[-1]
 
 

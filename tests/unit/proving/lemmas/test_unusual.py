@@ -70,7 +70,7 @@ def test_the_name_is_none_that_the_file_has() -> None:
 def test_each_line_has_a_name_of_its_own() -> None:
     more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
     text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
-    (proved,) = loaded(f"{text}  Asleep by pdr\n").prove(settings=PATIENT)
+    (proved,) = loaded(f"{text}  Asleep by pdr\n").prove(options=PATIENT)
     assert [each.lemma_text for each in proved.goal_results] == [
         "lemma Found\n  not s.armed",
         "lemma Found2\n  not s.late",
