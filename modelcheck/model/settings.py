@@ -64,8 +64,12 @@ class Settings:
         )
         for given, allowed, description in expected:
             for name, value in given.items():
+                if not isinstance(name, str):
+                    raise TypeError(f"the name of a setting must be a string, not {name!r}")
                 if not isinstance(value, allowed):
                     raise TypeError(f"`{name}` must be set to {description}, not {value!r}")
+        if not isinstance(self.other_faults, bool):
+            raise TypeError(f"`other_faults` must be True or False, not {self.other_faults!r}")
 
     @classmethod
     def of(cls, given: Settings | Mapping[str, SettingValue] | None) -> Settings:
@@ -126,8 +130,9 @@ class Settings:
 
     # --- other settings -------------------------------------------------------------
 
-    def __or__(self, other: Settings) -> Settings:
+    def __or__(self, other: Settings | Mapping[str, SettingValue]) -> Settings:
         """Return these settings overridden by `other`. A name keeps its place in the order."""
+        other = Settings.of(other)
         # `faults only ...` and `faults none` replace all earlier budgets.
         inherited = self.budgets if other.other_faults else {}
         return Settings(

@@ -101,6 +101,16 @@ def test_settings_of_another_shape_are_rejected(given: Any) -> None:
         modelcheck.load(FENCED).instance("fenced", given)
 
 
+@pytest.mark.parametrize("fields", [{"values": {1: 2}}, {"other_faults": "none"}])
+def test_fields_of_another_shape_are_rejected(fields: Any) -> None:
+    with pytest.raises(TypeError):
+        Settings(**fields)
+
+
+def test_a_mapping_overrides_values() -> None:
+    assert Settings({"A": 1, "B": 1}) | {"B": 2} == Settings({"A": 1, "B": 2})
+
+
 def test_what_cannot_be_overridden_is_not_ignored() -> None:
     file = modelcheck.load(FENCED)
     with pytest.raises(ValueError, match="cannot be overridden"):
