@@ -287,7 +287,7 @@ class CheckItem(_Item):
         self._report_vacuity(outcome, options.vacuity)
 
     def _report_vacuity(self, outcome: Outcome, wanted: str | None) -> None:
-        """_FailureText this check's vacuous properties as warnings or errors, as `wanted` says."""
+        """Report this check's vacuous properties as warnings or errors, as `wanted` says."""
         if wanted in (None, "off"):
             return
         from modelcheck.description import describe

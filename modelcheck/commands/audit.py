@@ -14,9 +14,7 @@ from modelcheck.auditing.review import review_page
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import (
-    stages,
-)
+from modelcheck.commands.terminal import stages
 
 
 def audit_file(

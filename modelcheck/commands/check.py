@@ -237,9 +237,8 @@ class Checking:
         def larger(sizes: Settings, seconds: float) -> Outcome:
             nonlocal options
             limits = evolve(self.options.limits, seconds=seconds)
-            options = self.options.with_settings(sizes).with_search(
-                evolve(options.search, limits=limits)
-            )
+            options = self.options.with_settings(sizes)
+            options = options.with_search(evolve(options.search, limits=limits))
             return _search_resized(options, file, name, _expecting_to_hold)
 
         grown = grow(first, seconds, larger)

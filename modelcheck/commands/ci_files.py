@@ -9,9 +9,7 @@ from importlib.metadata import PackageNotFoundError, version
 from pathlib import Path
 
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.terminal import (
-    BUG,
-)
+from modelcheck.commands.terminal import BUG
 from modelcheck.report.ci import github
 from modelcheck.report.ci.junit import junit
 from modelcheck.report.ci.sarif import sarif

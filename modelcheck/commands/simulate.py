@@ -10,9 +10,7 @@ from modelcheck import api, shipped
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import instance
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import (
-    stages,
-)
+from modelcheck.commands.terminal import stages
 from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
 from modelcheck.native.simulation.simulate import SimulationOptions
