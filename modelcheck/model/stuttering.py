@@ -16,8 +16,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TypeVar
 
-from modelcheck.model.model import Model
+from modelcheck.model.model import Action, Model
+from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.values import State
+from modelcheck.model.visit import walk
 
 _Entry = TypeVar("_Entry")
 
@@ -31,3 +33,13 @@ def without_ghosts(model: Model, state: Sequence[_Entry]) -> list[_Entry]:
 def is_stuttering(model: Model, before: State, after: State) -> bool:
     """Return true if the two states are equal, or differ only in ghost variables."""
     return before == after or without_ghosts(model, before) == without_ghosts(model, after)
+
+
+def may_change_history(action: Action) -> bool:
+    """Return true if the action has a `call`, `return` or `abandon`, possibly in an effect.
+
+    The states of a proof have no history. So a proof cannot tell whether a step of such an action
+    is a stuttering step, and must not count on it.
+    """
+    markers = CallOperation | ReturnOperation | AbandonOperation
+    return any(isinstance(node, markers) for node in walk(action))

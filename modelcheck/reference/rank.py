@@ -13,6 +13,7 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
 from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.stuttering import is_stuttering, may_change_history
 from modelcheck.model.terms import Not, Term
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Instance, Semantics
@@ -109,17 +110,20 @@ class RankChecker:
 
     def _helping(self, state: State, level: int) -> dict[Helper, Instance]:
         """Return the fairness instances whose steps all make progress, each with one such step."""
-        steps: dict[Helper, list[Instance]] = {}
-        for step in self.semantics.progress_steps(state):
+        forced: dict[Helper, Instance] = {}
+        in_vain: set[Helper] = set()
+        for step in self.semantics.successors(state):
             fairness = step.action.fairness
-            if fairness is not None:
-                arguments = tuple(step.arguments[i] for i in fairness.per)
-                steps.setdefault((step.action.fair_with[0], arguments), []).append(step)
-        return {
-            helper: taken[0]
-            for helper, taken in steps.items()
-            if all(self._helps(state, step, level) for step in taken)
-        }
+            if fairness is None or step.after is None:
+                continue
+            helper = (step.action.fair_with[0], tuple(step.arguments[i] for i in fairness.per))
+            stutters = is_stuttering(self.semantics.model, state, step.after)
+            if not stutters:
+                forced.setdefault(helper, step)
+            may_be_taken = not stutters or may_change_history(step.action)
+            if may_be_taken and not self._helps(state, step, level):
+                in_vain.add(helper)
+        return {helper: step for helper, step in forced.items() if helper not in in_vain}
 
     def _helps(self, state: State, step: Instance, level: int) -> bool:
         assert step.after is not None

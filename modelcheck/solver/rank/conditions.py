@@ -10,7 +10,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Proof
 from modelcheck.model.rank import Condition, Ranking, Reliable
-from modelcheck.model.stuttering import without_ghosts
+from modelcheck.model.stuttering import may_change_history, without_ghosts
 from modelcheck.model.terms import Not, Read, Term
 from modelcheck.model.visit import read_in, walk
 from modelcheck.results.query_subject import RankCondition
@@ -249,6 +249,9 @@ class Conditions:
         model = self.proof.model
         return equals(without_ghosts(model, step.after), without_ghosts(model, state))
 
+    def _surely_stutters(self, step: Transition, state: State) -> Expr:
+        return False if may_change_history(step.action) else self._stutters(step, state)
+
     def _all_help(self, one: _Fair, steps: Sequence[_Fair], level: int, state: State) -> Expr:
         """Build the formula that every step of the fairness instance of `one` helps or stutters."""
         return every(
@@ -256,7 +259,7 @@ class Conditions:
                 each.step.variables,
                 implied(
                     both(alike, each.step.taken),
-                    either(each.helps[level], self._stutters(each.step, state)),
+                    either(each.helps[level], self._surely_stutters(each.step, state)),
                 ),
             )
             for each in steps

@@ -309,6 +309,54 @@ def test_no_proof_counts_on_a_step_that_fails(name: str) -> None:
     assert came(result) != "proved"
 
 
+WITH_HISTORY = """\
+protocol Job
+import "register.model" (Register)
+sort Client
+type Bit = 0..1
+state
+  job
+    done: bool = false
+effect store(c: Client, v: Bit)
+  call cell.write(v) by c
+  return by c
+action write(c in Client, v in Bit)
+  {body}
+action background_write(c in Client, v in Bit)
+  store(c, v)
+action finish
+  job.done := true
+fair one of write, finish
+linearizable cell: Register(Value = Bit, first = 0)
+liveness Done
+  eventually job.done
+proof AnySize
+  for any Client
+  Done by rank not job.done
+check one
+  Client = 1
+  expect Done holds
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("body", "holds"),
+    [
+        ("call cell.write(v) by c\n  return by c", False),
+        ("store(c, v)", False),
+        ("if not job.done\n    store(c, v)", False),
+        ("job.done := job.done", True),
+    ],
+    ids=["markers", "in an effect", "in a branch", "no markers"],
+)
+def test_a_step_that_changes_only_the_history_takes_a_fair_action(body: str, holds: bool) -> None:
+    """A run that repeats `write` is then fair, so `finish` need never happen."""
+    file = loaded(WITH_HISTORY.format(body=body))
+    assert bool(api.check(file["one"])) == holds
+    assert bool(api.prove(file)) == holds
+
+
 def test_a_loop_that_cannot_fail_is_counted_on() -> None:
     assert came(proved(box(ZERO.format("", "for n in Node\n    n.k := 1"), more=EACH))) == "proved"
 
