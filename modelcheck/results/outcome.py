@@ -407,6 +407,8 @@ class Outcome(Result):
         return "holds"
 
     def _status_of_verdict(self) -> Status:
+        if self.larger_instances is not None and self.larger_instances.failed is not None:
+            return Status.FAIL
         if self.as_expected is None:
             return Status.UNDECIDED
         return Status.PASS if self.as_expected else Status.FAIL

@@ -53,6 +53,7 @@ MODELS = {
     "right": COUNTER.format(top=2, expected="holds", more=""),
     "wrong": COUNTER.format(top=3, expected="holds", more=""),
     "known": COUNTER.format(top=3, expected="Low fails", more=""),
+    "growing": COUNTER.format(top=2, expected="holds\n  MAX = 2", more="").replace("axis", "param"),
     # No property needs the guard of `reset`, which is a finding of the audit.
     "weak": COUNTER.format(
         top=2,
@@ -145,6 +146,8 @@ CASES: list[tuple[str, Status, Callable[[], Result] | None]] = [
     ("check known", PASS, lambda: modelcheck.check(small("known"))),
     ("check wrong", FAIL, lambda: modelcheck.check(small("wrong"))),
     ("check right --states 1", UNDECIDED, lambda: modelcheck.check(small("right"), Limits(1))),
+    # The check holds as it is written, and fails with MAX = 3.
+    ("check growing --grow 600s", FAIL, None),
     ("prove known --bounded 3", PASS, lambda: api.bounded(small("known"), 3)),
     ("prove wrong --bounded 3", FAIL, lambda: api.bounded(small("wrong"), 3)),
     ("prove right --bounded 3", UNDECIDED, lambda: api.bounded(small("right"), 3)),
