@@ -612,7 +612,7 @@ def simulate(
 
 @_rejecting_long_chains()
 def prove(
-    file: File,
+    file: File | str | os.PathLike[str],
     name: str | None = None,
     options: ProofOptions | None = None,
     progress: Callable[[str], None] | None = None,
@@ -625,6 +625,7 @@ def prove(
     Raises SpecError if the file has no proof, none of that name, or an invalid one. Each solver
     query may take 20 seconds unless the options set other limits.
 
+    file      a loaded file, a path, or the name of a shipped protocol
     options   the solver's time limits, threads and seed
     settings  as for `File.instance`; a name in the proof's `for any` line is then fixed.
               Fault budgets raise ValueError, because a proof uses those of the file
@@ -638,6 +639,7 @@ def prove(
     from modelcheck.results.proof import ProofResults
     from modelcheck.solver.queries import ProofOptions
 
+    file = file if isinstance(file, File) else load(file)
     overrides = as_overrides(Settings.of(settings))
     if overrides.faults is not None:
         raise ValueError("a proof uses the fault budgets of the file; they cannot be overridden")

@@ -122,7 +122,7 @@ def small(name: str) -> modelcheck.Check:
 
 
 def prove(name: str, seconds: float | None = None) -> Result:
-    return modelcheck.prove(modelcheck.load(name), None, ProofOptions().with_time_limit(seconds))
+    return modelcheck.prove(name, None, ProofOptions().with_time_limit(seconds))
 
 
 def conform(log: str, unlogged: tuple[str, ...] = (), states: int | None = None) -> Result:
