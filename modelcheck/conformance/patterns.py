@@ -97,6 +97,12 @@ class SetItems(list[object]):
     """The elements of a Python set, after a conversion that has made them unhashable."""
 
 
+class _Repeating(tuple[Pattern, ...]):
+    """The pattern of a set in which an element was reported twice. No set matches it."""
+
+    __slots__ = ()
+
+
 class Fact(NamedTuple):
     """The reported value of one variable.
 
@@ -230,6 +236,8 @@ class ValuePatterns:
         pattern: Value = self.pattern(type_, data)
         if not is_value(pattern):
             raise BadValue("a part of this value is unknown", "give all of it", data)
+        if _has_repeating_set(pattern):
+            raise BadValue("a set has the same element twice", "give each element once", data)
         return pattern
 
     def _position(self, key: Type, data: Any) -> int:
@@ -369,9 +377,10 @@ class ValuePatterns:
                 return tuple(items)
             # Opaque numbers have the same order as the model's, so they can be sorted too.
             keyed = [(_complete(item, data), item) for item in items]
-            if isinstance(type_, types.Set):
-                keyed = list(dict(keyed).items())
-            return tuple(item for _, item in sorted(keyed, key=lambda pair: pair[0]))
+            ascending = tuple(item for _, item in sorted(keyed, key=lambda pair: pair[0]))
+            if isinstance(type_, types.Set) and len(dict(keyed)) < len(keyed):
+                return _Repeating(ascending)
+            return ascending
 
         return convert
 
@@ -470,6 +479,12 @@ def is_value(pattern: Pattern) -> bool:
     if isinstance(pattern, tuple):
         return all(map(is_value, pattern))
     return not isinstance(pattern, _Wildcard | Entries)
+
+
+def _has_repeating_set(value: object) -> bool:
+    if isinstance(value, _Repeating):
+        return True
+    return isinstance(value, tuple) and any(map(_has_repeating_set, value))
 
 
 def is_known(pattern: Pattern) -> bool:

@@ -16,6 +16,7 @@ from typing import Any
 from modelcheck.api.readable import Record, plain
 from modelcheck.conformance.drive.adapter import AdapterFailure, Interface, Values, interface_of
 from modelcheck.conformance.drive.calls import Caller, CallTimedOut
+from modelcheck.conformance.json_lines import RepeatedKey, unique_keys
 from modelcheck.conformance.patterns import SetItems
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.model.model import Model
@@ -96,6 +97,14 @@ class PythonAdapter:
         result = self._call_method("observe")
         try:
             return _without_records(result)
+        except RepeatedKey as error:
+            diagnostic = Diagnostic(
+                "invalid-observation",
+                f"`observe` returned a mapping that has the key `{error}` twice",
+                self._place([], "observe"),
+                help=("give each key once",),
+            )
+            raise AdapterFailure(diagnostic, invalid=True) from None
         except RecursionError:
             diagnostic = Diagnostic(
                 "invalid-observation",
@@ -229,7 +238,7 @@ def _without_records(value: object) -> object:
     if isinstance(value, Record):
         return {value.name: _without_records(value.fields)}
     if isinstance(value, Mapping):
-        return {_key(key): _without_records(each) for key, each in value.items()}
+        return unique_keys([(_key(key), _without_records(each)) for key, each in value.items()])
     if isinstance(value, list | tuple):
         return [_without_records(each) for each in value]
     if isinstance(value, set | frozenset):
@@ -237,5 +246,5 @@ def _without_records(value: object) -> object:
     return value
 
 
-def _key(key: object) -> object:
+def _key(key: object) -> Any:
     return repr(key) if isinstance(key, Record) else key

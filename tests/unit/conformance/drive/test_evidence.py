@@ -112,3 +112,21 @@ def test_a_guard_is_blamed_only_if_the_change_fits_the_step(drive) -> None:
     with pytest.raises(Mismatch) as raised:
         drive(buy=ignores_the_guard)
     assert "is disabled by" in raised.value.result.failure.false_guard
+
+
+def test_a_repeated_element_matches_no_set(write_model) -> None:
+    path = write_model(SHOP.replace("bag of", "set of"))
+    twice = type("Twice", (Shop,), {"observe": lambda self: {"db.charges": self.charges * 2}})
+    with pytest.raises(Mismatch) as raised:
+        modelcheck.drive(path, "correct", twice, steps=50)
+    [difference] = raised.value.result.failure.differences
+    assert (difference.model, difference.system) in [("{i1}", "{i1, i1}"), ("{i2}", "{i2, i2}")]
+
+
+def test_a_mapping_with_a_repeated_key_is_an_error(drive) -> None:
+    class MultiDict(dict):
+        def items(self):
+            return [("i1", True), ("i1", False)]
+
+    with pytest.raises(SpecError, match="the key `i1` twice"):
+        drive(observe=lambda self: {"db.sold": MultiDict()})

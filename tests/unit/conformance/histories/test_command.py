@@ -298,3 +298,38 @@ def test_the_guide_shows_its_example_file_and_real_objects() -> None:
     assert len(rows) == 7
     for row in rows:
         assert load_object(row[1]).name == row[1].partition("(")[0]
+
+
+COLLECTIONS = """
+protocol Collections
+sort Node
+type Numbers = set of 0..3
+type Flags = map bool to bool
+type Votes = map Node to bool
+state
+  s
+    x: bool = false
+"""
+
+
+def queued(folder: Path, type_: str, given: Any, returned: Any) -> str:
+    """Return the verdict on a queue that is given one value and returns another."""
+    file = folder / "collections.model"
+    file.write_text(COLLECTIONS, "utf-8")
+    lines = [
+        {"call": "enqueue", "args": [given], "by": 1},
+        {"return": None, "by": 1},
+        {"call": "dequeue", "by": 1},
+        {"return": returned, "by": 1},
+    ]
+    queue = f"Queue(Value = {type_}, CAPACITY = 2)"
+    result = modelcheck.check_history(queue, saved(folder, lines), file=file)
+    assert modelcheck.describe(result)
+    return result.verdict
+
+
+def test_a_repeated_element_is_not_dropped_from_a_set(tmp_path: Path) -> None:
+    assert queued(tmp_path, "Numbers", [2, 1], [1, 2]) == "linearizable"
+    assert queued(tmp_path, "Numbers", [1], [1, 1]) == "not linearizable"
+    with pytest.raises(modelcheck.SpecError, match="same element twice"):
+        queued(tmp_path, "Numbers", [1, 1], [1])

@@ -379,3 +379,27 @@ def test_work_is_linear_and_old_events_are_forgotten(
     assert result
     assert result.states < 2 * 3000
     assert 0 < max(held) < 3 * 50
+
+
+# --- values ----------------------------------------------------------------------------
+
+
+def stored(type_: str, initial: str, declarations: str = "", sizes: str = "") -> str:
+    """Return a model whose action `keep` leaves the variable `s.v` as it is."""
+    return f"""
+{declarations}
+state
+  s
+    v: {type_} = {initial}
+action keep
+  s.v := s.v
+check small
+  {sizes}
+  expect holds
+"""
+
+
+def test_a_repeated_element_matches_no_set(conform: Conform) -> None:
+    model = stored("set of 0..3", "{1}")
+    assert conform(model, [step("keep", {"s.v": [1]})]).verdict == "explained"
+    assert conform(model, [step("keep", {"s.v": [1, 1]})]).verdict == "rejected"
