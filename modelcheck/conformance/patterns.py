@@ -487,11 +487,15 @@ def _has_repeating_set(value: object) -> bool:
     return isinstance(value, tuple) and any(map(_has_repeating_set, value))
 
 
-def is_known(pattern: Pattern) -> bool:
-    """Return false if a pattern is unknown, or is a map without a known entry."""
-    if isinstance(pattern, Entries):
-        return any(map(is_known, pattern.known.values()))
-    return pattern is not UNKNOWN
+def is_known(type_: Type, pattern: Pattern) -> bool:
+    """Return false if a pattern is unknown, or is a map or a record without a known part."""
+    if pattern is UNKNOWN:
+        return False
+    if isinstance(type_, types.Map):
+        return any(is_known(type_.value, each) for each in pattern.known.values())
+    if isinstance(type_, types.Union) and len(type_.forms) == 1 and type_.forms[0].fields:
+        return any(map(is_known, (each.type for each in type_.forms[0].fields), pattern[1:]))
+    return True
 
 
 def _complete(pattern: Pattern, data: object) -> Any:

@@ -17,7 +17,7 @@ def confirms(graph: Graph, edge: Edge, facts: Sequence[Fact]) -> bool:
     such an effect is confirmed by any observation that is not empty.
     """
     if not changed_variables(graph, edge):
-        return any(is_known(fact.pattern) for fact in facts)
+        return any(is_known(fact.type, fact.pattern) for fact in facts)
     before = graph.states[edge.source]
     return any(
         _tells_apart(fact.pattern, fact.value(before), fact.value(after))

@@ -221,7 +221,7 @@ class Run:
             except BadValue as error:
                 headline = f"`observe` returned an invalid `{name}`: {error}"
                 raise self._invalid(headline, error.help) from None
-        known = (fact for fact in facts if is_known(fact.pattern))
+        known = (fact for fact in facts if is_known(fact.type, fact.pattern))
         session.observed.update((fact.position, fact.slot) for fact in known)
         return facts
 

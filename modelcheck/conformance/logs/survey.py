@@ -95,7 +95,7 @@ class Survey:
         self.runs: dict[str | None, RunIndex] = {}
         self.events = self.gaps = self.skipped = 0
         self.has_parameters = self.has_arguments = self.has_variables = False
-        self._with_parameters = {action.name for action in model.actions if action.binders}
+        self._parameters = {action.name: action.binders for action in model.actions}
         self._stray = StrayFields(model)
         self._picked: list[Opaque] = []
         self._parser = EventParser(model, Patterns(model, self.names, opaque, self._picked.append))
@@ -121,11 +121,13 @@ class Survey:
     def _add(self, log: JsonLines, line: Line) -> None:
         event = self._parser.parse(line)
         _check(self._stray.check_event, line)
-        if not self.has_arguments:
-            self.has_parameters |= event.action in self._with_parameters
-            self.has_arguments = any(map(is_known, event.arguments.values()))
+        if not self.has_arguments and event.action is not None:
+            parameters = self._parameters[event.action]
+            self.has_parameters |= bool(parameters)
+            given = (each for each in parameters if each.name in event.arguments)
+            self.has_arguments = any(is_known(p.type, event.arguments[p.name]) for p in given)
         if not self.has_variables:
-            self.has_variables = any(is_known(fact.pattern) for fact in event.facts)
+            self.has_variables = any(is_known(fact.type, fact.pattern) for fact in event.facts)
         run = self._run(line)
         if not run.files or run.files[-1].log is not log:
             run.files.append(FileIndex(log))

@@ -403,3 +403,38 @@ def test_a_repeated_element_matches_no_set(conform: Conform) -> None:
     model = stored("set of 0..3", "{1}")
     assert conform(model, [step("keep", {"s.v": [1]})]).verdict == "explained"
     assert conform(model, [step("keep", {"s.v": [1, 1]})]).verdict == "rejected"
+
+
+@pytest.mark.parametrize(
+    ("type_", "value", "is_logged"),
+    [
+        ("R", {}, False),
+        ("R", {"a": "?"}, False),
+        ("R", {"a": False}, True),
+        ("Outer", {"inner": {}}, False),
+        ("Table", {"true": {}}, False),
+        ("R?", {}, True),
+        ("Choice", "Some", True),
+    ],
+)
+def test_a_record_without_known_fields_is_not_logged(
+    conform: Conform, type_: str, value: object, is_logged: bool
+) -> None:
+    initial = {"Outer": "Outer(R(false))", "Choice": "Other"}.get(type_, "R(false)")
+    model = f"""
+type R = R(a: bool)
+type Outer = Outer(inner: R)
+type Table = map bool to R
+type Choice = Some(a: bool) | Other
+type T = {type_}
+state
+  s
+    v: T = {initial}
+action put(x in T)
+  s.v := x
+check small
+  expect holds
+"""
+    result = conform(model, [step("put", {"s.v": value}, x=value)])
+    assert result.verdict == "explained"
+    assert result.no_arguments == result.no_variables == (not is_logged)
