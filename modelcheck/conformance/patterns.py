@@ -16,6 +16,7 @@ So `pattern == value` tests whether a value matches.
 from __future__ import annotations
 
 import json
+import math
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, NamedTuple, TypeAlias
@@ -24,7 +25,15 @@ from modelcheck.diagnostics import did_you_mean, listing
 from modelcheck.model import types
 from modelcheck.model.model import Action, Model
 from modelcheck.model.types import Type
-from modelcheck.model.values import State, Value, key_positions, show, values_of
+from modelcheck.model.values import (
+    State,
+    Value,
+    cardinality,
+    is_finite,
+    key_positions,
+    show,
+    values_of,
+)
 from modelcheck.model.variables import Variable
 
 Pattern: TypeAlias = Any
@@ -81,13 +90,17 @@ class Opaque(_Wildcard):
 
 
 class Entries:
-    """The pattern of a map: a pattern for each known entry, by the position of its key."""
+    """The pattern of a map: a pattern for each known entry, by the position of its key.
 
-    __slots__ = ("known",)
+    has_all_keys  true if no key was left out
+    """
+
+    __slots__ = ("has_all_keys", "known")
     __hash__ = None  # type: ignore[assignment]
 
-    def __init__(self, known: dict[int, Pattern]) -> None:
+    def __init__(self, known: dict[int, Pattern], *, has_all_keys: bool) -> None:
         self.known = known
+        self.has_all_keys = has_all_keys
 
     def __eq__(self, other: Any) -> bool:
         return all(pattern == other[position] for position, pattern in self.known.items())
@@ -386,6 +399,7 @@ class ValuePatterns:
 
     def _map(self, type_: types.Map) -> _Convert:
         item = self._converter(type_.value)
+        size = cardinality(type_.key) if is_finite(type_.key) else math.inf
 
         def convert(data: Any) -> Pattern:
             if not isinstance(data, dict):
@@ -393,7 +407,9 @@ class ValuePatterns:
             known = {self._position(type_.key, k): item(v) for k, v in data.items()}
             if len(known) < len(data):
                 raise BadValue("two keys stand for the same entry", "give each key once", data)
-            return Entries(known)
+            # While logs are surveyed, a sort may have more names than the check has members.
+            has_all_keys = len(known) >= size and max(known, default=-1) < len(known)
+            return Entries(known, has_all_keys=has_all_keys)
 
         return convert
 
@@ -504,12 +520,12 @@ def _complete(pattern: Pattern, data: object) -> Any:
         return pattern.number
     if isinstance(pattern, tuple):
         return tuple(_complete(each, data) for each in pattern)
-    if isinstance(pattern, Entries) and sorted(pattern.known) == list(range(len(pattern.known))):
+    if isinstance(pattern, Entries) and pattern.has_all_keys:
         return tuple(_complete(pattern.known[n], data) for n in range(len(pattern.known)))
     if pattern is UNKNOWN or isinstance(pattern, Entries):
         raise BadValue(
             "a key, or an element of a set or bag, has an unknown part",
-            'give all of its fields, or write "?" for the whole collection',
+            'give all of its fields and keys, or write "?" for the whole collection',
             data,
         )
     return pattern

@@ -371,7 +371,8 @@ class _Checker:
                 is_enumerated = Role.ENUMERATED in instance.influences[bound].roles
                 sizes[bound] = instance.larger(bound, min(needed, 256) if is_enumerated else needed)
             larger = instance.with_values(sizes)
-            with suppress(EventBeyondBounds):  # the bound also raises the first key of a map
+            # The bound may also raise the first key of a map, or add keys to a map in a set.
+            with suppress(EventBeyondBounds, SpecError):
                 if larger and self._attempt(larger, run, end.explained + 1).search.found:
                     return sizes
         return {}

@@ -11,7 +11,7 @@ import pytest
 import modelcheck
 from benchmarks.conform import write_counter_logs
 from benchmarks.random_logs import Line, write_log
-from modelcheck import Limits, LogResult, Stop, StopReason
+from modelcheck import Limits, LogResult, SpecError, Stop, StopReason
 from modelcheck.conformance.logs import search, window
 from modelcheck.conformance.logs.result import (
     Differs,
@@ -438,3 +438,41 @@ check small
     result = conform(model, [step("put", {"s.v": value}, x=value)])
     assert result.verdict == "explained"
     assert result.no_arguments == result.no_variables == (not is_logged)
+
+
+def maps_in_a_set(key: str, declarations: str = "", sizes: str = "") -> str:
+    return f"""
+{declarations}
+type Flags = map {key} to bool
+state
+  s
+    flags: Flags = false
+    v: set of Flags = {{}}
+action save
+  s.v := {{s.flags}}
+check small
+  {sizes}
+  expect holds
+"""
+
+
+def test_a_map_in_a_set_needs_all_keys(conform: Conform) -> None:
+    model = maps_in_a_set("bool")
+    whole = {"false": False, "true": False}
+    assert conform(model, [step("save", {"s.v": [whole]})]).verdict == "explained"
+    for part in ({}, {"false": False}, {"true": False}):
+        with pytest.raises(SpecError, match="unknown part"):
+            conform(model, [step("save", {"s.v": [part]})])
+
+
+def test_a_map_in_a_set_needs_all_members_of_a_sort_that_grows(conform: Conform) -> None:
+    model = maps_in_a_set("Node", "sort Node", "Node = 2")
+    two, three = (step("save", {"s.v": [dict.fromkeys(names, False)]}) for names in ("ab", "abc"))
+    assert conform(model, [three]).verdict == "explained"
+    with pytest.raises(SpecError, match="unknown part"):
+        conform(model, [two, three])
+
+
+def test_a_whole_map_in_a_set_can_be_wrong_if_a_bound_ends_its_keys(conform: Conform) -> None:
+    model = maps_in_a_set("0..MAX", "param MAX: int", "MAX = 1")
+    assert conform(model, [step("save", {"s.v": [{"0": True, "1": False}]})]).verdict == "rejected"
