@@ -246,7 +246,7 @@ class ValuePatterns:
 
     def value(self, type_: Type, data: object) -> Value:
         """Convert JSON data to a value of the given type; no part of it may be unknown."""
-        pattern: Value = self.pattern(type_, data)
+        pattern: Value = with_plain_maps(self.pattern(type_, data))
         if not is_value(pattern):
             raise BadValue("a part of this value is unknown", "give all of it", data)
         if _has_repeating_set(pattern):
@@ -495,6 +495,15 @@ def is_value(pattern: Pattern) -> bool:
     if isinstance(pattern, tuple):
         return all(map(is_value, pattern))
     return not isinstance(pattern, _Wildcard | Entries)
+
+
+def with_plain_maps(pattern: Pattern) -> Pattern:
+    """Return a pattern in which each map that has all keys is a tuple, as it is in a value."""
+    if isinstance(pattern, Entries) and pattern.has_all_keys:
+        return tuple(with_plain_maps(pattern.known[n]) for n in range(len(pattern.known)))
+    if isinstance(pattern, tuple):
+        return type(pattern)(map(with_plain_maps, pattern))
+    return pattern
 
 
 def _has_repeating_set(value: object) -> bool:

@@ -13,7 +13,13 @@ from typing import Any, NamedTuple
 from modelcheck.conformance.histories.operations import Event, Operation, Time
 from modelcheck.conformance.json_lines import JsonLines, Line
 from modelcheck.conformance.logs.events import invalid_event, time_interval
-from modelcheck.conformance.patterns import BadValue, Pattern, ValuePatterns, unknown_name
+from modelcheck.conformance.patterns import (
+    BadValue,
+    Pattern,
+    ValuePatterns,
+    unknown_name,
+    with_plain_maps,
+)
 from modelcheck.conformance.stray_fields import LOGGER_FIELDS, nested_fields, reject_misnamed_event
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Operation as Declared
@@ -218,7 +224,7 @@ class _Reader:
         self.field = "return"
         returned = line.data["return"]
         if operation.result is not None:
-            return (self._patterns.pattern(operation.result, returned),)
+            return (with_plain_maps(self._patterns.pattern(operation.result, returned)),)
         if returned is not None:
             # `false` or an error text probably means that the operation did not take effect.
             help_ = (

@@ -333,3 +333,16 @@ def test_a_repeated_element_is_not_dropped_from_a_set(tmp_path: Path) -> None:
     assert queued(tmp_path, "Numbers", [1], [1, 1]) == "not linearizable"
     with pytest.raises(modelcheck.SpecError, match="same element twice"):
         queued(tmp_path, "Numbers", [1, 1], [1])
+
+
+def test_a_map_with_all_keys_can_be_an_argument(tmp_path: Path) -> None:
+    flags = {"true": True, "false": False}
+    assert queued(tmp_path, "Flags", flags, {"false": False, "true": True}) == "linearizable"
+    assert queued(tmp_path, "Flags", flags, {"false": True, "true": False}) == "not linearizable"
+    for type_, part in [
+        ("Flags", {"false": True}),
+        ("Flags", {"false": True, "true": "?"}),
+        ("Votes", {"n1": True}),  # a history does not say how many members a sort has
+    ]:
+        with pytest.raises(modelcheck.SpecError, match="a part of this value is unknown"):
+            queued(tmp_path, type_, part, "?")
