@@ -476,3 +476,8 @@ def test_a_map_in_a_set_needs_all_members_of_a_sort_that_grows(conform: Conform)
 def test_a_whole_map_in_a_set_can_be_wrong_if_a_bound_ends_its_keys(conform: Conform) -> None:
     model = maps_in_a_set("0..MAX", "param MAX: int", "MAX = 1")
     assert conform(model, [step("save", {"s.v": [{"0": True, "1": False}]})]).verdict == "rejected"
+
+
+def test_a_number_below_a_range_is_rejected_even_if_a_parameter_starts_it(conform: Conform) -> None:
+    model = stored("LO..9", "9", "param LO: int", "LO = 5")
+    assert conform(model, [step("keep", {"s.v": 2})]).verdict == "rejected"
