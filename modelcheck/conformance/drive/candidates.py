@@ -65,6 +65,9 @@ def _moves_without_edge(graph: Graph, node: Node, input_: Input) -> list[Move]:
 
     The system can get there by own steps just before the input. If it has delivered a message by
     itself, for example, then an input that delivers the same message must change nothing.
+
+    A system knows nothing of the model's limits. If only a `limit` stops the input, the system may
+    also carry it out, provided that the types of the model can hold the result.
     """
     names = [name for name, first in graph.interface.inputs.items() if first == input_.action]
     moves = [
@@ -73,7 +76,15 @@ def _moves_without_edge(graph: Graph, node: Node, input_: Input) -> list[Move]:
         for move in graph.stepper.taken(name, graph.states[node], {})
         if move.arguments == input_.arguments
     ]
-    return moves or [Move(graph.stepper.actions[names[0]], input_.arguments, None)]
+    past_limit = [
+        move._replace(after=after)
+        for name in names
+        for move in graph.stepper.tried(name, graph.states[node])
+        if move.arguments == input_.arguments and graph.is_limited(move)
+        if (after := graph.forced(node, name, move.arguments)) is not None
+    ]
+    refusal = Move(graph.stepper.actions[names[0]], input_.arguments, None)
+    return [*(moves or [refusal]), *past_limit]
 
 
 def matching(graph: Graph, candidates: Candidates, facts: Sequence[Fact]) -> Candidates:

@@ -19,6 +19,7 @@ from modelcheck.conformance.steps import Move
 from modelcheck.conformance.steps import matching as selector
 from modelcheck.diagnostics import listing
 from modelcheck.model.model import Action, Check, Model
+from modelcheck.model.statements import Guard
 from modelcheck.model.values import State, Value, show, values_of
 from modelcheck.results.trace import Process, Step, Trace
 
@@ -104,6 +105,9 @@ def _labelled(action: Action, step: History) -> Action:
     """Return the action under the name that a trace shows for it. A disabled one does nothing."""
     if step.move is not None and step.move.after is None:
         return evolve(action, name=f"(disabled) {action.name}", body=(), counter=None, at_most=None)
+    if step.move is not None and False in step.move.truths:
+        body = tuple(each for each in action.body if not (isinstance(each, Guard) and each.limit))
+        return evolve(action, name=f"(past a limit) {action.name}", body=body)
     return evolve(action, name=f"(by itself) {action.name}") if step.own else action
 
 

@@ -179,6 +179,10 @@ class Graph:
             if not guard.limit
         ]
 
+    def is_limited(self, move: Move) -> bool:
+        """Return true if a `limit` stops a move, and no `when` does."""
+        return False in move.truths and all(self._when_truths(move))
+
     def _truths(self, move: Move) -> Iterator[tuple[tuple[Any, Any], bool | None]]:
         return zip(self._conjuncts[move.action.name], move.truths, strict=True)
 
@@ -301,7 +305,7 @@ class Graph:
             for node in nodes
             for name in self._own
             for move in self.stepper.tried(name, self.states[node])
-            if False in move.truths and all(self._when_truths(move))
+            if self.is_limited(move)
         )
         return list(dict.fromkeys(names))
 

@@ -277,3 +277,53 @@ check correct
             return self.cells
 
     assert modelcheck.drive(write_model(text), "correct", Marks, steps=50).status is Status.PASS
+
+
+RACE = f"""
+protocol Race
+state
+  s
+    x: 0..9 = 0
+    seen: bool = false
+action up
+  limit s.x < 2
+  s.x := s.x + 1
+action tick
+  when s.x == 1
+  s.x := 2
+action look
+  s.seen := true
+{CHECK}"""
+
+
+class Race:
+    """Ticks just before the second `up`, which takes it past the limit."""
+
+    by_itself = ("tick",)
+
+    def __init__(self, jump=3, blind_at=None):
+        self.x, self.seen, self.jump, self.blind_at = 0, False, jump, blind_at
+
+    def up(self):
+        self.x = self.jump if self.x == 1 else self.x + 1
+
+    def look(self):
+        self.seen = self.seen or self.x != self.blind_at
+
+    def observe(self):
+        return {"s.x": self.x, "s.seen": self.seen}
+
+
+@pytest.mark.filterwarnings("ignore::modelcheck.CoverageWarning")
+def test_a_limit_that_an_own_step_reaches_need_not_refuse_a_request(write_model) -> None:
+    path = write_model(RACE)
+    assert modelcheck.drive(path, "correct", Race, steps=100).status is Status.PASS
+    assert failure_of(path, "correct", Race, 4, steps=100).differences
+    guarded = write_model(RACE.replace("limit", "when"))
+    assert failure_of(guarded, "correct", Race, steps=100).differences
+
+
+def test_the_system_is_still_tested_past_a_limit(write_model) -> None:
+    failure = failure_of(write_model(RACE), "correct", Race, 3, 3, steps=300)
+    names = [step.action.name for step in failure.trace.steps]
+    assert names == ["up", "(by itself) tick", "(past a limit) up", "look"]
