@@ -30,7 +30,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty, has_only_scenarios
-from modelcheck.model.settings import Settings, SettingsLike
+from modelcheck.model.settings import Settings, SettingsLike, as_names
 from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source, Span
@@ -206,7 +206,7 @@ class File:
 
         self._info(name)
         overrides = as_overrides(Settings.of(settings))
-        terms = tuple((text, parse_term(text, f"--show {text}")) for text in shown)
+        terms = tuple((text, parse_term(text, f"--show {text}")) for text in as_names(shown))
         return instantiate(self.resolved, name, evolve(overrides, shown=terms))
 
     @property
@@ -293,6 +293,7 @@ class File:
         from modelcheck.results.matrix import Cell
 
         given = Settings.of(settings)
+        place = as_names(place)
         axes = (axis.name for axis in self.axes(given))
         own_settings = self._info(name).settings
         overrides = given | Settings.from_text(zip(axes, place, strict=True))
@@ -304,9 +305,9 @@ class File:
         replaced = evolve(own_settings.excluding_faults(), restrictions={}) | overrides
         if own and not given.sets_faults:
             own.sort(key=lambda each: each != name)
-            return tuple(Cell(tuple(place), self.instance(each, replaced), True) for each in own)
+            return tuple(Cell(place, self.instance(each, replaced), True) for each in own)
         check = evolve(self.instance(name, replaced), expectations=(ExpectHolds(),))
-        return (Cell(tuple(place), check, False),)
+        return (Cell(place, check, False),)
 
     def unchanged_checks(self, settings: SettingsLike = None) -> tuple[str, ...]:
         """The names of the checks that already have these settings; none if they set faults.
@@ -489,7 +490,7 @@ def check(
         limits=limits or Limits(),
         engine=engine,
         keep_going=keep_going,
-        until=tuple(until),
+        until=as_names(until),
         least=least,
         unexpected_only=unexpected_only,
         symmetry=symmetry,

@@ -20,6 +20,11 @@ LINES = ("faults", "init", "constraint")
 """The keywords of the other lines of a check. `Settings.written` uses them as names."""
 
 
+def as_names(given: str | Iterable[str]) -> tuple[str, ...]:
+    """Return the names that a caller gave. A string is one name, not a collection of letters."""
+    return (given,) if isinstance(given, str) else tuple(given)
+
+
 def _copied(given: Mapping[str, Any]) -> Mapping[str, Any]:
     if not isinstance(given, Mapping):
         raise TypeError(f"expected a mapping from names to values, found {given!r}")

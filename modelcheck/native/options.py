@@ -12,6 +12,7 @@ from attrs import Factory, field, fields, has
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import NOT_IN_CACHE_KEY, Limits
+from modelcheck.model.settings import as_names
 
 if TYPE_CHECKING:
     from modelcheck.native.cluster.exchange import Exchange
@@ -68,7 +69,7 @@ class SearchOptions:
     limits: Limits = Factory(Limits)
     engine: str = "native"
     keep_going: bool = False
-    until: tuple[str, ...] = ()
+    until: tuple[str, ...] = field(default=(), converter=as_names)
     least: bool = False
     unexpected_only: bool = False
     liveness_traces: bool = True

@@ -37,7 +37,7 @@ from modelcheck.conformance.patterns import Patterns
 from modelcheck.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
-from modelcheck.model.settings import Settings, SettingsLike
+from modelcheck.model.settings import Settings, SettingsLike, as_names
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.types import Range, Type
 
@@ -99,9 +99,10 @@ def conform(
     loaded = file if isinstance(file, api.File) else api.load(os.fspath(file))
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
     request = Request(loaded, check, Settings.of(settings))
+    actions, types = list(as_names(unlogged)), list(as_names(opaque))
     with ExitStack() as stack:
         opened = [stack.enter_context(JsonLines(path)) for path in distinct_files(paths)]
-        checker = _Checker(request, list(unlogged), list(opaque), limits or Limits(), progress)
+        checker = _Checker(request, actions, types, limits or Limits(), progress)
         return checker.run(opened)
 
 

@@ -1,6 +1,7 @@
 """`Settings`: its text, how one overrides another, and the syntax that the resolver gets."""
 
 import pickle
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -117,3 +118,18 @@ def test_what_cannot_be_overridden_is_not_ignored() -> None:
         file.instance("fenced", Settings(restrictions={"init": "false"}))
     with pytest.raises(ValueError, match="cannot be overridden"):
         file.prove(settings=Settings(budgets={"crash": 1}))
+
+
+def test_a_string_is_one_name_or_expression(tmp_path: Path) -> None:
+    path = tmp_path / "small.model"
+    path.write_text(
+        "protocol Small\naxis ON: bool\nstate\n  s\n    x: bool = false\n"
+        "action go\n  s.x := ON\ninvariant Off\n  not s.x\n"
+        "check small\n  ON = true\n  expect holds\n",
+        "utf-8",
+    )
+    file = modelcheck.load(path)
+    assert [text for text, _ in file.instance("small", shown="not s.x").model.shown] == ["not s.x"]
+    assert file.cell("small", "true").check.name == "small"
+    assert modelcheck.SearchOptions(until="Off").until == ("Off",)
+    assert modelcheck.check(file["small"], engine="reference", until="Off")["Off"].trace

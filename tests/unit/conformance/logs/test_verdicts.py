@@ -481,3 +481,9 @@ def test_a_whole_map_in_a_set_can_be_wrong_if_a_bound_ends_its_keys(conform: Con
 def test_a_number_below_a_range_is_rejected_even_if_a_parameter_starts_it(conform: Conform) -> None:
     model = stored("LO..9", "9", "param LO: int", "LO = 5")
     assert conform(model, [step("keep", {"s.v": 2})]).verdict == "rejected"
+
+
+def test_a_string_is_one_name(conform: Conform) -> None:
+    model = counter("limit s.x < MAX", "Count", "type Count = 0..MAX")
+    assert conform(model, [step("up", {"s.x": 2})], unlogged="up").verdict == "explained"
+    assert conform(model, [step("up", {"s.x": 70})], opaque="Count").verdict == "explained"
