@@ -102,12 +102,14 @@ def audit_with(
     tree = file.resolved.module.file
     assert tree is not None
     parts = separated(tree)
-    mutants = mutants_of(parts, file[names[0]].model)
+    monitor = Monitor(settings.seconds, progress)
+    others = (file[name].model for name in names[1:] if not monitor.is_over())
+    mutants = mutants_of(parts, file[names[0]].model, others)
     if lines := settings.lines:
-        if missing := sorted(set(lines) - {each.line for each in mutants}):
+        missing = sorted(set(lines) - {each.line for each in mutants})
+        if missing and not monitor.stopped:
             raise _nothing_to_audit(f"line {missing[0]} has nothing to mutate")
         mutants = [each for each in mutants if each.line in lines]
-    monitor = Monitor(settings.seconds, progress)
     bench = Bench(file, parts, mutants, 10 * settings.states, monitor.is_over)
     with closing(Workers(bench, monitor, settings.processes)) as workers:
         return _Stages(settings, workers, monitor, is_named=bool(checks)).run(names)

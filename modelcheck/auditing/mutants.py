@@ -8,7 +8,7 @@ files and templates.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum
 
 from attrs import evolve, field
@@ -111,12 +111,13 @@ class Mutant:
         return self._node, self._replacement
 
 
-def mutants_of(file: Separated, model: Model) -> list[Mutant]:
+def mutants_of(file: Separated, model: Model, others: Iterable[Model] = ()) -> list[Mutant]:
     """Return all mutants of a file in source order, including some that are not well-typed.
 
-    model  any instance of the file; it tells which variables are ghosts, and which a crash resets
+    model   any instance of the file; it tells which variables are ghosts, and which a crash resets
+    others  further instances, which may have a `lose` that has no effect in `model`
     """
-    finder = _Finder(file, model)
+    finder = _Finder(file, model, others)
     found = [*finder.rules(), *finder.declarations()]
     for declaration in file.protocol:
         found += finder.inside(declaration)
@@ -130,13 +131,14 @@ _Change = tuple[Mutation, tree.Node, tree.Node | None, str]
 class _Finder:
     """Finds the places of a file that can be mutated."""
 
-    def __init__(self, file: Separated, model: Model) -> None:
+    def __init__(self, file: Separated, model: Model, others: Iterable[Model]) -> None:
         self.file = file
         self.ordinary = {each.name for each in model.variables if not each.ghost}
         self.ghosts = {each.name for each in model.variables} - self.ordinary
         updates = (each for each in walk(model.actions) if isinstance(each, Assign | Change))
         self.writes_ghost = {each.span: each.place.variable.ghost for each in updates}
-        self.lost = {each.owner.name for each in walk(model.actions) if isinstance(each, Lose)}
+        actions = (model.actions, *(each.actions for each in others))
+        self.lost = {each.owner.name for each in walk(actions) if isinstance(each, Lose)}
         self.effects = {e.name.name: e for e in file.protocol if isinstance(e, tree.Effect)}
         states = (each for each in file.file.declarations if isinstance(each, tree.State))
         labelled = (

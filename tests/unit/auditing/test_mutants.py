@@ -261,6 +261,24 @@ def test_an_election_needs_a_majority_and_durable_votes():
     assert {line for _, line in findings(audit)} == {8, 14, 18}
 
 
+WIPED = (
+    TANK.replace("= 0\n", "= 0\n    volatile hot: bool = false\n")
+    .replace("stops when", "fault crash at most 1\n  wipes: lose tank\n\nstops when")
+    .replace("  expect", "  without wipes\n  expect")
+) + "\ncheck wiping\n  expect holds\n"
+"""Only the second check has the `lose`."""
+
+
+def test_a_variable_is_made_volatile_even_if_the_first_check_has_no_lose():
+    audit = audited(WIPED, lines=[5], larger=0)
+    assert of_kind(audit, "durability") == {"with `level` volatile": []}
+
+
+def test_the_time_limit_covers_looking_for_lose_in_the_other_checks():
+    audit = audited(WIPED, lines=[5], seconds=0)
+    assert (audit.verdict, audit.mutants) == ("undecided", ())
+
+
 CLOCK = """\
 protocol Clock
 
