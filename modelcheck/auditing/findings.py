@@ -26,7 +26,7 @@ from modelcheck.text import plural
 
 
 def hollow_parts(file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic]:
-    """Return the findings about the file's own lines that need no mutants, accepted or not.
+    """Return the findings about the file that need no mutants, accepted or not.
 
     These are the errors of `check --vacuity error`, tautologies, idle rules, redundant controls,
     volatile variables that are never lost, and sorts with a single member.
@@ -39,7 +39,16 @@ def hollow_parts(file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic
     models = [each.check.model for each in outcomes]
     found += never_lost(parsed, models)
     found += single_members(parsed, models)
-    return [e for e in found if e.primary and e.primary.span.source is file.resolved.source]
+    return [_in_own_file(each, parsed) for each in found]
+
+
+def _in_own_file(found: Diagnostic, file: tree.File) -> Diagnostic:
+    """Move a finding about an imported line to the `use`, where a comment can accept it."""
+    if found.primary and found.primary.span.source is file.span.source:
+        return found
+    at = _included_at(file, str(found.subject)) or file.span
+    labels = (found.primary, *found.labels) if found.primary else found.labels
+    return evolve(found, primary=Label(one_line(at)), labels=labels)
 
 
 def with_findings(
@@ -234,6 +243,13 @@ def _declaration(audit: Audit, name: str) -> Span:
     """The place in the audited file that declares a property: for a template's, the `use`."""
     file = audit.file.resolved.module.file
     assert file is not None
+    properties = (each for outcome in audit.outcomes for each in outcome.check.model.properties)
+    declared = (each.span or file.span for each in properties if each.name == name)
+    return _included_at(file, name) or next(declared)
+
+
+def _included_at(file: tree.File, name: str) -> Span | None:
+    """The `use` or `refines` that gives a file the property or action `name`, or None."""
     for each in file.declarations:
         match each:
             case tree.Use(template, _, alias) if name.startswith(f"{(alias or template).name}."):
@@ -242,8 +258,7 @@ def _declaration(audit: Audit, name: str) -> Span:
                 return each.span
             case _:
                 pass
-    properties = (each for outcome in audit.outcomes for each in outcome.check.model.properties)
-    return next(each.span or file.span for each in properties if each.name == name)
+    return None
 
 
 def _unused(comment: Acceptance) -> Diagnostic:

@@ -50,6 +50,7 @@ def always_disabled(
             notes=tuple(_false_guards(name, outcomes)),
             help=(_ENABLE_IT if certain else _GO_ON,),
             severity=Severity.WARNING,
+            subject=name,
         )
         warnings.append((warning, certain))
     return warnings

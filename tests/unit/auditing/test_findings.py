@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+import modelcheck
 from modelcheck.lint.tautology import is_tautology
 from tests.command import run
 
@@ -170,3 +171,28 @@ def test_a_comment_accepts_a_tautology():
     comment = "## The type.\n# audit(tautology): documents the type\ninvariant Extra"
     audit = audited(text.replace("invariant Extra", comment))
     assert (audit.verdict, len(audit.findings), audit.warnings) == ("clean", 1, ())
+
+
+@pytest.mark.parametrize(
+    ("body", "id"),
+    [
+        ("invariant Follows\n    p implies q", "vacuous"),
+        (
+            "state\n    box\n      up: bool = false\n  action go\n    when p\n    box.up := true",
+            "always-disabled",
+        ),
+    ],
+    ids=["property", "action"],
+)
+def test_vacuity_in_an_imported_template_is_a_finding_at_its_use(tmp_path, body, id):
+    (tmp_path / "lib.model").write_text(f"template T(p: bool, q: bool)\n  {body}\n", "utf-8")
+    text = TANK.replace("\n\nstate", '\nimport "lib.model" (T)\nstate')
+    text += "use T(p = tank.level == 3, q = tank.level == 0)"
+    text += " as starter" if "state" in body else ""
+    path = tmp_path / "example.model"
+    path.write_text(f"{text}\n", "utf-8")
+    audit = modelcheck.audit(path)
+    assert (id, 21) in findings(audit)
+    assert "lib.model" in modelcheck.describe(audit)
+    path.write_text(f"{text}  # audit({id}): intended\n", "utf-8")
+    assert (id, 21) not in findings(modelcheck.audit(path))
