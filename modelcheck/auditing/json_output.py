@@ -33,6 +33,7 @@ def record(audit: Audit) -> dict[str, Any]:
                 "sizes": each.sizes.numbers,
                 "finished": each.finished,
                 "violations": list(map(_violation, each.violations)),
+                "errors": list(each.errors),
                 "unfinished_mutants": each.unfinished,
             }
             for each in audit.larger

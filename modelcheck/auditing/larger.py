@@ -133,7 +133,8 @@ def _search_protocol(
     )
     claims = frozenset(each.name for each in claimed if each.verdict is Verdict.HOLDS)
     errors = frozenset(e for e in ERROR_KINDS if outcome[e].verdict is not Verdict.HOLDS)
-    found = LargerInstance(target.check, target.sizes, outcome.complete, violations)
+    seen = tuple(each for each in ERROR_KINDS if outcome[each].verdict in VIOLATED)
+    found = LargerInstance(target.check, target.sizes, outcome.complete, violations, errors=seen)
     if not (outcome.complete and claims):
         return found, None
     stats = outcome.stats

@@ -183,6 +183,8 @@ class LargerInstance:
     finished    false if the protocol itself has no verdict there, so that no mutant was tried
     violations  the safety properties of the check that the protocol itself violates there
     unfinished  the number of mutants whose search there did not finish or was skipped
+    errors      the kinds of runtime error that the protocol itself has there. A step with an error
+                is not taken, so it proves nothing that a mutant violates no property there
     """
 
     check: str
@@ -190,6 +192,7 @@ class LargerInstance:
     finished: bool
     violations: tuple[Violation, ...] = ()
     unfinished: int = 0
+    errors: tuple[str, ...] = ()
 
 
 # --- the whole audit -----------------------------------------------------------------

@@ -30,7 +30,7 @@ def sections(audit: Audit, width: int) -> Iterator[str]:
 def notes(audit: Audit, width: int) -> list[str]:
     """Return the lines below the verdict: the counts, and what was and was not examined."""
     texts = [words.counts_text(audit)] if audit.audited else []
-    if tried := [each for each in audit.larger if each not in audit.unfinished_larger]:
+    if tried := [e for e in audit.larger if e not in audit.unfinished_larger and not e.errors]:
         texts.append(f"larger instances tried: {words.instances_text(tried)}")
     texts += (f"note: {each}" for each in words.caveats(audit))
     return [line for each in texts for line in wrap(INDENT + each, width, INDENT + "  ")]

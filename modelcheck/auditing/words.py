@@ -205,6 +205,12 @@ def caveats(audit: Audit) -> list[str]:
         found.append(f"no verdict for {plural(len(audit.undecided), 'mutant')}")
     if skipped := [each for each in audit.larger if not each.finished]:
         found.append(f"no mutant was tried in {instances_text(skipped)}: the search did not finish")
+    found += (
+        f"{instances_text([each])} could not be used: the protocol itself has a runtime error "
+        f"there ({', '.join(each.errors)})"
+        for each in audit.larger
+        if each.errors
+    )
     if partly := [each for each in audit.larger if each.unfinished]:
         found.append(f"some or all mutants have no verdict in {instances_text(partly)}")
     if audit.large:

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
+from modelcheck.auditing.json_output import record
 from tests.command import run
 
 from .models import TANK, UNCOVERED, audited
@@ -90,3 +91,34 @@ def test_the_page_tells_proofs_that_were_not_run_from_proofs_that_were():
     stopped = audited(text, review=True, progress=lambda at: "mutants" in at.stage)
     assert "did not run the model's proofs" in modelcheck.review_page(stopped)
     assert "Proved: `Safe`" in modelcheck.review_page(audited(text, review=True))
+
+
+COUNTER = """\
+protocol Counter
+sort Node
+state
+  each Node
+    done: bool = false
+  box
+    n: 0..2 = 0
+action go(x in Node)
+  when not x.done
+  x.done := true
+  box.n += 1
+stops when true
+invariant Sum
+  box.n == (count x in Node: x.done)
+check two
+  Node = 2
+  expect holds
+"""
+
+
+def test_a_larger_instance_in_which_the_protocol_has_a_runtime_error_is_not_claimed():
+    audit = audited(COUNTER, lines=[11])
+    assert audit.verdict == "clean"
+    assert record(audit)["larger_instances"][0]["errors"] == ["range"]
+    note = "could not be used: the protocol itself has a runtime error there (range)"
+    for text in (modelcheck.describe(audit), modelcheck.review_page(audit)):
+        assert f"two with Node = 3 {note}" in " ".join(text.split())
+        assert "larger instances tried" not in text
