@@ -164,7 +164,8 @@ class _Stages:
     def _check(self, name: str, done: int, total: int) -> Outcome:
         self.monitor.so_far = AuditProgress("checks", done, total)
         options = SearchOptions(threads=self.settings.processes, unexpected_only=True)
-        return api.check_with(self.file[name], options, lambda _: self.monitor.is_over())
+        outcome = api.check_with(self.file[name], options, lambda _: self.monitor.is_over())
+        return self.monitor.with_cause(outcome)
 
     def _with_assumptions(self, audit: Audit, targets: Sequence[Target]) -> Audit:
         """Add the fault tolerance and the needed fairness of the main checks."""
@@ -177,7 +178,8 @@ class _Stages:
                 tolerances.append(tolerance_of(self.bench, outcome, self.settings))
                 self.monitor.so_far = AuditProgress(f"fairness of {outcome.check.name}", 0, None)
                 outcome = with_fairness_needed(
-                    outcome, lambda e: self.bench.search(e, SearchOptions())
+                    outcome,
+                    lambda e: self.monitor.with_cause(self.bench.search(e, SearchOptions())),
                 )
             outcomes.append(outcome)
         return evolve(audit, outcomes=tuple(outcomes), tolerances=tuple(filter(None, tolerances)))

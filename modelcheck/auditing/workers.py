@@ -12,9 +12,14 @@ from concurrent.futures.process import BrokenProcessPool
 from contextlib import suppress
 from typing import Any, TypeVar
 
+from attrs import evolve
+
 from modelcheck.auditing.bench import Bench
 from modelcheck.auditing.result import AuditProgress
 from modelcheck.model.deadline import Deadline
+from modelcheck.model.limits import INTERRUPTION, Stop
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.reasons import Stopped
 from modelcheck.worker_pool import WorkerPool, can_fork
 
 T = TypeVar("T")
@@ -37,6 +42,26 @@ class Monitor:
         """Report the progress; return true if the time is over or the callback asks to stop."""
         self.stopped = self.stopped or self.deadline.is_over()
         return self.stopped
+
+    def with_cause(self, outcome: Outcome) -> Outcome:
+        """Name the time limit in an outcome whose search it has ended.
+
+        A search only learns from `is_over` that it must end, and takes that for an interruption.
+        """
+        if not self.stopped:
+            return outcome
+        cause = self.deadline.reason
+
+        def corrected(stops: Sequence[Stop]) -> tuple[Stop, ...]:
+            return tuple(cause if each == INTERRUPTION else each for each in stops)
+
+        results = tuple(
+            evolve(e, reason=Stopped(corrected(e.reason.stops)))
+            if isinstance(e.reason, Stopped)
+            else e
+            for e in outcome.results
+        )
+        return evolve(outcome, limits=corrected(outcome.limits), results=results)
 
 
 class Workers:

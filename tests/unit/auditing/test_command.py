@@ -122,3 +122,15 @@ def test_a_larger_instance_in_which_the_protocol_has_a_runtime_error_is_not_clai
     for text in (modelcheck.describe(audit), modelcheck.review_page(audit)):
         assert f"two with Node = 3 {note}" in " ".join(text.split())
         assert "larger instances tried" not in text
+
+
+@pytest.mark.parametrize(
+    ("settings", "cause"),
+    [({"seconds": 0}, "seconds: 0"), ({"seconds": 60, "progress": bool}, "an interruption")],
+    ids=["time limit", "interruption"],
+)
+def test_a_check_that_is_stopped_names_the_cause(settings, cause):
+    text = TANK.replace("0..3", "0..9999999").replace("< 2", "< 9999999").replace("<= 2", ">= 0")
+    audit = audited(text, **settings)
+    assert f"stopped by {cause}" in modelcheck.describe(audit)
+    assert len(audit.outcomes[0].stop_reasons) == 1
