@@ -50,7 +50,7 @@ def audit(
     file        a loaded file, a path, or the name of a shipped protocol
     checks      the checks to audit; all if none is given. Fault tolerance and fairness are examined
                 for each one that is given, or else for the first one that requires the most
-                properties to hold
+                properties to hold, preferring checks that remove no named rule
     lines       if given, only mutate these lines, and do not examine faults and properties
     max_faults  try each fault budget from 0 to this number, the check's own, and any number
     larger      raise the sizes of a check by up to this much in total; 0 tries no larger instance
@@ -170,7 +170,7 @@ class _Stages:
     def _with_assumptions(self, audit: Audit, targets: Sequence[Target]) -> Audit:
         """Add the fault tolerance and the needed fairness of the main checks."""
         searched = [each for each in targets if each.claims]
-        main = searched if self.is_named else [max(searched, key=lambda each: len(each.claims))]
+        main = searched if self.is_named else [_main_target(searched, audit.outcomes)]
         outcomes, tolerances = [], []
         for outcome in audit.outcomes:
             if any(each.check == outcome.check.name for each in main):
@@ -257,6 +257,12 @@ class _Stages:
             return ()
         finally:
             self.monitor.is_over()  # records whether the proofs used up the time
+
+
+def _main_target(targets: Sequence[Target], outcomes: Sequence[Outcome]) -> Target:
+    """The first target with the most claims; if possible, of those that remove no named rule."""
+    weakened = {each.check.name for each in outcomes if each.check.model.settings.removed_rules}
+    return max(targets, key=lambda each: (each.check not in weakened, len(each.claims)))
 
 
 def _properties(outcomes: Sequence[Outcome], targets: Sequence[Target]) -> list[str]:

@@ -18,7 +18,8 @@ from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from tests import corpus
 
-from .models import loaded
+from .models import audited, loaded
+from .test_mutants import WIPED
 
 
 def is_below(lower, upper) -> bool:
@@ -229,3 +230,9 @@ def test_two_phase_commit_blocks_with_one_crash_of_the_coordinator():
 def test_paxos_is_safe_with_every_budget():
     found = first_stage(modelcheck.load("consensus/paxos"), "correct")
     assert {each.holds for each in found.frontiers} == {((None,),)}
+
+
+@pytest.mark.slow
+def test_faults_are_varied_by_default_in_a_check_that_removes_no_rule():
+    audit = audited(WIPED, max_faults=0, larger=0)
+    assert [each.check for each in audit.tolerances] == ["wiping"]
