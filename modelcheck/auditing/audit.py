@@ -187,7 +187,7 @@ class _Stages:
     def _with_mutants(self, audit: Audit, main: Sequence[Target], large: Sequence[Target]) -> Audit:
         """Add the fates of the mutants, the larger instances, and the findings."""
         settings, targets = self.settings, [*main, *large]
-        is_whole = len(audit.outcomes) == len(self.file.checks) and not settings.lines
+        is_whole = audit.is_whole
         warnings = hollow_parts(self.file, audit.outcomes) if is_whole else []
         if is_whole:
             self.monitor.so_far = AuditProgress("stronger properties", 0, None)

@@ -258,6 +258,11 @@ class Audit(Result):
     stopped: bool = False
 
     @property
+    def is_whole(self) -> bool:
+        """True if all checks and lines of the file were selected. Some findings need that."""
+        return len(self.outcomes) == len(self.file.checks) and not self.settings.lines
+
+    @property
     def open_findings(self) -> tuple[Finding, ...]:
         """The findings that the file does not accept."""
         return tuple(each for each in self.findings if each.accepted is None)

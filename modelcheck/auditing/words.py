@@ -201,6 +201,11 @@ def caveats(audit: Audit) -> list[str]:
         found.append("the run was stopped early, and only the mutants that it reached are counted")
     if audit.settings.lines:
         found.append("only the selected lines were audited")
+    if audit.audited and not audit.is_whole:
+        found.append(
+            "vacuity, sorts with one member, `weak-property`, `never-lost`, `tautology`, "
+            "`idle-rule` and `redundant-control` were not examined: they need all checks and lines"
+        )
     if audit.undecided:
         found.append(f"no verdict for {plural(len(audit.undecided), 'mutant')}")
     if skipped := [each for each in audit.larger if not each.finished]:

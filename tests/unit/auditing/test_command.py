@@ -10,6 +10,7 @@ import pytest
 
 import modelcheck
 from modelcheck.auditing.json_output import record
+from modelcheck.auditing.words import caveats
 from tests.command import run
 
 from .models import TANK, UNCOVERED, audited
@@ -134,3 +135,9 @@ def test_a_check_that_is_stopped_names_the_cause(settings, cause):
     audit = audited(text, **settings)
     assert f"stopped by {cause}" in modelcheck.describe(audit)
     assert len(audit.outcomes[0].stop_reasons) == 1
+
+
+def test_an_audit_of_some_checks_says_what_it_did_not_examine():
+    text = TANK + "\ncheck again\n  expect holds\n"
+    assert "`redundant-control` were not examined" in caveats(audited(text, "small"))[0]
+    assert caveats(audited(TANK, "small")) == []
