@@ -286,8 +286,10 @@ class Bench:
             raise SpecError([nothing])
         return trial
 
-    def lost_failures(self, index: int, control: Target, group: Group) -> list[Violation]:
+    def lost_failures(self, index: int, control: Target, group: Group) -> list[Violation] | None:
         """Return the failures that a check expects, and that a mutant is shown not to have.
+
+        Returns None if it lost none so far, but the search ended before it had found them all.
 
         control  its `claims` are the names of these failures
         """
@@ -298,14 +300,18 @@ class Bench:
             return self.search(check, evolve(options, until=tuple(sorted(control.claims))))
 
         if self.is_over():
-            return []
+            return None
         try:
             with stopping_when(self.is_over):
                 outcome = self._searched(index, control, group, search_for_failures)
-        except (SpecError, OutOfTime, MemoryError):
+        except SpecError:
             return []
-        expected = (each for each in outcome.results if each.name in control.claims)
-        return [Violation.of(e, control.check) for e in expected if e.verdict is Verdict.HOLDS]
+        except (OutOfTime, MemoryError):
+            return None
+        expected = [each for each in outcome.results if each.name in control.claims]
+        lost = [Violation.of(e, control.check) for e in expected if e.verdict is Verdict.HOLDS]
+        is_open = any(each.verdict is Verdict.UNDECIDED for each in expected)
+        return None if is_open and not lost else lost
 
     # --- comparing ---
 

@@ -33,12 +33,14 @@ class Examined:
     trials         its trial in each check in which it was searched
     is_equivalent  None until it has been compared with the protocol
     lost           the failures that a check expects, and that the mutant does not have
+    may_be_lost    a search for an expected failure ended without a verdict
     """
 
     can_share: bool
     trials: dict[str, Trial] = Factory(dict)
     is_equivalent: bool | None = None
     lost: tuple[Violation, ...] = ()
+    may_be_lost: bool = False
 
     @property
     def has_passed(self) -> bool:
@@ -52,7 +54,7 @@ class Examined:
             return Fate.KILLED
         if any(each.errors for each in self.trials.values()):
             return Fate.ERROR
-        if self.is_equivalent is None or not self.has_passed:
+        if self.is_equivalent is None or not self.has_passed or self.may_be_lost:
             return Fate.UNDECIDED
         return Fate.EQUIVALENT if self.is_equivalent else Fate.SURVIVED
 
@@ -218,6 +220,7 @@ def try_controls(workers: Workers, outcomes: Sequence[Outcome], found: dict[int,
     Such a check does not pass with the mutant, just as a `reachable` property would not.
     """
     mutants = workers.bench.mutants
+    unfinished: set[int] = set()
     for control, is_monotone in sorted(_controls(outcomes), key=lambda each: each[0].states):
         waiting = [
             index
@@ -231,9 +234,13 @@ def try_controls(workers: Workers, outcomes: Sequence[Outcome], found: dict[int,
         tasks = [(each, control, group) for each in waiting]
         answers = workers.map(f"mutants in {control.check}", Bench.lost_failures, tasks)
         for index, lost in zip(waiting, answers, strict=True):
-            found[index].lost = tuple(lost)
+            found[index].lost = tuple(lost or ())
+            if lost is None:
+                unfinished.add(index)
             if not lost and workers.bench.is_over():  # its search may have been cut short
                 found[index].trials[control.check] = Trial(open=control.claims)
+    for index in unfinished:  # only now, so that the later checks could still kill them
+        found[index].may_be_lost = True
 
 
 def _controls(outcomes: Sequence[Outcome]) -> Iterator[tuple[Target, bool]]:

@@ -76,7 +76,7 @@ def with_findings(
         used.add(accepted)
     undecided = []
     for result in (each for each in audit.mutants if each.fate is Fate.UNDECIDED):
-        if result.mutant.environment:
+        if result.mutant.environment or result.larger:  # no finding, or a finding already
             continue
         used.add(accepted := acceptance_of("survivor", result.mutant.span))
         if accepted is None:

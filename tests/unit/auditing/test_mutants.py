@@ -8,6 +8,7 @@ from itertools import count
 import pytest
 
 import modelcheck
+from modelcheck.auditing import bench as bench_module
 from modelcheck.auditing import fates as fates_module
 from modelcheck.auditing.result import Fate
 from modelcheck.model.settings import Settings
@@ -330,6 +331,20 @@ def test_a_mutant_is_no_survivor_if_the_audit_stops_before_the_checks_that_expec
     text += "\ncheck uncapped\n  without capped\n  expect Safe fails\n"
     audit = audited(text, lines=[10], progress=lambda at: at.stage == "mutants in uncapped")
     assert (audit.verdict, audit.findings) == ("undecided", ())
+
+
+@pytest.mark.slow
+def test_a_mutant_is_undecided_if_the_search_for_an_expected_failure_reaches_its_limit(monkeypatch):
+    # Without the update on line 12, `Safe` holds in `uncapped`, in 500 states.
+    text = UNCOVERED.replace("= 0\n", "= 0\n    tries: 1..TRIES = 1\n")
+    text = text.replace("\n\nstate", "\nparam TRIES: int = 4\nstate")
+    text = text.replace("  when", "  capped: when")
+    text = text.replace("< 2\n", "< 2\n  limit tank.tries < TRIES\n  tank.tries += 1\n")
+    text += "\ncheck uncapped\n  TRIES = 500\n  without capped\n  expect Safe fails\n"
+    assert fates(audited(text, lines=[12], larger=0)) == [(12, "killed")]
+    monkeypatch.setattr(bench_module, "_SHORT_SEARCH", 10)
+    audit = audited(text, lines=[12], larger=0)
+    assert (audit.verdict, fates(audit)) == ("undecided", [(12, "undecided")])
 
 
 @pytest.mark.slow
