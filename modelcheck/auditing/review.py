@@ -286,7 +286,7 @@ def _figure(outcome: Outcome, result: PropertyResult, subtitle: str) -> Figure:
 
 def _assumptions(audit: Audit) -> Iterator[Block]:
     yield Heading("Sizes that were checked")
-    yield Text("Each check visits every state that the protocol can reach with its settings.")
+    yield Text(_extent(_audited(audit)))
     yield _checks_table(_audited(audit))
     if others := [each for each in audit.outcomes if each.check.name not in audit.audited]:
         yield Folded("Checks that only expect a violation", [_checks_table(others)])
@@ -301,6 +301,19 @@ def _assumptions(audit: Audit) -> Iterator[Block]:
             ["property", "needs"],
             [[[Text(f"`{e.name}`")], list(_needs(e))] for e in outcome.fairness_needed or ()],
         )
+
+
+def _extent(outcomes: Sequence[Outcome]) -> str:
+    """Say how much of the protocol the checks have searched."""
+    text = "Each check visits every state that the protocol can reach with its settings"
+    cut = [e.check.name for e in outcomes if e.outside or any(e.stats.at_limits)]
+    ended = [each.check.name for each in outcomes if not each.complete]
+    exceptions = []
+    if cut:
+        exceptions.append(f"a `limit` or the constraint cuts off runs in {_codes(cut)}")
+    if ended:
+        exceptions.append(f"the search ends once the expectations are decided in {_codes(ended)}")
+    return f"{text}, except that {', and '.join(exceptions)}." if exceptions else f"{text}."
 
 
 def _needs(needs: FairnessNeeded) -> Iterator[Text]:

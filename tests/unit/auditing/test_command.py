@@ -141,3 +141,9 @@ def test_an_audit_of_some_checks_says_what_it_did_not_examine():
     text = TANK + "\ncheck again\n  expect holds\n"
     assert "`redundant-control` were not examined" in caveats(audited(text, "small"))[0]
     assert caveats(audited(TANK, "small")) == []
+
+
+def test_the_page_says_which_checks_a_limit_cuts_off():
+    limited = TANK.replace("  when tank", "  limit tank")
+    assert "cuts off runs in `small`" in modelcheck.review_page(audited(limited, lines=[9]))
+    assert "with its settings." in modelcheck.review_page(audited(TANK, lines=[9]))
