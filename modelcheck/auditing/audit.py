@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, suppress
 from math import inf
@@ -97,6 +98,7 @@ def audit_with(
     progress: Callable[[AuditProgress], object] | None = None,
 ) -> Audit:
     """Audit a file as `audit` does, with the settings given as one value. Raises SpecError."""
+    started = time.monotonic()
     file.require_checks()
     names = list(dict.fromkeys(checks or file))
     tree = file.resolved.module.file
@@ -112,7 +114,8 @@ def audit_with(
         mutants = [each for each in mutants if each.line in lines]
     bench = Bench(file, parts, mutants, 10 * settings.states, monitor.is_over)
     with closing(Workers(bench, monitor, settings.processes)) as workers:
-        return _Stages(settings, workers, monitor, is_named=bool(checks)).run(names)
+        result = _Stages(settings, workers, monitor, is_named=bool(checks)).run(names)
+    return evolve(result, seconds=time.monotonic() - started)
 
 
 def _nothing_to_audit(headline: str) -> SpecError:

@@ -47,6 +47,7 @@ def audit_report(
             "audit": json_output.record(audit),
         },
         problems=problems,
+        seconds=audit.seconds,
     )
     findings = (finding.diagnostic for finding in audit.open_findings)
     # The details run to many screens, so they go above the verdict, which then stays in sight.

@@ -237,6 +237,7 @@ class Audit(Result):
     rules       only for a review: what each named rule prevents
     proofs      only for a review: the results of the file's proofs
     stopped     true if the time limit or an interruption ended the audit early
+    seconds     how long the audit took
     """
 
     file: File = field(repr=False)
@@ -256,6 +257,7 @@ class Audit(Result):
     undecided: tuple[Mutant, ...] = ()
     """The mutants without a verdict, except those that would be no open finding as survivors."""
     stopped: bool = False
+    seconds: float = field(default=0.0, eq=False)
 
     @property
     def is_whole(self) -> bool:

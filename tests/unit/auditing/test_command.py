@@ -147,3 +147,9 @@ def test_the_page_says_which_checks_a_limit_cuts_off():
     limited = TANK.replace("  when tank", "  limit tank")
     assert "cuts off runs in `small`" in modelcheck.review_page(audited(limited, lines=[9]))
     assert "with its settings." in modelcheck.review_page(audited(TANK, lines=[9]))
+
+
+def test_the_junit_file_has_the_duration(audit, tmp_path):
+    assert audit(TANK, "--junit", "out.xml").code == 0
+    times = re.findall(r'<testcase [^>]*time="([^"]+)"', (tmp_path / "out.xml").read_text("utf-8"))
+    assert float(times[0]) > 0
