@@ -60,13 +60,15 @@ def test_a_session_in_neovim(tmp_path: Path, accept: bool) -> None:
     )
     seen = json.loads((tmp_path / "seen.json").read_text("utf-8"))
     colours = seen.pop("colours", [])
+    verdict, *notes = seen.pop("verdict").split("; note on `fenced`: ")
+    assert verdict == "fenced: PASS holds: 1,080 states, depth 15"
+    assert notes[0].startswith("checked only within the limit")
     assert seen == {
         "diagnostic": ["unknown-constructor", "Nod"],
         "formatted": "fault suspect(n in Node)",
         "renamed": "let rules",
         "hover": "```model\nlet rules(n: Node): bool\n```",
         "completion": ["fence", "value"],
-        "verdict": "fenced: PASS holds: 1,080 states, depth 15",
     }
     lines = [scopes(line) for line in LEADER.split("\n")]
     assert len(colours) > 500

@@ -29,6 +29,8 @@ def assert_alike(old: Any, new: Any, seen: set[tuple[int, int]]) -> None:
     elif isinstance(old, tuple):
         for pair in zip(old, new, strict=True):
             assert_alike(*pair, seen)
+    elif isinstance(old, dict):
+        assert_alike(tuple(old.items()), tuple(new.items()), seen)
     elif not attrs.has(type(old)):
         assert old == new
     elif (id(old), id(new)) not in seen:

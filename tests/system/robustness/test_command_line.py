@@ -63,7 +63,9 @@ def command(*arguments: str) -> list[str]:
 
 
 def environment() -> dict[str, str]:
-    return {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}
+    # An editable installation adds a relative entry that is no directory. Python cannot start with
+    # that in PYTHONPATH if its working directory was deleted.
+    return {**os.environ, "PYTHONPATH": os.pathsep.join(filter(os.path.isabs, sys.path))}
 
 
 def run(here: Path, *arguments: str, input: bytes = b"") -> Ran:

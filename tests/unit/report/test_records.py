@@ -8,7 +8,7 @@ from typing import Any
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.model.types import BOOL, INT, Bag, Map, Option, Range, Seq, Set, Type
 from modelcheck.model.values import Value
-from modelcheck.report.json_output import document
+from modelcheck.report import json_output
 from modelcheck.results.itf import encode, encode_state
 from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
 
@@ -64,8 +64,7 @@ def test_a_state_names_its_variables_as_a_reader_would() -> None:
 
 
 def test_a_document_has_the_whole_trace() -> None:
-    (file,) = document([], [("fenced_leader.model", [OUTCOME])])["files"]
-    (check,) = file["checks"]
+    check = json_output.check(OUTCOME)
     assert list(check) == [
         "name",
         "status",
@@ -112,7 +111,7 @@ def test_a_document_has_the_whole_trace() -> None:
 def test_diagnostics_are_plain_data() -> None:
     label = Label(span("w.value"), "here")
     item = Diagnostic("unknown-name", "no `w`", label, (label,), ("a fact",), ("a repair",))
-    (shown,) = document([item], [])["diagnostics"]
+    (shown,) = json_output.document([item], {})["diagnostics"]
     place = {
         "file": "fenced_leader.model",
         "line": 2,
@@ -132,6 +131,6 @@ def test_diagnostics_are_plain_data() -> None:
 
 
 def test_the_document_is_the_same_every_time() -> None:
-    once = json.dumps(document([], [("a.model", [OUTCOME])]))
-    assert once == json.dumps(document([], [("a.model", [OUTCOME])]))
+    once = json.dumps(json_output.document([], {"checks": [json_output.check(OUTCOME)]}))
+    assert once == json.dumps(json_output.document([], {"checks": [json_output.check(OUTCOME)]}))
     assert json.loads(once)["schema"] == 1

@@ -139,7 +139,7 @@ def test_a_false_certificate_is_not_confirmed(tmp_path: Path) -> None:
     path = next(each for each in SAFE if each.stem == "lock_server")
     file = loaded(path)
     name = file.proofs[0].name
-    found = certified(path, name, tmp_path, tuple((n, "2") for n in file.proofs[0].general))
+    found = certified(path, name, tmp_path, dict.fromkeys(file.proofs[0].general, 2))
     for each in found:
         text = (tmp_path / name / each["file"]).read_text()
         weaker = tmp_path / "weaker.smt2"

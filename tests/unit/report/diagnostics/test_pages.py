@@ -59,6 +59,8 @@ def _makes_diagnostic(function: ast.expr) -> bool:
 
 
 def _slugs(argument: ast.expr) -> Iterator[str]:
+    if isinstance(argument, ast.Subscript) and isinstance(argument.slice, ast.Constant):
+        return  # as in `data["id"]`: the string is a key, and the id was made elsewhere
     for node in ast.walk(argument):
         if isinstance(node, ast.Constant) and isinstance(node.value, str):
             yield node.value
