@@ -440,7 +440,10 @@ class Run:
     def coverage_of(self, number: int) -> tuple[Coverage, ...]:
         """Return, for each line of property `number`, which of its cases the search exercised."""
         coverage = self.events.coverage_of(number, self._was_hit)
-        if self.explored.counts.distinct == 0:  # not even an unconditional line was evaluated
+        counts = self.explored.counts
+        # A state outside the constraint is checked too. Without any state, not even an
+        # unconditional line was evaluated.
+        if counts.distinct + counts.outside == 0:
             return tuple(evolve(each, triggered=False) for each in coverage)
         return coverage
 

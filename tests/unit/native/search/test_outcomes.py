@@ -111,6 +111,23 @@ def test_more_checks_of_each_file_searched_further(path: Path) -> None:
         compare(file[name], ({"keep_going": True}, Limits(states=MOST_STATES)), threads=(2,))
 
 
+def test_an_initial_state_outside_the_constraint_triggers_an_invariant(tmp_path: Path) -> None:
+    """The state is checked, although it is not counted as distinct."""
+    path = tmp_path / "outside.model"
+    path.write_text(
+        "protocol Outside\n"
+        "state\n  store\n    n: 0..2 = 1\n"
+        "action reset\n  store.n := 0\n"
+        "constraint store.n == 0\n"
+        "invariant Even\n  store.n > 0 implies store.n == 2\n"
+        "check small\n  expect Even fails\n",
+        "utf-8",
+    )
+    check = api.load(path)["small"]
+    assert api.check(check)["Even"].triggered
+    compare(check, NEVER)
+
+
 def drawn(seed: int) -> list[Check]:
     """The checks of a generated model that have something to search."""
     return [check for check in load(generate(seed).files).checks() if begins(check.model)]
