@@ -32,7 +32,7 @@ def number(t: Terms, scope: Scope, depth: int) -> Expr:
             "size": (0.8, lambda: _size(t, "size", scope, depth)),
             "len": (0.8, lambda: _size(t, "len", scope, depth)),
             "size of type": (0.5, lambda: _size_of_type(t)),
-            "multiplicity": (1.0, lambda: _multiplicity(t, scope, depth)),
+            "multiplicity": (2.5, lambda: _multiplicity(t, scope, depth)),
             "min of two": (0.6, lambda: _of_two(t, "min", scope, depth)),
             "max of two": (0.6, lambda: _of_two(t, "max", scope, depth)),
             "extreme": (1.0, lambda: _extreme(t, scope, depth)),
