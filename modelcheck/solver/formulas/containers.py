@@ -325,13 +325,13 @@ def _extreme(term: Extreme, collection: Sym, frame: Frame) -> Expr:
 def _part(term: _Part, frame: Frame) -> Sym:
     match term:
         case At():
-            sequence = _slots(frame.value(term.sequence))
+            sequence = _with_element_type(frame.value(term.sequence), term.type)
             index = frame.value(term.index)
             return element_at(sequence, scalar(index), frame)
         case Slice():
             return _slice(term, frame)
         case End(which, sequence_term):
-            sequence = _slots(frame.value(sequence_term))
+            sequence = _with_element_type(frame.value(sequence_term), term.type)
             frame.reach.fail("undefined", equal(sequence.length, 0))
             return pick(sequence, 1 if which == "first" else sequence.length)
         case Rest():
@@ -359,6 +359,17 @@ def _part(term: _Part, frame: Frame) -> Sym:
 def _slots(value: Sym) -> Slots | Indexed:
     assert isinstance(value, Slots | Indexed)
     return value
+
+
+def _with_element_type(value: Sym, element: Type) -> Slots | Indexed:
+    """Give an empty sequence the element type that its reader expects.
+
+    After `log := []` a variable holds the literal, which does not say what its elements would be.
+    """
+    sequence = _slots(value)
+    if isinstance(sequence, Slots) and not sequence.slots:
+        return Slots(element, sequence.length, ())
+    return sequence
 
 
 def entry(entries: Sym, keys: Type, key: Sym, key_type: Type, frame: Frame) -> Sym:
