@@ -82,24 +82,35 @@ def test_a_small_finite_instance_is_confirmed(path: Path, name: str, tmp_path: P
 
 UNBOUNDED = ("name_by_stamps",)
 """Their clocks are of type `int`, so setting all sizes leaves no finite instance to confirm."""
+TOO_LARGE = ("flink_2pc_db", "millwheel")
+"""Size 2 takes more than ten minutes. Their certificates for any size are confirmed below."""
+PARTLY_QUANTIFIED = ("flink_barrier", "kafka_transactions", "outbox", "spark_microbatch", "zab")
+"""Some of their questions keep a quantifier at size 2. Those are confirmed for any size only."""
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize(
-    ("path", "name"), proofs([p for p in SAFE if p.stem not in (*QUICK, *UNBOUNDED)])
+    ("path", "name"), proofs([p for p in SAFE if p.stem not in (*QUICK, *UNBOUNDED, *TOO_LARGE)])
 )
 def test_a_finite_instance_is_confirmed(path: Path, name: str, tmp_path: Path) -> None:
     confirm(path, name, tmp_path)
 
 
 def confirm(path: Path, name: str, tmp_path: Path) -> None:
-    """Every answer about the finite instance of size 2, without exception."""
+    """Every answer without quantifiers about the instance of size 2."""
     (info,) = (each for each in loaded(path).proofs if each.name == name)
-    maps = {"BADGE": "each n in Node: n", "LIARS": "0"}
-    replaced = {general: maps.get(general, 2) for general in info.general}
-    for each in certified(path, name, tmp_path, replaced):
-        assert not each["quantifiers"]
-        assert answer(tmp_path / name / each["file"]) == each["answer"], each
+    others = {
+        "BADGE": "each n in Node: n",
+        "LIARS": "0",
+        "DUPLICATES": "true",
+        "ABORTS_AT_ONCE": "true",
+    }
+    replaced = {general: others.get(general, 2) for general in info.general}
+    found = certified(path, name, tmp_path, replaced)
+    assert any(each["quantifiers"] for each in found) == (path.stem in PARTLY_QUANTIFIED)
+    for each in found:
+        if not each["quantifiers"]:
+            assert answer(tmp_path / name / each["file"]) == each["answer"], each
 
 
 ENDLESS = ("epoch_allocator",)
