@@ -1,6 +1,6 @@
 """Certificates, asked again of another solver.
 
-The second solver shares no code with the first. What is finite has no quantifiers,
+The second solver shares no code with the first. Most finite instances have no quantifiers,
 and there the two must give the same answers. With quantifiers each solver gives up
 on some questions: those are listed, and none may be contradicted.
 """
