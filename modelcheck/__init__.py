@@ -48,6 +48,7 @@ if TYPE_CHECKING:
     from modelcheck.native.simulation.simulate import SimulationOptions
     from modelcheck.report.reasons import reason_text
     from modelcheck.results.advice import Advice
+    from modelcheck.results.caveats import Caveats, Gap
     from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
     from modelcheck.results.progress import Snapshot
     from modelcheck.results.proof import ProofResult, ProofResults, ProofVerdict
@@ -62,6 +63,7 @@ __all__ = [
     "Advice",
     "Audit",
     "AuditProgress",
+    "Caveats",
     "Check",
     "CoverageWarning",
     "Diagnostic",
@@ -69,6 +71,7 @@ __all__ = [
     "DriveResult",
     "Fate",
     "File",
+    "Gap",
     "HistoryResult",
     "Limits",
     "LogProgress",
@@ -173,6 +176,8 @@ _HOME = {
     "SimulationOptions": "modelcheck.native.simulation.simulate",
     "DriveOptions": "modelcheck.conformance.drive.options",
     "SearchOptions": "modelcheck.native.options",
+    "Caveats": "modelcheck.results.caveats",
+    "Gap": "modelcheck.results.caveats",
     "Result": "modelcheck.results.result",
     "Status": "modelcheck.results.result",
     "ProofResults": "modelcheck.results.proof",

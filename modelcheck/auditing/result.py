@@ -12,6 +12,7 @@ from modelcheck.auditing.mutants import Mutant
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.settings import Settings
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.outcome import Outcome, PropertyKind, PropertyResult, Verdict
 from modelcheck.results.proof import ProofResult
 from modelcheck.results.result import Result, Status
@@ -289,6 +290,11 @@ class Audit(Result):
         if self.settings.thorough and self.unfinished_larger:
             return "undecided"
         return "undecided" if unfinished or self.stopped or self.undecided else "clean"
+
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
 
     def _status_of_verdict(self) -> Status:
         if self.verdict == "undecided":

@@ -187,6 +187,14 @@ _SHARED = (
 )  # fmt: skip
 
 
+waive = click.option(
+    "--waive", "waivers", multiple=True, metavar="NAME",
+    help="Accept that NAME was not examined, which otherwise makes the result undecided. "
+    "May be repeated.",
+)  # fmt: skip
+"""The option of the commands whose results can have gaps with names."""
+
+
 _REPORTS = {
     "junit": "Write the results to OUT as JUnit XML.",
     "sarif": "Write failures and diagnostics to OUT as SARIF, for code scanning.",

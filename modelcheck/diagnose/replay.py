@@ -18,6 +18,7 @@ from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.lasso import lasso_violates
 from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.itf import encode, encode_state
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
@@ -68,6 +69,11 @@ class ReplayResult(Result):
     recorded: Recorded
     at: Span | None
     departure: Departure | None = None
+
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
 
     def _status_of_verdict(self) -> Status:
         return Status.PASS if self.departure is None else Status.FAIL

@@ -17,6 +17,7 @@ from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.stopping import running_to_the_end
 from modelcheck.report import snippet
+from modelcheck.report.caveats import caveat_data, caveat_lines, caveat_phrases
 from modelcheck.results.result import Result, Status
 from modelcheck.source import Span
 from modelcheck.text import WIDTH
@@ -135,9 +136,11 @@ def assemble(
 ) -> Report:
     """Build the report of a result, calling the functions for the parts that `options` asks for.
 
-    The status is taken from the result here and nowhere else. The other arguments are the fields
-    of `Report`.
+    The status and the caveats are taken from the result here and nowhere else. The other arguments
+    are the fields of `Report`.
     """
+    summary = "; ".join([summary, *caveat_phrases(result)])
+    line = "\n".join([line, *caveat_lines(result, options.line_width)])
     report = Report(path, name, result.status, summary, line, at=at, seconds=seconds)
     stage = f"report of {name} of {path}"
     if options.details:
@@ -146,7 +149,7 @@ def assemble(
     if options.data:
         # The JSON document must be whole, so a time limit stops only its optional parts.
         with options.guard(stage), running_to_the_end():
-            report = evolve(report, data=data())
+            report = evolve(report, data=data() | caveat_data(name, result.caveats))
     if options.problems and not result:
         with options.guard(stage):
             report = evolve(report, problems=tuple(problems()))

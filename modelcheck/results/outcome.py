@@ -33,6 +33,7 @@ from modelcheck.model.types import Type
 from modelcheck.model.values import Value
 from modelcheck.results.advice import Advice
 from modelcheck.results.agreement import Agreement, Disagreement
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
 from modelcheck.results.result import Result, Status
@@ -405,6 +406,11 @@ class Outcome(Result):
         if not self.complete or any(f.verdict is Verdict.UNDECIDED for f in self.results):
             return "unfinished"
         return "holds"
+
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
 
     def _status_of_verdict(self) -> Status:
         if self.larger_instances is not None and self.larger_instances.failed is not None:

@@ -17,6 +17,7 @@ from modelcheck.model.proof import (
 )
 from modelcheck.model.values import State
 from modelcheck.model.variables import Variable
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.query_subject import Subject
 from modelcheck.results.rank import FailedCondition
@@ -204,6 +205,11 @@ class ProofResult(Result):
             else ProofVerdict.UNKNOWN
         )
 
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
+
     def _status_of_verdict(self) -> Status:
         if self.verdict is ProofVerdict.UNKNOWN:
             return Status.UNDECIDED
@@ -218,6 +224,11 @@ class ProofResults(Result, Sequence[ProofResult]):
     """
 
     results: tuple[ProofResult, ...]
+
+    @property
+    def caveats(self) -> Caveats:
+        """None of its own: each proof has its caveats, and they count in its status."""
+        return Caveats()
 
     def _status_of_verdict(self) -> Status:
         return Status.worst(result.status for result in self.results)

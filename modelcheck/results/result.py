@@ -7,6 +7,8 @@ from collections.abc import Iterable
 from enum import Enum
 from typing import final
 
+from modelcheck.results.caveats import Caveats
+
 
 class Status(Enum):
     """Whether a result is the expected one: exit code 0, 1 or 3. The value is used in JSON.
@@ -33,6 +35,9 @@ class Result(ABC):
 
     A result is true only if it has passed, so `assert result` is a correct test. Use
     `result is None` to ask whether there is a result.
+
+    A result passes only with evidence: if something that was asked for was not examined, and the
+    user has not waived it, then the status is UNDECIDED whatever the verdict says about the rest.
     """
 
     @abstractmethod
@@ -40,11 +45,17 @@ class Result(ABC):
         """Return the status that the verdict of this kind of result stands for."""
 
     @property
+    @abstractmethod
+    def caveats(self) -> Caveats:
+        """What was not examined, what was assumed, and what the user has waived."""
+
+    @property
     @final
     def status(self) -> Status:
         """PASS, FAIL or UNDECIDED. The truth value, reports and exit code all follow from it."""
-        # Subclasses cannot override this, so a rule that is added here applies to every command.
-        return self._status_of_verdict()
+        # Subclasses cannot override this, so the rule applies to every command.
+        status = self._status_of_verdict()
+        return Status.UNDECIDED if status is Status.PASS and self.caveats.open else status
 
     @final
     def __bool__(self) -> bool:

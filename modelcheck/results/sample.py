@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.lazy_attrs import frozen
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Result, Status
 
@@ -45,6 +46,11 @@ class SimulationResult(Result):
     weights: tuple[tuple[str, float], ...] = ()
     empty: bool = False
     interrupted: bool = False
+
+    @property
+    def caveats(self) -> Caveats:
+        """Those of the outcome."""
+        return self.outcome.caveats
 
     def _status_of_verdict(self) -> Status:
         return self.outcome.status

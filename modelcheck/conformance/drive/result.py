@@ -7,6 +7,7 @@ from attrs import field
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check, Model
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.result import Result, Status
 from modelcheck.results.trace import Trace
 
@@ -108,6 +109,11 @@ class DriveResult(Result):
     warnings: tuple[str, ...] = ()
     failure: FailedRun | None = None
     text: str = field(default="", repr=False)
+
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
 
     def _status_of_verdict(self) -> Status:
         if self.failure is not None:

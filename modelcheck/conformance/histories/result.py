@@ -13,6 +13,7 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop
 from modelcheck.model.model import Linearizable
 from modelcheck.model.values import State
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.result import Result, Status
 
 HistoryVerdict: TypeAlias = Literal["linearizable", "not linearizable", "undecided"]
@@ -68,6 +69,11 @@ class HistoryResult(Result):
     members: dict[str, list[str]] = field(hash=False, repr=False)
     violation: Violation | None = None
     obstacle: Stop | Failure | None = None
+
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
 
     def _status_of_verdict(self) -> Status:
         if self.verdict == "undecided":

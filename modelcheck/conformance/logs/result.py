@@ -18,6 +18,7 @@ from modelcheck.model.model import Action, Check, Model
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
+from modelcheck.results.caveats import Caveats
 from modelcheck.results.result import Result, Status
 
 
@@ -206,6 +207,11 @@ class LogResult(Result):
     def model(self) -> Model:
         """The model of `check`."""
         return self.check.model
+
+    @property
+    def caveats(self) -> Caveats:
+        """None: the verdict says everything."""
+        return Caveats()
 
     def _status_of_verdict(self) -> Status:
         if self.verdict == "undecided":

@@ -1,0 +1,74 @@
+"""The gaps and assumptions of a result, as notes below its line and as JSON data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from modelcheck.report.status import INDENT
+from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.results.result import Result, Status
+from modelcheck.text import visible, wrap
+
+MOST_GAPS_SHOWN = 10
+"""Further gaps are only counted in the text. The JSON document has all of them."""
+
+
+def caveat_phrases(result: Result) -> list[str]:
+    """Return the caveats in a few phrases, for a summary of one line."""
+    caveats = result.caveats
+    phrases = [f"not examined: {gap.description}" for gap in _shown_gaps(result)]
+    return [*phrases, *_conditions(caveats)]
+
+
+def caveat_lines(result: Result, width: int | None) -> Iterator[str]:
+    """Yield the notes below a result line; none if the result has no caveats.
+
+    width  the column at which to wrap; None for no wrapping
+    """
+    for note in _notes(result):
+        line = INDENT + visible(note)
+        yield from [line] if width is None else wrap(line, width, f"{INDENT}  ")
+
+
+def _notes(result: Result) -> Iterator[str]:
+    caveats, shown = result.caveats, _shown_gaps(result)
+    yield from (f"not examined: {gap.description}" for gap in shown)
+    if shown and len(caveats.open) > len(shown):
+        yield f"not examined: {len(caveats.open) - len(shown):,} more; `--format json` lists all"
+    yield from (f"help: {help}" for help in dict.fromkeys(gap.help for gap in shown) if help)
+    if names := [name for name in dict.fromkeys(gap.name for gap in shown) if name is not None]:
+        options = " ".join(f"--waive {name}" for name in names)
+        yield f"help: to accept the result nevertheless, add `{options}`"
+    yield from _conditions(caveats)
+    # A run that failed may have ended before it came to the gap that a waiver names.
+    if caveats.unused_waivers and result.status is not Status.FAIL:
+        yield f"waivers that match nothing: {', '.join(caveats.unused_waivers)}"
+
+
+def _shown_gaps(result: Result) -> tuple[Gap, ...]:
+    """Return the open gaps to list. A failure stands whatever else was not examined."""
+    return () if result.status is Status.FAIL else result.caveats.open[:MOST_GAPS_SHOWN]
+
+
+def _conditions(caveats: Caveats) -> Iterator[str]:
+    if caveats.used_waivers:
+        yield f"waived: {', '.join(caveats.used_waivers)}"
+    if caveats.assumptions:
+        yield f"assumed: {'; '.join(caveats.assumptions)}"
+
+
+def caveat_data(name: str, caveats: Caveats) -> dict[str, Any]:
+    """Return the lists `gaps` and `assumptions` of the result `name`. Empty lists are left out."""
+    gaps = [
+        {
+            "result": name,
+            "name": gap.name,
+            "description": gap.description,
+            "waived": caveats.is_waived(gap),
+        }
+        for gap in caveats.gaps
+    ]
+    assumptions = [{"result": name, "description": text} for text in caveats.assumptions]
+    lists = {"gaps": gaps, "assumptions": assumptions}
+    return {key: entries for key, entries in lists.items() if entries}
