@@ -24,7 +24,7 @@ import click
 
 from modelcheck.commands.help import HELP_WIDTH
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.options import Output, Seconds, reports, selection, shared, weights
+from modelcheck.commands.options import Output, Seconds, reports, selection, shared, waive, weights
 from modelcheck.commands.program import Program
 from modelcheck.commands.terminal import (
     CLOSED,
@@ -567,6 +567,7 @@ def simulate(
     help="Fail if COMMAND does not answer a request within T seconds.",
 )  # fmt: skip
 @click.option("--svg", type=_OUT, metavar="OUT", help="Write a failed run as a picture.")
+@waive
 @reports()
 @shared("-D", "--without", "--faults", "--seconds", "--color")
 def drive(
@@ -581,6 +582,7 @@ def drive(
     patience: float,
     timeout: float,
     svg: Path | None,
+    waivers: tuple[str, ...],
 ) -> None:
     """Generate tests from a model and run them on your code.
 
@@ -600,6 +602,7 @@ def drive(
         seed=seed,
         patience=patience,
         timeout=timeout,
+        waive=waivers,
     )
     for each in _single(out, file, "`drive` takes a single model file"):
         drive_command(options, out, each, check, drive_options, command=command, svg=svg)

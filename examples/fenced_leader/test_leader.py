@@ -26,6 +26,7 @@ def test_the_leader_follows_its_model(system):
 @pytest.mark.filterwarnings("ignore::modelcheck.CoverageWarning")
 def test_leases_expire_while_their_holders_are_paused(system):
     """Each expiry takes over a second, so this test makes only one short random run."""
-    options = {"cover": "random", "steps": 20}
+    rare = ("step_down", "accept", "refuse", "send", "take_over", "resume", "crash", "restart")
+    options = {"cover": "random", "steps": 20, "waive": rare}
     result = modelcheck.drive(MODEL, "fenced", ExpiringLeaderAdapter, *system, **options)
     assert "suspect" not in result.never_taken + result.never_enabled

@@ -26,6 +26,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.report.reports import ReportOptions
 from modelcheck.report.trace.cells import lanes
+from modelcheck.results.caveats import Gap
 from modelcheck.results.trace import Trace
 from modelcheck.text import plural
 
@@ -78,8 +79,9 @@ def drive_adapter(
             failed.run, subject.file, check.name, lambda name: subject.other(name, check), width
         )
         result = DriveResult(check, *counts, seconds=0.0, failure=failure_found)
-    result = evolve(result, seconds=time.monotonic() - began)
-    return evolve(result, text=drive_report(result, ReportOptions(width), subject.file.path).text())
+    result = evolve(result, seconds=time.monotonic() - began, waivers=options.waive)
+    report = drive_report(result, ReportOptions(width, line_width=width), subject.file.path)
+    return evolve(result, text=report.text())
 
 
 def _with_enough_capacity(check: Check) -> Check:
@@ -138,8 +140,13 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
         ),
         without_counterexample=tuple(without_trace),
     )
+    result = evolve(result, gaps=tuple(map(_never_taken, result.never_taken)))
     result = evolve(result, warnings=tuple(_warnings(result, campaign)))
     return evolve(result, reason=_undecided_reason(campaign))
+
+
+def _never_taken(action: str) -> Gap:
+    return Gap(action, f"the system was never seen to take `{action}`")
 
 
 def _untested_guards(graph: Graph) -> tuple[str, ...]:
@@ -222,8 +229,6 @@ def _overlooked_goals(campaign: Campaign) -> int:
 
 def _warnings(result: DriveResult, campaign: Campaign) -> Iterator[str]:
     graph = campaign.graph
-    if result.never_taken:
-        yield f"the system never took {listing(result.never_taken)}"
     if result.missed and not campaign.cut_short:
         yield (
             f"{plural(len(result.missed), 'required goal')} could not be covered: the system took "

@@ -6,7 +6,7 @@ import asyncio
 import os
 import threading
 import warnings
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -68,6 +68,7 @@ def drive(
     seed: int | None = None,
     patience: float | None = None,
     timeout: float | None = None,
+    waive: str | Iterable[str] | None = None,
     settings: SettingsLike = None,
     svg: str | os.PathLike[str] | None = None,
 ) -> DriveResult:
@@ -77,7 +78,7 @@ def drive(
     compares what `observe()` returns with the model's state after each step. Disabled steps are
     called too, and must change nothing. docs/reference/drive.md describes adapters.
 
-    options   what to cover, and for how long. The keywords from `cover` to `timeout` replace the
+    options   what to cover, and for how long. The keywords from `cover` to `waive` replace the
               fields of the same names; see `DriveOptions`
     settings  parameters, sorts, rules and fault budgets to override, as for `File.instance`
     svg       a file to which the picture of a failed run is written
@@ -88,7 +89,7 @@ def drive(
     issued as `CoverageWarning`.
     """
     __tracebackhide__ = True
-    options = _overridden(options, cover, steps, seconds, seed, patience, timeout)
+    options = _overridden(options, cover, steps, seconds, seed, patience, timeout, waive)
     return _accepted(_run(path, check, adapter, arguments, options, settings, svg))
 
 
@@ -105,6 +106,7 @@ async def drive_async(
     seed: int | None = None,
     patience: float | None = None,
     timeout: float | None = None,
+    waive: str | Iterable[str] | None = None,
     settings: SettingsLike = None,
     svg: str | os.PathLike[str] | None = None,
 ) -> DriveResult:
@@ -114,7 +116,7 @@ async def drive_async(
     loop of its own.
     """
     __tracebackhide__ = True
-    options = _overridden(options, cover, steps, seconds, seed, patience, timeout)
+    options = _overridden(options, cover, steps, seconds, seed, patience, timeout, waive)
     loop = asyncio.get_running_loop()
     cancelled = threading.Event()
 
@@ -144,8 +146,11 @@ def _overridden(
     seed: int | None,
     patience: float | None,
     timeout: float | None,
+    waive: str | Iterable[str] | None,
 ) -> DriveOptions:
     """Replace the fields for which a keyword argument was given. Raises ValueError."""
+    if isinstance(waive, str):
+        waive = (waive,)
     return DriveOptions(
         cover=options.cover if cover is None else cover,
         steps=options.steps if steps is None else steps,
@@ -153,6 +158,7 @@ def _overridden(
         seed=options.seed if seed is None else seed,
         patience=options.patience if patience is None else patience,
         timeout=options.timeout if timeout is None else timeout,
+        waive=options.waive if waive is None else tuple(waive),
     )
 
 

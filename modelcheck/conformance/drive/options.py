@@ -25,6 +25,7 @@ class DriveOptions:
     seed      for the random choices among the optional goals
     patience  the seconds to wait for a fair step of `by_itself`
     timeout   the seconds that one call of the adapter may take
+    waive     the names of the gaps to accept, which would otherwise make the result undecided
     """
 
     cover: Cover = "guards"
@@ -33,10 +34,13 @@ class DriveOptions:
     seed: int = 0
     patience: float = 2.0
     timeout: float = 30.0
+    waive: tuple[str, ...] = ()
 
     def __attrs_post_init__(self) -> None:
         if self.cover not in get_args(Cover):
             raise ValueError(f"`cover` must be one of {get_args(Cover)}, not {self.cover!r}")
+        if isinstance(self.waive, str):
+            raise ValueError(f"`waive` must be a sequence of names, such as ({self.waive!r},)")
         for name in ("steps", "seconds", "patience", "timeout"):
             value = getattr(self, name)
             if value is not None and not value > 0:

@@ -154,7 +154,7 @@ def picture(result: DriveResult) -> str:
 
 def record(result: DriveResult) -> dict[str, Any]:
     """Convert a result to JSON data. docs/reference/drive.md describes the keys."""
-    hidden = ("check", "failure", "text", "coverage")
+    hidden = ("check", "failure", "text", "coverage", "gaps", "assumptions", "waivers")
     fields = asdict(result, recurse=False, filter=lambda field, _: field.name not in hidden)
     return {
         "name": result.check.name,

@@ -7,7 +7,7 @@ from attrs import field
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check, Model
-from modelcheck.results.caveats import Caveats
+from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.result import Result, Status
 from modelcheck.results.trace import Trace
 
@@ -88,6 +88,8 @@ class DriveResult(Result):
     without_counterexample
                      the broken checks in which a search of a million states found no trace
     warnings         sentences about gaps in the coverage; `drive` issues them as Python warnings
+    gaps             what was not examined. Each one that is not in `waivers` prevents a pass
+    assumptions      what the test took for granted
     """
 
     check: Check = field(repr=False)
@@ -107,13 +109,16 @@ class DriveResult(Result):
     unobserved: tuple[str, ...] = ()
     without_counterexample: tuple[str, ...] = ()
     warnings: tuple[str, ...] = ()
+    gaps: tuple[Gap, ...] = ()
+    assumptions: tuple[str, ...] = ()
+    waivers: tuple[str, ...] = ()
     failure: FailedRun | None = None
     text: str = field(default="", repr=False)
 
     @property
     def caveats(self) -> Caveats:
-        """None: the verdict says everything."""
-        return Caveats()
+        """What the runs did not examine, what they assumed, and what the user has waived."""
+        return Caveats(self.gaps, self.assumptions, self.waivers)
 
     def _status_of_verdict(self) -> Status:
         if self.failure is not None:

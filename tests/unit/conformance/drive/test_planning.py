@@ -81,9 +81,11 @@ def test_a_fair_own_step_that_never_comes_is_a_failure(write_model) -> None:
     assert (failure.overdue, failure.inputs) == ("deliver", ("send",))
 
 
-def test_an_unfair_own_step_that_never_comes_is_a_warning(write_model) -> None:
-    with pytest.warns(CoverageWarning, match="never took `deliver`"):
-        modelcheck.drive(write_model(MAIL.replace("fair ", "")), "correct", Mail, 10**9)
+def test_an_unfair_own_step_that_never_comes_is_a_gap(write_model) -> None:
+    path = write_model(MAIL.replace("fair ", ""))
+    with pytest.raises(Undecided, match="never seen to take `deliver`"):
+        modelcheck.drive(path, "correct", Mail, 10**9)
+    assert "waived: deliver" in str(modelcheck.drive(path, "correct", Mail, 10**9, waive="deliver"))
 
 
 def test_a_step_that_is_not_in_by_itself_must_not_happen_by_itself(write_model) -> None:
@@ -110,11 +112,11 @@ def test_fair_steps_that_never_end_are_not_awaited(write_model) -> None:
     text = MAIL.replace("state\n", "state\n  clock\n    odd: bool = false\n")
     text = text.replace("check ", "fair action tick\n  clock.odd := not clock.odd\ncheck ")
     adapter = type("Ticking", (Mail,), {"by_itself": ("deliver", "tick")})
-    with pytest.warns(CoverageWarning, match="never took `tick`"):
-        modelcheck.drive(write_model(text), "correct", adapter, patience=60, steps=20)
+    assert modelcheck.drive(write_model(text), "correct", adapter, patience=60, waive="tick")
 
 
 @pytest.mark.slow
+@pytest.mark.filterwarnings("ignore::modelcheck.CoverageWarning")
 def test_the_plan_adapts_to_a_system_that_takes_other_steps(only_required_goals) -> None:
     class Eager(Counter):
         by_itself, take_over, step_down = ("take_over", "step_down"), None, None
@@ -125,8 +127,7 @@ def test_the_plan_adapts_to_a_system_that_takes_other_steps(only_required_goals)
 
         resume = acquire
 
-    with pytest.warns(CoverageWarning):
-        result = modelcheck.drive(*FENCING, Eager)
+    result = modelcheck.drive(*FENCING, Eager, waive="step_down")
     assert result.never_taken == ("step_down",)
     assert failure_of(*FENCING, Eager, "takes_stale_answer").differences
 
