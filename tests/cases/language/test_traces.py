@@ -309,7 +309,9 @@ def test_the_output_is_the_same_byte_for_byte_whatever_python_s_hash_seed(tmp_pa
                 capture_output=True,
                 check=False,
             )
-            assert done.returncode == 1 and not done.stderr.strip(b"\n"), done.stderr
+            # A search that is slow, as on a busy machine, announces its violations before it ends.
+            errors = re.sub(rb"note: .*; the search continues\n", b"", done.stderr)
+            assert done.returncode == 1 and not errors.strip(b"\n"), done.stderr
             said.add((format_, without_times(done.stdout)))
     assert len(said) == 2
 
