@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import inspect
-import keyword
 import linecache
 import os
 import traceback
@@ -16,6 +15,7 @@ from typing import Any
 from modelcheck.api.readable import Record, plain
 from modelcheck.conformance.drive.adapter import AdapterFailure, Interface, Values, interface_of
 from modelcheck.conformance.drive.calls import Caller, CallTimedOut
+from modelcheck.conformance.drive.python_names import RESERVED, method_names
 from modelcheck.conformance.json_lines import RepeatedKey, unique_keys
 from modelcheck.conformance.patterns import SetItems
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
@@ -24,16 +24,9 @@ from modelcheck.report import snippet
 from modelcheck.source import Source, Span
 from modelcheck.text import WIDTH
 
-_RESERVED = ("observe", "close", "setup", "start_in", "by_itself", "only_if_enabled")
-
 _CALL_ERRORS = (Exception, SystemExit, asyncio.CancelledError, concurrent.futures.CancelledError)
 
 _Stack = Sequence[traceback.FrameSummary]
-
-
-def method_name(action: str) -> str:
-    """Return the name of an action's method: `close_` for a name that already has a meaning."""
-    return f"{action}_" if action in _RESERVED or keyword.iskeyword(action) else action
 
 
 class PythonAdapter:
@@ -44,6 +37,7 @@ class PythonAdapter:
         self._arguments = arguments
         self._caller = caller
         self._system: Any = None
+        self._method_names: dict[str, str] = {}
 
     def interface(self, model: Model) -> Interface:
         """Read the methods and attributes of the class. Raises SpecError."""
@@ -53,26 +47,33 @@ class PythonAdapter:
         if not callable(getattr(cls, "observe", None)):
             help = "add `observe(self)`, which returns a dict of the model's variables"
             raise self._invalid("has no method `observe`", help)
+        self._method_names = method_names(model)
         methods: dict[str, int | None] = {}
-        for action in model.actions:
-            name = method_name(action.name)
+        for action, name in self._method_names.items():
             if name in dir(cls):  # `hasattr` would also find `register` of `abc.ABCMeta`
                 method = inspect.getattr_static(cls, name)
                 if method is not None and not callable(getattr(cls, name)):
                     raise self._invalid(f"has a `{name}` that is not a method", "rename it")
-                methods[action.name] = None if method is None else id(method)
+                methods[action] = None if method is None else id(method)
         if inspect.getmembers_static(cls, inspect.iscoroutinefunction):
             if not self._caller.can_await:
                 help = "in an async test, write `await modelcheck.drive_async(...)`"
                 raise self._invalid("is async, and an event loop is already running", help)
             self._caller.use_loop()
+        by_itself = self._names("by_itself")
+        renamed = (
+            f"; the Python name of `{action}` is `{name}`"
+            for action, name in self._method_names.items()
+            if name != action and action not in (*methods, *by_itself)
+        )
+        advice = "give each action a method, list it in `by_itself`, or write `NAME = None`"
         return interface_of(
             model,
             methods,
-            self._names("by_itself"),
+            by_itself,
             self._names("only_if_enabled"),
             can_start_in=hasattr(cls, "start_in"),
-            help="give each action a method, list it in `by_itself`, or write `NAME = None`",
+            help=advice + "".join(renamed),
         )
 
     def start(self, initial: Values) -> None:
@@ -90,7 +91,9 @@ class PythonAdapter:
 
     def step(self, action: str, arguments: Values) -> None:
         """Call the action's method with positional arguments. Its result is ignored."""
-        self._call_method(method_name(action), *(plain(*each) for each in arguments.values()))
+        self._call_method(
+            self._method_names[action], *(plain(*each) for each in arguments.values())
+        )
 
     def observe(self) -> object:
         """Call `observe`, and convert the `Record`s in its result."""
@@ -152,7 +155,7 @@ class PythonAdapter:
                 "adapter-raised",
                 f"{title} raised {summary}",
                 self._place(_stack(error), name),
-                help=() if name in (*_RESERVED, "__init__") else (help,),
+                help=() if name in (*RESERVED, "__init__") else (help,),
             )
             raise AdapterFailure(diagnostic) from error
         if _is_generator(result):
@@ -195,12 +198,14 @@ class PythonAdapter:
         return None if code is None else _line(code.co_filename, code.co_firstlineno)
 
     def _names(self, attribute: str) -> Collection[str]:
+        """Return the actions that an attribute lists, by their own names or their Python names."""
         names = getattr(self._cls, attribute, ())
         is_collection = isinstance(names, tuple | list | set | frozenset)
         if not is_collection or not all(isinstance(each, str) for each in names):
             help = f'write `{attribute} = ("name",)`, with the comma'
             raise self._invalid(f"has a `{attribute}` that is not a tuple of names", help)
-        return names
+        actions = {name: action for action, name in self._method_names.items()}
+        return [actions.get(name, name) for name in names]
 
     def _invalid(self, problem: str, help: str) -> SpecError:
         name = getattr(self._cls, "__name__", type(self._cls).__name__)

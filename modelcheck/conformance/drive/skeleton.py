@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import json
-import keyword
 import textwrap
 from collections.abc import Iterator
 from typing import assert_never
 
-from modelcheck.conformance.drive.python_adapter import method_name
+from modelcheck.conformance.drive.python_names import method_names, parameter_names
 from modelcheck.conformance.steps import Stepper
 from modelcheck.model import types
 from modelcheck.model.model import Action, Check, Model
@@ -44,6 +43,18 @@ class Adapter:
         """Release what `__init__` has acquired. This is called after every run."""
 '''
 
+_BY_ITSELF = """
+    # The steps of modules, which the system takes without being asked. To trigger one from the
+    # test, as with a fake clock, remove it from here and write the method that is named above it.
+    by_itself = (
+{entries}
+    )
+"""
+
+_SWITCHED_OFF = """
+    {name} = None  # the check switches this fault off
+"""
+
 _START_IN = '''
     def start_in(self, initial: dict[str, modelcheck.Plain]) -> None:
         """Set the variables that have several initial values. Delete this if the system picks."""
@@ -68,7 +79,9 @@ def skeleton(check: Check, name: str, *, is_shipped: bool) -> str:
     name  the name of a shipped model, or else the model's path relative to the new file
     """
     model = check.model
-    location = json.dumps(name) if is_shipped else f"Path(__file__).parent / {json.dumps(name)}"
+    # JSON writes some characters as two escapes, which Python would read as two characters.
+    literal = json.dumps(name) if name.isascii() else repr(name)
+    location = literal if is_shipped else f"Path(__file__).parent / {literal}"
     imports = "" if is_shipped else "from pathlib import Path\n\n"
     initial = Stepper(model).initial
     variables = "\n".join(_variable_comments(model, initial))
@@ -76,18 +89,32 @@ def skeleton(check: Check, name: str, *, is_shipped: bool) -> str:
         [
             _HEAD.format(imports=imports, location=location),
             _START_IN if len(initial) > 1 else "",
-            *map(_method, model.actions),
+            *_members(model),
             _TAIL.format(variables=variables, check=check.name),
         ]
     )
 
 
-def _method(action: Action) -> str:
-    parameters = ["self"]
-    for binder in action.binders:
-        taken = keyword.iskeyword(binder.name) or binder.name == "self"
-        parameters.append(f"{binder.name}{'_' if taken else ''}: {_annotation(binder.type)}")
-    name = method_name(action.name)
+def _members(model: Model) -> Iterator[str]:
+    """Yield the source that declares how the adapter treats the actions."""
+    names = method_names(model)
+    own_steps = []
+    for action in model.actions:
+        name = names[action.name]
+        if action.at_most == 0:
+            yield _SWITCHED_OFF.format(name=name)
+        elif "." in action.name and not action.fault:
+            parameters = ", ".join(["self", *parameter_names(action)])
+            own_steps += [*_comment(f"{name}({parameters})"), f'        "{action.name}",']
+        else:
+            yield _method(action, name)
+    if own_steps:
+        yield _BY_ITSELF.format(entries="\n".join(own_steps))
+
+
+def _method(action: Action, name: str) -> str:
+    pairs = zip(parameter_names(action), action.binders, strict=True)
+    parameters = ["self", *(f"{each}: {_annotation(binder.type)}" for each, binder in pairs)]
     signature = f"    def {name}({', '.join(parameters)}) -> None:"
     if len(signature) > _WIDTH:
         listed = "".join(f"        {each},\n" for each in parameters)

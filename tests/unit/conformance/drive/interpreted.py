@@ -8,7 +8,7 @@ from attrs import evolve
 
 from modelcheck.api.readable import plain, state_as_dict
 from modelcheck.conformance.drive.json_lines import as_json
-from modelcheck.conformance.drive.python_adapter import method_name
+from modelcheck.conformance.drive.python_names import method_names
 from modelcheck.model.model import Model
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.trace.cells import lanes
@@ -45,5 +45,5 @@ def interpreted(model: Model, *, through_json: bool = False) -> type:
         return step
 
     for action in model.actions:
-        setattr(Interpreted, method_name(action.name), method(action))
+        setattr(Interpreted, method_names(model)[action.name], method(action))
     return Interpreted
