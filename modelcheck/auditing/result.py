@@ -67,8 +67,8 @@ class Frontier:
     name       a property, `deadlock`, or a kind of runtime error
     holds      the largest combinations with which it was shown to hold; it holds with less too
     breaches   the smallest combinations with which it was seen violated; it is with more too
-    undecided  the smallest combinations that have no verdict, because a limit was reached or
-               the model is rejected with these budgets
+    undecided  the smallest combinations that have no verdict, because the search did not finish,
+               a runtime error cuts off runs, or the model is rejected with these budgets
     """
 
     name: str

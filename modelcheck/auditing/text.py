@@ -70,10 +70,8 @@ def _frontier(audit: Audit, tolerance: Tolerance, frontier: Frontier, width: int
         options = budget_settings(tolerance.faults, breach.budgets).arguments()
         yield hang + words.trace_command(audit, tolerance.check, frontier.name, options)
     for budgets in frontier.undecided:
-        text = (
-            f"    undecided from {words.faults_text(tolerance, budgets)}: the search did not finish"
-        )
-        yield from wrap(text, width, hang)
+        faults, why = words.faults_text(tolerance, budgets), words.why_undecided(tolerance, budgets)
+        yield from wrap(f"    undecided from {faults}: {why}", width, hang)
 
 
 def _lines(audit: Audit, width: int) -> Iterator[str]:

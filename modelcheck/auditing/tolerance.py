@@ -98,7 +98,16 @@ def tolerance_of(bench: Bench, base: Outcome, settings: AuditSettings) -> Tolera
 
 
 def _verdicts(outcome: Outcome | None) -> dict[str, Verdict]:
-    return {} if outcome is None else {each.name: each.verdict for each in outcome.results}
+    """The verdicts of a search. Nothing holds if it has a runtime error, or may have one.
+
+    A step with an error is not taken, so the search has not seen what follows it.
+    """
+    if outcome is None:
+        return {}
+    verdicts = {each.name: each.verdict for each in outcome.results}
+    if all(verdicts.get(kind) is Verdict.HOLDS for kind in ERROR_KINDS):
+        return verdicts
+    return {n: Verdict.UNDECIDED if v is Verdict.HOLDS else v for n, v in verdicts.items()}
 
 
 def _levels(faults: Sequence[Action], most: int) -> tuple[Budgets, ...]:

@@ -87,6 +87,16 @@ def is_unlimited(frontier: Frontier) -> bool:
     return any(set(budgets) == {None} for budgets in frontier.holds)
 
 
+def why_undecided(tolerance: Tolerance, budgets: Budgets) -> str:
+    """Say why a property has no verdict with these budgets."""
+    for kind in ERROR_KINDS:
+        for breach in tolerance[kind].breaches:
+            pairs = zip(breach.budgets, budgets, strict=True)
+            if all(most is None or (least is not None and least <= most) for least, most in pairs):
+                return f"a runtime error ({kind}) cuts off runs"
+    return "the search did not finish"
+
+
 def shown_frontiers(tolerance: Tolerance) -> list[Frontier]:
     """The frontiers of the properties and of deadlock, and of the runtime errors that occur."""
     return [each for each in tolerance.frontiers if each.breaches or each.name not in ERROR_KINDS]

@@ -140,6 +140,39 @@ def test_data_is_lost_only_with_two_crashes_and_a_fire():
     assert set(tolerance["Durable"].holds) == {(1, None), (None, 0)}
 
 
+# The second crash would lose the last copy, but it does not fit `epoch`.
+EPOCHS = """\
+protocol Epochs
+
+state
+  data
+    epoch: 0..1 = 0
+    copies: 0..2 = 2
+
+fault crash at most 1
+  when data.copies > 0
+  data.epoch  += 1
+  data.copies -= 1
+
+stops when true
+
+invariant Kept
+  data.copies > 0
+
+check small
+  expect holds
+"""
+
+
+def test_nothing_holds_with_a_budget_that_has_a_runtime_error():
+    audit = audited(EPOCHS, larger=0)
+    (tolerance,) = audit.tolerances
+    assert {each.holds for each in tolerance.frontiers} == {((1,),)}
+    assert tolerance["Kept"].undecided == ((2,),)
+    assert "from crash = 2: a runtime error (range) cuts off runs" in modelcheck.describe(audit)
+    assert "Holds with any number" not in modelcheck.review_page(audit)
+
+
 def random_model(seed: int) -> str:
     """A random graph of actions and faults, which passes its check without faults."""
     random = Random(seed)
