@@ -41,7 +41,8 @@ class Mutation(Enum):
     """The kinds of change that make a mutant."""
 
     CONDITION = "condition"
-    """A guard, a `where`, the condition of an `if`, or one conjunct is replaced by `true`."""
+    """A guard, a `where`, the condition of an `if`, or one conjunct is replaced by `true`, or
+    the condition of a `while` by `false`."""
     UPDATE = "update"
     """An assignment, a `lose` or the call of an effect is dropped."""
     COMPARISON = "comparison"
@@ -211,6 +212,10 @@ class _Finder:
             case tree.IfStatement(branches) | tree.Branch(branches):
                 for condition, _ in branches:
                     yield from self._made_true(condition)
+            case tree.Loop(condition=repeats) if repeats is not None:
+                # The bug is to go on too early. With `true`, the process would never go on.
+                false = tree.BoolLiteral(False, span=repeats.span)
+                yield Mutation.CONDITION, repeats, false, f"with `false` for {_quoted(repeats)}"
             case tree.Update() | tree.Lose() | tree.EffectCall() if not self._is_whole_rule(node):
                 yield Mutation.UPDATE, node, None, f"without {_quoted(node)}"
             case tree.Compare() if not self._is_unordered(node):

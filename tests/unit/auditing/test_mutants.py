@@ -44,6 +44,38 @@ def test_a_let_is_mutated_in_the_protocol_but_not_in_the_property():
     ]
 
 
+POLLING = """\
+protocol Polling
+
+state
+  box
+    is_ready: bool in bool
+    is_used: bool = false
+
+process client
+  let seen = false
+  while not seen
+    action poll
+      let seen = box.is_ready
+  action take
+    box.is_used := true
+
+stops when true
+
+reachable Used
+  box.is_used
+
+check small
+  expect holds
+"""
+
+
+def test_a_while_loop_that_no_property_needs_is_a_finding():
+    assert findings(audited(POLLING)) == [("survivor", 10)]
+    needed = POLLING + "\ninvariant OnlyIfReady\n  box.is_used implies box.is_ready\n"
+    assert fates(audited(needed, lines=[10])) == [(10, "killed")]
+
+
 NAMESAKES = """\
 protocol Namesakes
 
