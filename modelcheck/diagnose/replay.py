@@ -16,6 +16,7 @@ from modelcheck.model.model import Action, Check, Liveness, Model
 from modelcheck.model.values import State
 from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.lasso import lasso_violates
+from modelcheck.reference.replay import replay_loop
 from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.caveats import Caveats
@@ -90,6 +91,10 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
             taken.append(instance)
             if instance.after is not None:
                 states.append(instance.after)
+        steps = tuple(Step(e.action, e.arguments, e.process, e.result) for e in taken)
+        trace = Trace(tuple(states), steps, run.loop)
+        if complaint := replay_loop(check.model, trace):
+            raise Departure(0, complaint)
         shows = _shows(semantics, states, taken[-1] if taken else None, run)
         if shows:
             return
@@ -104,8 +109,7 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
             0, f"`{run.name}` now {result.verdict.value}; the record says `{run.verdict}`"
         )
     if run.trace and run.loop is not None and result.kind == "liveness":
-        steps = tuple(Step(e.action, e.arguments, e.process, e.result) for e in taken)
-        _require_lasso(semantics, Trace(tuple(states), steps, run.loop), result)
+        _require_lasso(semantics, trace, result)
 
 
 def _require_lasso(semantics: Semantics, trace: Trace, result: PropertyResult) -> None:

@@ -36,7 +36,7 @@ def replay(model: Model, trace: Trace) -> str | None:
         complaint = _replay_step(semantics, trace.states[number], step, after)
         if complaint is not None:
             return f"step {number + 1}, `{step.action.name}`, {complaint}"
-    return _replay_loop(model, trace)
+    return replay_loop(model, trace)
 
 
 def retraced(model: Model, trace: Trace) -> Trace:
@@ -94,7 +94,8 @@ def instance_of(semantics: Semantics, state: State, step: Step) -> Instance | No
     return next((e for e in instances if e.enabled and e.arguments == step.arguments), None)
 
 
-def _replay_loop(model: Model, trace: Trace) -> str | None:
+def replay_loop(model: Model, trace: Trace) -> str | None:
+    """Return None if the trace has no loop or its loop closes, or else a message that says why."""
     if trace.loop is None:
         return None
     if not 0 <= trace.loop < len(trace.states):

@@ -137,7 +137,8 @@ def _run(data: Any) -> Run:
     loop = data["loop"]
     if loop is not None:
         is_position = isinstance(loop, int) and 0 <= loop < len(entries)
-        if not is_position or entries[-1].state is None or entries[loop].state != entries[-1].state:
+        # Only the model knows in which ghosts the two states may differ, so `follow` compares them.
+        if not is_position or entries[-1].state is None:
             raise TypeError(f"the trace does not return to its state {loop!r}")
     return Run(_text(data["name"]), _text(data["verdict"]), steps, tuple(entries), loop)
 
