@@ -57,6 +57,7 @@ def _tolerance(tolerance: Tolerance) -> dict[str, Any]:
             {
                 "name": each.name,
                 "holds": list(map(named, each.holds)),
+                "within_limits": list(map(named, each.within_limits)),
                 "fails": [
                     {"faults": named(b.budgets), **_breach(b, each.name)} for b in each.breaches
                 ],

@@ -69,12 +69,15 @@ class Frontier:
     breaches   the smallest combinations with which it was seen violated; it is with more too
     undecided  the smallest combinations that have no verdict, because the search did not finish,
                a runtime error cuts off runs, or the model is rejected with these budgets
+    within_limits  the largest combinations without a violation, if a `limit` or the constraint may
+               cut off runs there. The property is not known to hold in those runs
     """
 
     name: str
     holds: tuple[Budgets, ...]
     breaches: tuple[Breach, ...]
     undecided: tuple[Budgets, ...]
+    within_limits: tuple[Budgets, ...]
 
 
 @frozen

@@ -166,6 +166,9 @@ def _frontier_sentences(tolerance: Tolerance, frontier: Frontier) -> Iterator[st
     if frontier.holds:
         most = (f"`{_all_budgets(tolerance, each)}`" for each in frontier.holds)
         yield f"Holds with up to {', or with up to '.join(most)}."
+    if frontier.within_limits:
+        most = (f"`{_all_budgets(tolerance, each)}`" for each in frontier.within_limits)
+        yield f"No violation with up to {', or with up to '.join(most)}, but {words.CUT_OFF}."
     if frontier.breaches:
         least = (f"`{words.faults_text(tolerance, each.budgets)}`" for each in frontier.breaches)
         yield f"Violated with {', or with '.join(least)}."
@@ -263,6 +266,10 @@ def _frontier_row(tolerance: Tolerance, frontier: Frontier) -> list[list[Text]]:
         every = _codes(tolerance.faults) if tolerance.fixed else "faults"
         return [name, [Text(f"any number of {every}", "good")], [Text("no budget", "soft")]]
     holds = [Text(f"up to {_all_budgets(tolerance, each)}", "good") for each in frontier.holds]
+    holds += (
+        Text(f"no violation up to {_all_budgets(tolerance, each)}, but {words.CUT_OFF}", "open")
+        for each in frontier.within_limits
+    )
     violated = [
         Text(
             f"{words.faults_text(tolerance, e.budgets)} ({words.breach_text(e, frontier.name)})",

@@ -58,6 +58,10 @@ def _frontier(audit: Audit, tolerance: Tolerance, frontier: Frontier, width: int
         yield from wrap(
             f"    holds with {up_to}{words.faults_text(tolerance, budgets)}", width, hang
         )
+    for budgets in frontier.within_limits:
+        up_to = "up to " if any(each != 0 for each in budgets) else ""
+        faults = words.faults_text(tolerance, budgets)
+        yield from wrap(f"    no violation with {up_to}{faults}, but {words.CUT_OFF}", width, hang)
     for breach in frontier.breaches:
         faults = words.faults_text(tolerance, breach.budgets)
         yield from wrap(

@@ -31,6 +31,8 @@ from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 
 _MOST_COMBINATIONS = 20_000
 _MOST_FAULTS = 7
+_NOT_CUT_OFF = "not cut off"
+"""Stands in the lattice for the property that no `limit` or constraint cuts off a run."""
 
 Point: TypeAlias = tuple[int, ...]
 """A combination of budgets, as an index into the levels of each fault."""
@@ -54,6 +56,7 @@ def tolerance_of(bench: Bench, base: Outcome, settings: AuditSettings) -> Tolera
         for each in model.properties
         if not (isinstance(each, Reachable) or (isinstance(each, Invariant) and each.lemma))
     ]
+    names += ["deadlock", *ERROR_KINDS]
     states = max(settings.states, 2 * base.stats.distinct)
 
     def budgets(point: Point) -> Budgets:
@@ -76,25 +79,28 @@ def tolerance_of(bench: Bench, base: Outcome, settings: AuditSettings) -> Tolera
 
     lattice = Lattice(
         [len(each) for each in levels],
-        [*names, "deadlock", *ERROR_KINDS],
+        [*names, _NOT_CUT_OFF],
         lambda point: _verdicts(search(point, without_traces)),
     )
     own = tuple(each.index(fault.at_most) for each, fault in zip(levels, faults, strict=False))
     lattice.record(own, {n: v for n, v in _verdicts(base).items() if v is not Verdict.UNDECIDED})
     lattice.explore(bench.is_over)
-    least = {name: lattice.least_violated(name) for name in lattice.names}
+    least = {name: lattice.least_violated(name) for name in names}
     traced = {point: search(point, with_traces) for point in set().union(*least.values())}
-    frontiers = (
-        Frontier(
+
+    def frontier(name: str) -> Frontier:
+        holds = lattice.greatest_holding(name, _NOT_CUT_OFF)
+        within_limits = [each for each in lattice.greatest_holding(name) if each not in holds]
+        return Frontier(
             name,
-            tuple(map(budgets, lattice.greatest_holding(name))),
+            tuple(map(budgets, holds)),
             tuple(Breach(budgets(e), lattice.is_minimal(name, e), traced[e]) for e in least[name]),
             tuple(map(budgets, lattice.least_undecided(name))),
+            tuple(map(budgets, within_limits)),
         )
-        for name in lattice.names
-    )
+
     fixed = tuple(each.name for each in faults[_MOST_FAULTS:])
-    return Tolerance(check, varied, levels, fixed, tuple(frontiers))
+    return Tolerance(check, varied, levels, fixed, tuple(map(frontier, names)))
 
 
 def _verdicts(outcome: Outcome | None) -> dict[str, Verdict]:
@@ -105,6 +111,10 @@ def _verdicts(outcome: Outcome | None) -> dict[str, Verdict]:
     if outcome is None:
         return {}
     verdicts = {each.name: each.verdict for each in outcome.results}
+    if outcome.outside or any(outcome.stats.at_limits):
+        verdicts[_NOT_CUT_OFF] = Verdict.FAILS
+    elif outcome.complete:
+        verdicts[_NOT_CUT_OFF] = Verdict.HOLDS
     if all(verdicts.get(kind) is Verdict.HOLDS for kind in ERROR_KINDS):
         return verdicts
     return {n: Verdict.UNDECIDED if v is Verdict.HOLDS else v for n, v in verdicts.items()}
@@ -186,9 +196,9 @@ class Lattice:
     def _is_open(self, name: str, point: Point) -> bool:
         return not any(point in e[name] for e in (self._holds, self._violated, self._given_up))
 
-    def greatest_holding(self, name: str) -> list[Point]:
-        """Return the maximal points at which a property holds."""
-        holds = self._holds[name]
+    def greatest_holding(self, *names: str) -> list[Point]:
+        """Return the maximal points at which all these properties hold."""
+        holds = set.intersection(*(self._holds[name] for name in names))
         return sorted(each for each in holds if holds.isdisjoint(_neighbours(each, 1)))
 
     def least_violated(self, name: str) -> list[Point]:

@@ -32,6 +32,7 @@ _FATES = {
     Fate.UNDECIDED: "undecided",
 }
 _TOLERATED = "tolerated"
+CUT_OFF = "a `limit` or the constraint cuts off runs"
 
 
 def sizes_text(sizes: Settings) -> str:

@@ -75,7 +75,8 @@ def compare_with_brute_force(file, found: Tolerance, search=by_reference_engine)
     for budgets in product(*found.levels):
         outcome = search(file.instance(found.check, budget_settings(found.faults, budgets)))
         for each in found.frontiers if outcome is not None else ():
-            holds = any(is_below(numbers(budgets), numbers(e)) for e in each.holds)
+            unviolated = (*each.holds, *each.within_limits)
+            holds = any(is_below(numbers(budgets), numbers(e)) for e in unviolated)
             fails = any(is_below(numbers(e.budgets), numbers(budgets)) for e in each.breaches)
             verdict = outcome[each.name].verdict
             if not (holds or fails):
@@ -170,6 +171,23 @@ def test_nothing_holds_with_a_budget_that_has_a_runtime_error():
     assert {each.holds for each in tolerance.frontiers} == {((1,),)}
     assert tolerance["Kept"].undecided == ((2,),)
     assert "from crash = 2: a runtime error (range) cuts off runs" in modelcheck.describe(audit)
+    assert "Holds with any number" not in modelcheck.review_page(audit)
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("  data.epoch  +=", "  limit data.epoch < 1\n  data.epoch  +="),
+        ("  expect", "  constraint data.epoch < 2\n  expect"),
+    ],
+    ids=["limit", "constraint"],
+)
+def test_nothing_holds_with_a_budget_at_which_runs_are_cut_off(old, new):
+    text = EPOCHS.replace("0..1", "0..3").replace("0..2 = 2", "0..3 = 3").replace(old, new)
+    audit = audited(text, larger=0)
+    kept = audit.tolerances[0]["Kept"]
+    assert (kept.holds, kept.within_limits) == (((1,),), ((None,),))
+    assert "no violation with up to crash = any, but a `limit`" in modelcheck.describe(audit)
     assert "Holds with any number" not in modelcheck.review_page(audit)
 
 
