@@ -10,6 +10,7 @@ from modelcheck.conformance.patterns import Pattern
 from modelcheck.diagnose.disabled import Attempt, attempts
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.events import Reply
 from modelcheck.model.model import Action, Model
 from modelcheck.model.statements import Bind, Choice, Guard, Statement
 from modelcheck.model.terms import Binder, Term
@@ -82,6 +83,16 @@ class Stepper:
             self._guard_truths(action, frame)  # guards bind names that the updates read
             return self._executed(name, frame)
         return None
+
+    def replies(self, state: State, move: Move) -> tuple[Reply, ...]:
+        """Return the values that a move from a state returns; none if it is refused."""
+        if move.after is None:
+            return ()
+        action = move.action
+        given = dict(zip((each.name for each in action.binders), move.arguments, strict=True))
+        frame = next(self.semantics.argument_choices(action.name, state, matching(given)))
+        self._guard_truths(action, frame)  # guards bind names that the updates read
+        return self.semantics.execute(action.name, frame).replies
 
     def attempts(self, name: str, state: State, given: Mapping[str, Pattern]) -> list[Attempt]:
         """Try an action with all arguments that match `given`; there is at least one attempt."""

@@ -14,7 +14,7 @@ from modelcheck.interpreter.bounds import bounds_checker
 from modelcheck.interpreter.frame import Failed, Frame, Of
 from modelcheck.interpreter.next_state import Execution, Written
 from modelcheck.model.error_text import RETURNS_TWICE
-from modelcheck.model.events import Abandoned, Answer, Called, Caller, Event, Returned
+from modelcheck.model.events import Abandoned, Answer, Called, Caller, Event, Reply, Returned
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Claim
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
@@ -103,6 +103,8 @@ def _return(
         answer: Answer = () if value is None else (value(frame),)
         caller = None if who is None else Caller(caller_kind, who(frame))
         written.returned.append((answer, statement.span))
+        if statement.value is not None:
+            written.replies.append(Reply(statement.value.type, answer[0]))
         if len(written.returned) > 1 and not statement.one_of_many:
             first = written.returned[0][1]
             raise Failed(Failure("two-writes", RETURNS_TWICE, first, statement.span))

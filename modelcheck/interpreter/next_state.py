@@ -21,7 +21,7 @@ from modelcheck.interpreter.bounds import Fits, misfit_failure
 from modelcheck.interpreter.frame import Failed, Frame, slot, undefined
 from modelcheck.lazy_attrs import define
 from modelcheck.model.error_text import index_failure, no_field_message, twice_message
-from modelcheck.model.events import Event
+from modelcheck.model.events import Event, Reply
 from modelcheck.model.failure import Failure
 from modelcheck.model.statements import AtField, Lose, Place
 from modelcheck.model.terms import fields_of
@@ -235,6 +235,7 @@ class Written:
     touched   the owner (and member) of each write; the first determines the acting process
     lost      the `lose` statements that were executed, each with its member (None: all)
     returned  what the step's operation returned, and where
+    replies   the returned values with their types, in order
     events    calls, returns and abandoned operations, in order
     history   the number of the history after them; None if there were none
     """
@@ -243,6 +244,7 @@ class Written:
     touched: list[tuple[Owner, Value | None]] = Factory(list)
     lost: list[tuple[Lose, Value | None]] = Factory(list)
     returned: list[tuple[tuple[Value, ...], Span | None]] = Factory(list)
+    replies: list[Reply] = Factory(list)
     events: list[Event] = Factory(list)
     history: int | None = None
 

@@ -4,10 +4,18 @@ from __future__ import annotations
 
 from typing import NamedTuple, TypeAlias
 
+from modelcheck.model.types import Type
 from modelcheck.model.values import Value
 
 Answer: TypeAlias = "tuple[Value, ...]"
 """The return value of an operation: `(value,)`, or `()` if there is none."""
+
+
+class Reply(NamedTuple):
+    """The value of an executed `return v by c`, with the type of its expression."""
+
+    type: Type
+    value: Value
 
 
 class Caller(NamedTuple):

@@ -26,7 +26,7 @@ from modelcheck.interpreter.memo import MemoizingEvaluators
 from modelcheck.interpreter.next_state import Written, reset, write_all
 from modelcheck.interpreter.statements import Statements, guard_evaluator
 from modelcheck.linearizability.numbering import BEGIN, tracker_of
-from modelcheck.model.events import Event
+from modelcheck.model.events import Event, Reply
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Initial, Model
 from modelcheck.model.statements import Guard, Lose
@@ -45,6 +45,7 @@ class Instance(NamedTuple):
     failure  the runtime error in its updates, or in its parameters or guards
     enabled  False only where evaluation failed before the last guard had decided; `arguments` are
              then those that had been chosen
+    replies  all values that the step returns; `result` has only the first return
     """
 
     action: Action
@@ -55,6 +56,7 @@ class Instance(NamedTuple):
     failure: Failure | None = None
     enabled: bool = True
     collective: bool = False
+    replies: tuple[Reply, ...] = ()
 
 
 class Semantics:
@@ -410,7 +412,14 @@ class _Steps:
         result = written.returned[0][0] if written.returned else ()
         process = self._process(arguments, written)
         return Instance(
-            self.action, arguments, process, after, result, failure, collective=self.collective
+            self.action,
+            arguments,
+            process,
+            after,
+            result,
+            failure,
+            collective=self.collective,
+            replies=tuple(written.replies),
         )
 
     def _counted(self, after: State) -> State:

@@ -58,8 +58,8 @@ class Adapter(Protocol):
     def start(self, initial: Values) -> None:
         """Start a new system. `initial` has the variables that have several initial values."""
 
-    def step(self, action: str, arguments: Values) -> None:
-        """Ask the system to take a step, and return when it has taken or refused it."""
+    def step(self, action: str, arguments: Values) -> object:
+        """Have the system take or refuse a step. Return its reply, as unvalidated data."""
 
     def observe(self) -> object:
         """Return the variables that are known, by name, as JSON-like data that is not validated."""

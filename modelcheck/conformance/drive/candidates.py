@@ -5,7 +5,7 @@ There are several if the observations leave variables open, or if the system tak
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.graph import Graph, Input, Node
@@ -49,14 +49,23 @@ def with_own_steps(graph: Graph, candidates: Candidates) -> Candidates:
     return found
 
 
-def after_input(graph: Graph, candidates: Candidates, input_: Input) -> Candidates:
-    """Return the states in which the system may be after an input, and own steps around it."""
+def after_input(
+    graph: Graph,
+    candidates: Candidates,
+    input_: Input,
+    fits: Callable[[Node, Move], bool] = lambda *_: True,
+) -> Candidates:
+    """Return the states in which the system may be after an input, and own steps around it.
+
+    fits  tells whether a move from a state agrees with the system's reply
+    """
     found: Candidates = {}
     for node, history in with_own_steps(graph, candidates).items():
         edge = graph.edges(node).get(input_)
         for move in _moves_without_edge(graph, node, input_) if edge is None else edge.moves:
             target = node if move.after is None else graph.node(move.after)
-            found.setdefault(target, History(target, history, move))
+            if fits(node, move):
+                found.setdefault(target, History(target, history, move))
     return with_own_steps(graph, found)
 
 

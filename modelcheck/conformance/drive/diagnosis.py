@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
+from functools import partial
 from itertools import pairwise
 
 from attrs import evolve
@@ -11,10 +13,12 @@ from modelcheck.api import File
 from modelcheck.conformance.broken_checks import checks_allowing
 from modelcheck.conformance.drive.candidates import History, after_input, matching, with_own_steps
 from modelcheck.conformance.drive.graph import Graph
-from modelcheck.conformance.drive.result import Difference, FailedRun
+from modelcheck.conformance.drive.replies import ReplyChecker
+from modelcheck.conformance.drive.result import Difference, FailedRun, WrongReply
 from modelcheck.conformance.drive.run import Deviation, Run
 from modelcheck.conformance.drive.shrink import Shrinker
 from modelcheck.conformance.patterns import differing, show_pattern
+from modelcheck.conformance.replies import show_replies
 from modelcheck.conformance.steps import Move
 from modelcheck.conformance.steps import matching as selector
 from modelcheck.diagnostics import listing
@@ -72,10 +76,20 @@ def diagnose(
     return evolve(
         failed,
         differences=differences,
+        reply=_wrong_reply(run, deviation) if run.wrong_reply else None,
         overdue="" if overdue is None else overdue.action.call(overdue.arguments),
         allowed_by=tuple(each.name for each in allowing),
         notes=tuple(notes),
     )
+
+
+def _wrong_reply(run: Run, deviation: Deviation) -> WrongReply:
+    last = next(each for each in reversed(deviation.closest.in_order()) if not each.own)
+    assert last.move is not None and last.previous is not None
+    expected = run.graph.stepper.replies(run.graph.states[last.previous.node], last.move)
+    data = run.replies[-1]
+    shown = "nothing" if data is None else json.dumps(data, default=repr, skipkeys=True)
+    return WrongReply(last.move.action.call(last.move.arguments), show_replies(expected), shown)
 
 
 def _display_trace(graph: Graph, history: History) -> tuple[Model, Trace]:
@@ -162,9 +176,13 @@ def _allows(check: Check | None, run: Run) -> bool:
     inputs = {name: first for name, first in interface.inputs.items() if name in names}
     graph = Graph(check.model, evolve(interface, inputs=inputs), most_edges=0)
     candidates = with_own_steps(graph, {node: History(node) for node in graph.initial})
-    for input_, facts in zip([None, *run.inputs], run.observations, strict=True):
+    checker = ReplyChecker(graph)
+    steps = zip([None, *run.inputs], [None, *run.replies], run.observations, strict=True)
+    for input_, reply, facts in steps:
         if input_ is not None and input_.action in inputs.values():
-            candidates = after_input(graph, candidates, input_)
+            candidates = after_input(
+                graph, candidates, input_, partial(checker.fits, input_, reply)
+            )
         try:
             candidates = matching(graph, candidates, facts)
         except IndexError:  # a map has fewer keys in this check

@@ -141,6 +141,7 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
         without_counterexample=tuple(without_trace),
     )
     result = evolve(result, gaps=tuple(map(_never_taken, result.never_taken)))
+    result = evolve(result, gaps=(*result.gaps, *session.replies.gaps(never_enabled)))
     result = evolve(result, warnings=tuple(_warnings(result, campaign)))
     return evolve(result, reason=_undecided_reason(campaign))
 

@@ -91,9 +91,9 @@ class JsonLinesAdapter:
         else:
             self._ask("start")
 
-    def step(self, action: str, arguments: Values) -> None:
-        """Ask the child to take a step."""
-        self._ask("step", action=action, args=_encoded(arguments))
+    def step(self, action: str, arguments: Values) -> object:
+        """Ask the child to take a step, and return the system's reply."""
+        return self._ask("step", action=action, args=_encoded(arguments)).get("return")
 
     def observe(self) -> object:
         """Ask the child for the variables that it knows."""

@@ -89,11 +89,14 @@ class PythonAdapter:
         if hasattr(self._cls, "start_in"):
             self._call_method("start_in", {name: plain(*each) for name, each in initial.items()})
 
-    def step(self, action: str, arguments: Values) -> None:
-        """Call the action's method with positional arguments. Its result is ignored."""
-        self._call_method(
-            self._method_names[action], *(plain(*each) for each in arguments.values())
-        )
+    def step(self, action: str, arguments: Values) -> object:
+        """Call the action's method with positional arguments, and return its result."""
+        values = (plain(*each) for each in arguments.values())
+        result = self._call_method(self._method_names[action], *values)
+        try:
+            return _without_records(result)
+        except (RepeatedKey, RecursionError):
+            return object()  # it equals no reply, and is harmless if the model has none
 
     def observe(self) -> object:
         """Call `observe`, and convert the `Record`s in its result."""

@@ -103,6 +103,8 @@ def _headline(failure: FailedRun) -> str:
 
 
 def _findings(failure: FailedRun) -> Iterator[str]:
+    if (reply := failure.reply) is not None:
+        yield f"{reply.call}: the model returns {reply.model}, the system returns {reply.system}"
     for each in failure.differences:
         yield f"{each.variable}: the model has {each.model}, the system has {each.system}"
     if failure.overdue:
@@ -172,6 +174,7 @@ def _failure_record(failure: FailedRun) -> dict[str, Any]:
         "found_after": failure.found_after,
         "reproduced": failure.reproduced,
         "differences": [asdict(each) for each in failure.differences],
+        "reply": failure.reply and asdict(failure.reply),
         "overdue": failure.overdue or None,
         "false_guard": failure.false_guard or None,
         "allowed_by": failure.allowed_by,

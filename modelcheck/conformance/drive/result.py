@@ -36,6 +36,15 @@ class Difference:
 
 
 @frozen
+class WrongReply:
+    """A call, what the closest run of the model returns for it, and what the system returned."""
+
+    call: str
+    model: str
+    system: str
+
+
+@frozen
 class FailedRun:
     """A run in which the system did something that the model does not allow.
 
@@ -44,6 +53,7 @@ class FailedRun:
     inputs       the calls that the adapter received, after shrinking
     found_after  the number of calls in the run before shrinking
     reproduced   whether the failure happened again in a replay; None if there was no replay
+    reply        the last call, if its reply differs, with both replies
     overdue      the fair step that the system did not take by itself, or ""
     diagnostic   the exception, timeout or exit of the adapter, if that is the failure
     false_guard  the conditions that the system seems to ignore, in one line, or ""
@@ -59,6 +69,7 @@ class FailedRun:
     found_after: int
     reproduced: bool | None
     differences: tuple[Difference, ...] = ()
+    reply: WrongReply | None = None
     overdue: str = ""
     diagnostic: Diagnostic | None = None
     false_guard: str = ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from functools import cached_property
+from functools import cached_property, partial
 from typing import NamedTuple
 
 from attrs import Factory, evolve
@@ -19,6 +19,7 @@ from modelcheck.conformance.drive.candidates import (
     with_own_steps,
 )
 from modelcheck.conformance.drive.graph import Edge, Graph, Input, Node
+from modelcheck.conformance.drive.replies import ReplyChecker
 from modelcheck.conformance.patterns import BadValue, Fact, Patterns, differing, is_known
 from modelcheck.conformance.steps import Move
 from modelcheck.diagnostics import Diagnostic, Label
@@ -60,6 +61,7 @@ class Session:
     patience: float
     on_step: Callable[[], None]
     patterns: Patterns = Factory(lambda self: Patterns(self.graph.model), takes_self=True)
+    replies: ReplyChecker = Factory(lambda self: ReplyChecker(self.graph), takes_self=True)
     runs: int = 0
     steps: int = 0
     refusals: int = 0
@@ -124,6 +126,8 @@ class Run:
 
     start         the initial state that the adapter was asked for; None if the system chose
     observations  the first observation, and one for each input that the adapter completed
+    replies       the result of each input that the adapter completed
+    wrong_reply   true if no step of the model returns the last of these
     settled       the candidates in which there is nothing to wait for; plans start from these
     deviation     set when the run has failed; no more inputs can be given then
     """
@@ -134,6 +138,8 @@ class Run:
         self.start = start
         self.inputs: list[Input] = []
         self.observations: list[list[Fact]] = []
+        self.replies: list[object] = []
+        self.wrong_reply = False
         self.settled = self.graph.initial if start is None else [start]
         self.candidates: Candidates = {node: History(node) for node in self.settled}
         self.deviation: Deviation | None = None
@@ -162,8 +168,15 @@ class Run:
         self.inputs.append(input_)
         pairs = zip(graph.stepper.actions[input_.action].binders, input_.arguments, strict=True)
         try:
-            session.adapter.step(input_.action, {b.name: (b.type, value) for b, value in pairs})
-            self._await(possible)
+            reply = session.adapter.step(input_.action, {b.name: (b.type, v) for b, v in pairs})
+            self.replies.append(reply)
+            fits = partial(session.replies.fits, input_, reply)
+            fitting = after_input(graph, before, input_, fits)
+            self._await(fitting or possible)
+            self.wrong_reply = not fitting
+            if self.wrong_reply and self.deviation is None:
+                closest = next(iter(self.candidates.values()))
+                self.deviation = Deviation(closest, tuple(self.observations[-1]))
         except AdapterFailure as failure:
             if failure.invalid:
                 failure.diagnostic = _with_inputs(failure.diagnostic, graph, self.inputs)
@@ -178,7 +191,7 @@ class Run:
             edge
             for edge in edges
             if self.candidates.keys()
-            & after_input(graph, {edge.source: before[edge.source]}, input_)
+            & after_input(graph, {edge.source: before[edge.source]}, input_, fits)
         ] or edges
 
     def _await(self, possible: Candidates) -> None:

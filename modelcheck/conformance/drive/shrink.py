@@ -95,10 +95,10 @@ class Shrinker:
 
 
 def _symptom(run: Run) -> Hashable:
-    """Return a key that tells a wrong state, a missing step and an adapter failure apart."""
+    """Return a key that tells wrong states and replies, missing steps and failures apart."""
     if run.deviation is None:
         return None
-    return run.deviation.failure is None, run.deviation.overdue is None
+    return run.deviation.failure is None, run.deviation.overdue is None, run.wrong_reply
 
 
 def _shortest_way(graph: Graph, start: Node, goal: Node) -> tuple[Input, ...] | None:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import assert_never
 
 from modelcheck.conformance.drive.python_names import method_names, parameter_names
+from modelcheck.conformance.replies import returns_a_value
 from modelcheck.conformance.steps import Stepper
 from modelcheck.model import types
 from modelcheck.model.model import Action, Check, Model
@@ -115,10 +116,11 @@ def _members(model: Model) -> Iterator[str]:
 def _method(action: Action, name: str) -> str:
     pairs = zip(parameter_names(action), action.binders, strict=True)
     parameters = ["self", *(f"{each}: {_annotation(binder.type)}" for each, binder in pairs)]
-    signature = f"    def {name}({', '.join(parameters)}) -> None:"
+    result = "object" if returns_a_value(action) else "None"
+    signature = f"    def {name}({', '.join(parameters)}) -> {result}:"
     if len(signature) > _WIDTH:
         listed = "".join(f"        {each},\n" for each in parameters)
-        signature = f"    def {name}(\n{listed}    ) -> None:"
+        signature = f"    def {name}(\n{listed}    ) -> {result}:"
     lines = (line for remark in _remarks(action) for line in _comment(remark))
     return "\n".join(["", signature, *lines, "        raise NotImplementedError", ""])
 
@@ -128,6 +130,8 @@ def _remarks(action: Action) -> Iterator[str]:
         yield prose(action.doc)
     if action.fault:
         yield "Inject this fault."
+    if returns_a_value(action):
+        yield "Return the reply of the system, or None if it gives none or refuses the step."
     for binder in action.binders:
         if isinstance(binder.type, types.Union):
             variants = (

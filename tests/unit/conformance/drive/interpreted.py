@@ -40,7 +40,9 @@ def interpreted(model: Model, *, through_json: bool = False) -> type:
             for each in semantics.steps_of(action.name, self.state):
                 if each.after is not None and tuple(map(plain, types, each.arguments)) == arguments:
                     self.state = each.after
-                    return
+                    replies = [plain(*reply) for reply in each.replies]
+                    return replies[0] if len(replies) == 1 else replies or None
+            return None
 
         return step
 
