@@ -1,16 +1,17 @@
 """Lifts the bounds that only keep a check finite, so that a model can follow a long log.
 
 A *bound* is an inferred capacity or range, or a number parameter that a `limit` or a type mentions.
-What happens to it depends on where else it has an effect (see `influence.py`):
+A parameter is lifted only if a `limit` mentions it, and it otherwise only ends the types of what
+that `limit` bounds. What happens depends on where it has an effect (see `influence.py`):
 
-    REMOVABLE  nowhere else. It gets a value that no log reaches.
-    GROWING    also in a domain that is enumerated. It is doubled whenever the log needs more.
-    FIXED      also in a rule of the protocol, or the user has set it. Only `-D` changes it.
+    REMOVABLE  only there. It gets a value that no log reaches.
+    GROWING    one of these types is enumerated. It is doubled whenever the log needs more.
+    FIXED      anywhere else, or in no `limit`, or the user has set it. Only `-D` changes it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from enum import Enum, auto
 from functools import cached_property
 from typing import NamedTuple, TypeAlias
@@ -25,6 +26,7 @@ from modelcheck.model.capacities import AMPLE, Inferred
 from modelcheck.model.model import Action, Check, ExpectProperty, Invariant, Model, StepProperty
 from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Bind, Guard
+from modelcheck.model.stopping import poll
 from modelcheck.reference.semantics import without_budgets
 from modelcheck.results.expectations import matters
 
@@ -44,6 +46,9 @@ class Kind(Enum):
     REMOVABLE = auto()
     GROWING = auto()
     FIXED = auto()
+
+
+_ROLES_OF_DESIGN = frozenset({Role.RULE, Role.MEMBERS, Role.PROPERTY, Role.UNLIMITED})
 
 
 class Request(NamedTuple):
@@ -76,6 +81,7 @@ class Instance:
 
     def with_values(self, values: Mapping[Bound, int]) -> Instance | None:
         """Return the instance with further bounds raised; None if the model does not allow it."""
+        poll()
         try:
             return Instance(self.request, self.raised | dict(values))
         except SpecError:
@@ -93,9 +99,12 @@ class Instance:
         return values | self.raised
 
     @cached_property
+    def _constants(self) -> Constants:
+        return Constants(self.checked)
+
+    @cached_property
     def influences(self) -> dict[Bound, Influence]:
         """The bounds that have not been removed, with their effects. One instantiation for each."""
-        constants = Constants(self.checked)
         found = {}
         for bound, value in self.values.items():
             if value == UNBOUNDED:
@@ -106,7 +115,7 @@ class Instance:
                 roles = frozenset({Role.LIMIT, Role.RULE})
                 found[bound] = Influence(roles, frozenset(self.checked.limits), frozenset())
                 continue
-            influence = constants.influence(Constants(other.checked))
+            influence = self._constants.influence(other._constants)
             if influence.roles & {Role.LIMIT, Role.TYPE}:
                 found[bound] = influence
         return found
@@ -118,13 +127,24 @@ class Instance:
     def kind(self, bound: Bound) -> Kind:
         """Classify one of `influences`."""
         roles = self.influences[bound].roles
-        if isinstance(bound, str):
-            if self.is_set_by_user(bound) or roles & {Role.RULE, Role.MEMBERS}:
-                return Kind.FIXED
-            # Without a `limit`, nothing says that the parameter is not part of the design.
-            if Role.LIMIT not in roles and roles != {Role.TYPE}:
-                return Kind.FIXED
+        # Without a `limit`, nothing says that a parameter is not part of the design.
+        is_design = Role.LIMIT not in roles or bool(roles & _ROLES_OF_DESIGN)
+        if isinstance(bound, str) and (is_design or self.is_set_by_user(bound)):
+            return Kind.FIXED
         return Kind.GROWING if roles & {Role.ENUMERATED, Role.MEMBERS} else Kind.REMOVABLE
+
+    def _with_lifted(self, values: Mapping[Bound, int]) -> Instance | None:
+        """Return the instance with these bounds raised; None if that would change the design.
+
+        `influences` only shows what the next value changes, and 3 does not change `MAX div 2` if
+        `MAX` was 2. So the two models themselves are compared.
+        """
+        other = self.with_values(values)
+        if other is None or all(isinstance(bound, Inferred) for bound in values):
+            return other
+        roles = self._constants.influence(other._constants).roles
+        is_endless = Role.ENUMERATED in roles and UNBOUNDED in values.values()
+        return None if is_endless or roles & _ROLES_OF_DESIGN else other
 
     def larger(self, bound: Bound, needed: int = 0) -> int:
         """Return the next value to try for a bound that has to admit the number `needed`."""
@@ -135,37 +155,33 @@ class Instance:
         kind = self.kind(bound)
         if kind is Kind.FIXED:
             return None
-        if kind is Kind.REMOVABLE and (removed := self.with_values({bound: UNBOUNDED})):
+        if kind is Kind.REMOVABLE and (removed := self._with_lifted({bound: UNBOUNDED})):
             return removed
         value = self.values[bound]
         if max(value + 1, needed) > LARGEST_GROWTH:
             return None
         size = min(self.larger(bound, needed), LARGEST_GROWTH)
         while size > value:  # the language limits some sizes, such as that of a comprehension
-            if grown := self.with_values({bound: size}):
+            if grown := self._with_lifted({bound: size}):
                 return grown
             size = (size + value) // 2
         return None
 
     def without_removable_limits(self) -> Instance:
-        """Return the instance without the removable bounds that are inferred or in a `limit`.
+        """Return the instance in which all removable bounds are removed."""
+        removable = [each for each in self.influences if self.kind(each) is Kind.REMOVABLE]
+        # Parameters go first and alone, so that only their own effect is compared.
+        instance = self._without([each for each in removable if isinstance(each, str)])
+        return instance._without([each for each in removable if isinstance(each, Inferred)])
 
-        A parameter that only ends a type keeps its value until a log exceeds it, so that unknown
-        arguments of that type can still be enumerated.
-        """
-        removable: dict[Bound, int] = {
-            bound: UNBOUNDED
-            for bound, influence in self.influences.items()
-            if self.kind(bound) is Kind.REMOVABLE
-            and (isinstance(bound, Inferred) or Role.LIMIT in influence.roles)
-        }
-        if not removable:
+    def _without(self, bounds: Sequence[Bound]) -> Instance:
+        if not bounds:
             return self
-        if all_at_once := self.with_values(removable):
+        if all_at_once := self._with_lifted(dict.fromkeys(bounds, UNBOUNDED)):
             return all_at_once
         instance = self
-        for bound in removable:
-            instance = instance.with_values({bound: UNBOUNDED}) or instance
+        for bound in bounds:
+            instance = instance._with_lifted({bound: UNBOUNDED}) or instance
         return instance
 
     @cached_property

@@ -7,15 +7,23 @@ setting, and reports the kinds of place in which they differ.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from enum import Enum, auto
+from functools import cached_property
 from typing import Any, NamedTuple
 
+from attrs import field
+
+from modelcheck.conformance.logs.flow import Flow
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms, types
 from modelcheck.model.model import Model
 from modelcheck.model.statements import Effect, Guard
 from modelcheck.model.types import Type
 from modelcheck.model.visit import children
+
+_Collection = types.Set | types.Bag | types.Seq
+_Bounded = types.Range | _Collection
 
 
 class Role(Enum):
@@ -24,10 +32,11 @@ class Role(Enum):
     LIMIT       a `limit` guard
     TYPE        a range or capacity of a stored value, or the type of an action's parameter
     CHOICE      the end of the interval from which an action's parameter is chosen
-    ENUMERATED  a domain that a quantifier or loop enumerates, or the keys of a map
+    ENUMERATED  a type that a quantifier or loop enumerates, or the keys of a map
     MEMBERS     the members of an `each` group or of a majority
     RULE        a positive start of a range, or any other place in a guard, update or initial value
-    PROPERTY    any other place in a property
+    PROPERTY    any other place in a property, or in `stops when`
+    UNLIMITED   a capacity or a type that the `limit` guards of the same setting do not bound
     """
 
     LIMIT = auto()
@@ -37,6 +46,7 @@ class Role(Enum):
     MEMBERS = auto()
     RULE = auto()
     PROPERTY = auto()
+    UNLIMITED = auto()
 
 
 class Influence(NamedTuple):
@@ -62,10 +72,20 @@ class _Use(NamedTuple):
     value: object
 
 
+@frozen
+class _Capacity:
+    """The `up to` of a collection type. It stays equal if only the type of the elements changes."""
+
+    bound: int
+    of: Type = field(eq=False)
+
+
 class Constants:
     """The constants of a model with their places."""
 
     def __init__(self, model: Model) -> None:
+        self._model = model
+        self._measured: set[tuple[str | None, Type]] = set()
         self._uses = Counter[_Use]()
         self._seen: set[tuple[int, Role, str | None]] = set()
         for owner in model.owners:
@@ -75,21 +95,43 @@ class Constants:
             self._visit(initial.value, Role.RULE)
             self._visit(initial.choice, Role.ENUMERATED)
         self._visit(model.init, Role.RULE)
-        self._visit(model.properties, Role.PROPERTY)
+        self._visit((model.properties, model.stops), Role.PROPERTY)
         for action in model.actions:
             for binder in action.binders:
                 self._visit_parameter(binder, action.name)
             self._visit(action.body, Role.RULE)
 
+    @cached_property
+    def _flow(self) -> Flow:
+        return Flow(self._model)
+
     def influence(self, changed: Constants) -> Influence:
         """Compare with the constants of the same model after one setting has changed."""
         old = self._uses - changed._uses
         new = changed._uses - self._uses
-        return Influence(
-            frozenset(use.role for use in (*old, *new) if use.role is not None),
-            frozenset(str(use.where) for use in (*old, *new) if use.role is Role.LIMIT),
-            frozenset(use.value for use in old if isinstance(use.value, _Bounded)),
+        roles = {use.role for use in (*old, *new) if use.role is not None}
+        limits = frozenset(str(use.where) for use in (*old, *new) if use.role is Role.LIMIT)
+        if limits and (
+            self._has_unlimited_capacity(old, limits) or self._has_unlimited_type(changed, limits)
+        ):
+            roles.add(Role.UNLIMITED)
+        changed_types = frozenset(use.value for use in old if isinstance(use.value, _Bounded))
+        return Influence(frozenset(roles), limits, changed_types)
+
+    def _has_unlimited_type(self, changed: Constants, limits: frozenset[str]) -> bool:
+        """Return true if the type of a variable or name differs that the limits do not bound."""
+        bounded = self._flow.bounded_by(limits)
+        return any(
+            set(before) != set(changed._flow.types[holder])
+            for holder, before in self._flow.types.items()
+            if holder not in bounded
         )
+
+    def _has_unlimited_capacity(self, old: Iterable[_Use], limits: frozenset[str]) -> bool:
+        """Return true if an `up to` differs, and no limit reads the size of such a collection."""
+        measured = {type_ for limit, type_ in self._measured if limit in limits}
+        capacities = (use.value for use in old if isinstance(use.value, _Capacity))
+        return any(each.of not in measured for each in capacities)
 
     def _visit_parameter(self, binder: terms.Binder, action: str) -> None:
         match binder.domain:
@@ -107,11 +149,17 @@ class Constants:
         for part in parts_of(type_):
             if isinstance(part, _Bounded):
                 self._uses[_Use(Role.TYPE, where, part)] += 1
+                if not isinstance(part, types.Range):
+                    self._add_capacity(part, where)
             elif isinstance(part, types.Map):
                 self._uses[_Use(Role.ENUMERATED, where, part.key)] += 1
             if isinstance(part, types.Range) and part.low > 0:
                 # Raising the start of a range takes values away, so it does not lift a bound.
                 self._uses[_Use(Role.RULE, where, part.low)] += 1
+
+    def _add_capacity(self, collection: _Collection, where: object) -> None:
+        if collection.bound is not None and collection.inferred is None:
+            self._uses[_Use(None, where, _Capacity(collection.bound, collection))] += 1
 
     def _visit(self, node: Any, role: Role, limit: str | None = None) -> None:
         """Record the constants in a part of the model. `limit` is the enclosing `limit` guard."""
@@ -131,16 +179,22 @@ class Constants:
                     self._uses[_Use(role, limit, value)] += 1
                 else:
                     self._uses[_Use(Role.ENUMERATED if span is None else role, where, value)] += 1
-            case terms.Universe(of):
+            case terms.Values(terms.Universe(of)):
                 self._uses[_Use(Role.ENUMERATED, where, of)] += 1
+                return
+            case terms.Universe(of):
+                # As a value, as in `x in Slot` or `size(Slot)`, a type is like its bounds.
+                self._uses[_Use(Role.ENUMERATED, where, of)] += 1
+                self._uses[_Use(role, limit or where, of)] += 1
+            case terms.Size(collection) if role is Role.LIMIT:
+                self._measured.add((limit, collection.type))
             case terms.MapOf(type=types.Map(key)):
                 self._uses[_Use(Role.ENUMERATED, where, key)] += 1
             case terms.Majority(_, of):
                 self._uses[_Use(Role.MEMBERS, where, of)] += 1
-            case terms.Interval(low, high):
-                self._visit(low, role, limit)
+            case terms.Interval(_, high):
+                # The end also counts in its own role: `exists i in 1..MAX: x < i` is `x < MAX`.
                 self._visit(high, Role.ENUMERATED)
-                return
             case terms.Function() | Effect():
                 for _, type_ in node.parameters:
                     self._visit_type(type_, where)
@@ -150,9 +204,6 @@ class Constants:
                 self._visit_type(node.type, None)
         for child in children(node):
             self._visit(child, role, limit)
-
-
-_Bounded = types.Range | types.Set | types.Bag | types.Seq
 
 
 def parts_of(type_: Type) -> Iterator[Type]:
@@ -166,5 +217,5 @@ def parts_of(type_: Type) -> Iterator[Type]:
             yield from parts_of(value)
         case types.Union(_, forms):
             for form in forms:
-                for field in form.fields:
-                    yield from parts_of(field.type)
+                for each in form.fields:
+                    yield from parts_of(each.type)

@@ -145,6 +145,50 @@ def test_a_parameter_of_an_invariant_is_not_lifted(conform: Conform) -> None:
     assert conform(model, UP * 3).verdict == "rejected"
 
 
+POOL = """
+param MAX: int
+{declarations}
+state
+  s
+    calls: int = 0
+    used: {type} = {initial}
+action take
+  when {guard}
+  limit s.calls < 2 * MAX
+  s.calls += 1
+  s.used  += 1
+check small
+  MAX = 2
+  expect holds
+"""
+
+
+@pytest.mark.parametrize(
+    "design",
+    [
+        {"guard": "exists i in 1..MAX: s.used < i"},
+        {"declarations": "type Slot = 1..MAX", "guard": "exists i in Slot: s.used < i"},
+        {"declarations": "type Slot = 0..1 + MAX div 2", "guard": "s.used + 1 in Slot"},
+        {"declarations": "invariant Few\n  s.used <= MAX"},
+        {"type": "0..MAX"},
+        {"type": "seq of 0..1 up to MAX", "initial": "[]"},
+    ],
+    ids=["interval", "domain", "rounded", "invariant", "range", "capacity"],
+)
+def test_a_parameter_of_the_design_is_not_lifted_with_a_limit_that_mentions_it(
+    conform: Conform, design: dict[str, str]
+) -> None:
+    plain = {"declarations": "", "type": "int", "initial": "0", "guard": "true"}
+    model = POOL.format(**plain | design)
+    assert conform(model, [step("take")] * 2)
+    assert not conform(model, [step("take")] * 3)
+
+
+def test_a_capacity_that_no_limit_mentions_is_not_lifted(conform: Conform) -> None:
+    model = QUEUE.replace("  limit len(s.q) < MAX\n", "").replace("v mod 2 == 1", "true")
+    assert needs(conform(model, [step("push", v=1)] * 3)) == {"MAX": 4}
+
+
 def test_a_map_over_a_limited_range_grows_with_the_log(conform: Conform) -> None:
     model = counter("limit s.x < MAX\n  s.seen[s.x + 1] := true").replace(
         "    x:", "    seen: map 0..MAX to bool = false\n    x:"
@@ -156,7 +200,7 @@ def test_a_map_over_a_limited_range_grows_with_the_log(conform: Conform) -> None
 
 def test_a_bound_stops_growing_when_that_explains_nothing_more(conform: Conform) -> None:
     more = "action broken\n  when [1][s.x + 2] == 1\n  s.x := 0\n"
-    more += "invariant Enumerates\n  exists n in 0..MAX: n == s.x"
+    more += "type Count = 0..MAX\ninvariant Enumerates\n  exists n in Count: n == s.x"
     result = conform(counter("limit s.x < MAX", more=more), [step("broken")])
     assert result.verdict == "undecided"
     assert result.model.settings.written()["MAX"] == "16"
@@ -209,17 +253,21 @@ check small
 """
 
 
-def test_a_type_of_arguments_is_lifted_when_the_log_exceeds_it(conform: Conform) -> None:
+WIDE = REGISTER.replace("VALUES = 2", f"VALUES = {10**15}")
+
+
+def test_a_type_that_no_limit_bounds_is_raised_only_by_the_user(conform: Conform) -> None:
     written = step("write", v=10**15)
-    assert conform(REGISTER, [written, step("read", v=10**15)])
-    assert conform(REGISTER, [step("write", {"s.x": 10**15}), step("read")])
-    assert conform(REGISTER, [written, step("read", v=7)]).verdict == "rejected"
+    assert needs(conform(REGISTER, [written])) == {"VALUES": 10**15}
+    assert conform(WIDE, [written, step("read", v=10**15)])
+    assert conform(WIDE, [step("write", {"s.x": 10**15}), step("read")])
+    assert conform(WIDE, [written, step("read", v=7)]).verdict == "rejected"
     assert conform(REGISTER, [step("write", v=-1)]).verdict == "rejected"
     assert conform(REGISTER, [step("write", v=2**64)]).verdict == "undecided"
 
 
 def test_guessing_an_argument_never_leads_to_a_rejection(conform: Conform) -> None:
-    result = conform(REGISTER, [step("write", v=10**15), step("write"), step("read", v=777)])
+    result = conform(WIDE, [step("write", v=10**15), step("write"), step("read", v=777)])
     assert result.verdict == "undecided"
     assert TooManyChoices("write", "v") in result.obstacles
 

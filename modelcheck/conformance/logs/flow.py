@@ -1,0 +1,118 @@
+"""Finds the variables and bound names whose numbers a `limit` bounds.
+
+`limit s.term < TERMS` bounds `s.term`, and with it everything that is copied from a term, compared
+with one, or indexed by one. If another type also ends at `TERMS`, the `limit` does not explain why,
+so that end belongs to the design.
+
+This is a unification-based flow analysis, as in Steensgaard's points-to analysis. It does not tell
+the fields of one variable apart.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+from typing import Any, NamedTuple, TypeAlias
+
+from modelcheck.model import statements, terms, types
+from modelcheck.model.model import Model
+from modelcheck.model.types import Type
+from modelcheck.model.visit import walk
+
+
+class Holder(NamedTuple):
+    """A variable, or a name that is bound in the action or property `scope`."""
+
+    name: str
+    scope: str | None = None
+
+
+_Links: TypeAlias = defaultdict[Holder, set[Holder]]
+
+
+class Flow:
+    """The holders of a model, and which of them exchange numbers.
+
+    types  the types of the variables, parameters and quantified names. A scope may bind one name
+           several times
+    """
+
+    def __init__(self, model: Model) -> None:
+        self.types = defaultdict[Holder, list[Type]](list)
+        self._in_limits = defaultdict[str, set[Holder]](set)
+        self._by_actions: _Links = defaultdict(set)
+        self._by_properties: _Links = defaultdict(set)
+        for variable in model.visible_variables:
+            self.types[Holder(variable.full_name)].append(variable.type)
+        self._add(model.init, "init", self._by_actions)
+        for action in model.actions:
+            self._add((action.binders, action.body), action.name, self._by_actions)
+        for each in model.properties:
+            self._add(each, each.name, self._by_properties)
+        self._add(model.stops, "stops when", self._by_properties)
+
+    def bounded_by(self, limits: Collection[str]) -> set[Holder]:
+        """Return the holders that the `limit` guards with these texts bound."""
+        found = _connected(set().union(*map(self._in_limits.__getitem__, limits)), self._by_actions)
+        # A property moves no number, so it adds only its own names.
+        named = {each for each in _connected(found, self._by_properties) if each.scope is not None}
+        return found | named
+
+    def _add(self, part: Any, scope: str, links: _Links) -> None:
+        for node in walk(part):
+            if isinstance(node, terms.Binder):
+                self.types[Holder(node.name, scope)].append(node.type)
+            elif isinstance(node, statements.Guard) and node.limit:
+                self._in_limits[node.limit] |= _holders_in(node.condition, scope)
+            for group in _linked(node, scope):
+                for each in group:
+                    links[each] |= group
+
+
+def _linked(node: Any, scope: str) -> Iterator[set[Holder]]:
+    """Yield the groups of holders between which one node moves or compares numbers."""
+    bindings: Collection[tuple[str, Any]] = ()
+    match node:
+        case statements.Assign() | statements.Change():
+            yield _holders_in(node, scope)
+        case terms.Equal() | terms.Compare() | terms.In() | terms.Subset():
+            yield _holders_in(node, scope)
+        case terms.Lookup() | terms.At() | terms.Slice() | terms.Multiplicity() | terms.Read():
+            yield _holders_in(node, scope)
+        case statements.Bind(name, value) | terms.Let(name, value):
+            bindings = [(name, value)]
+        case terms.Binder(name, domain, _, lets):
+            bindings = [(name, domain), *lets]
+        case terms.Call(terms.Function(parameters=parameters), arguments) | statements.Invoke(
+            statements.Effect(parameters=parameters), arguments
+        ):
+            names = (name for name, _ in parameters)
+            bindings = list(zip(names, arguments, strict=True))
+    for name, value in bindings:
+        yield {Holder(name, scope), *_holders_in(value, scope)}
+
+
+def _holders_in(part: Any, scope: str) -> set[Holder]:
+    """Return the holders that a part of a model mentions, except those that have no numbers."""
+    found = set()
+    for node in walk(part):
+        match node:
+            case terms.Read(variable) | statements.Place(variable):
+                holder, type_ = Holder(variable.full_name), variable.type
+            case terms.Name(name):
+                holder, type_ = Holder(name, scope), node.type
+            case _:
+                continue
+        if not isinstance(type_, types.Bool | types.Sort):
+            found.add(holder)
+    return found
+
+
+def _connected(start: set[Holder], links: _Links) -> set[Holder]:
+    found = set(start)
+    waiting = list(start)
+    while waiting:
+        new = links[waiting.pop()] - found
+        found |= new
+        waiting += new
+    return found
