@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import cached_property
 from typing import NamedTuple
 
@@ -12,7 +13,7 @@ from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.events import Reply
 from modelcheck.model.model import Action, Model
-from modelcheck.model.statements import Bind, Choice, Guard, Statement
+from modelcheck.model.statements import Bind, Choice, Guard, Invoke, Statement
 from modelcheck.model.terms import Binder, Term
 from modelcheck.model.values import State, Value
 from modelcheck.model.visit import conjuncts
@@ -133,6 +134,13 @@ class Stepper:
                 yield from truths
                 chosen = statement.then if all(truths) else statement.otherwise
                 yield from self._branches(chosen, frame)
+            elif isinstance(statement, Invoke):
+                inner = Frame(frame.state, {})
+                pairs = zip(statement.effect.parameters, statement.arguments, strict=True)
+                for (name, _), argument in pairs:
+                    with suppress(Failed, KeyError):
+                        inner.names[name] = self.semantics.evaluators.of(argument)(frame)
+                yield from self._branches(statement.effect.body, inner)
 
     def _bind(self, statement: Bind, frame: Frame) -> None:
         try:

@@ -5,7 +5,7 @@
 3. The optional goals and random walks, for as long as the budget lasts.
 
 Every run counts for all criteria. The choices depend only on the seed and on what the system does;
-the clock only decides where the optional part ends.
+the clock can only end the test early, which makes it undecided.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from random import Random
 from modelcheck.conformance.drive import criteria
 from modelcheck.conformance.drive.evidence import confirms
 from modelcheck.conformance.drive.graph import Edge, Input, Node
-from modelcheck.conformance.drive.options import DEFAULT_SECONDS, DEFAULT_STEPS, DriveOptions
+from modelcheck.conformance.drive.options import DEFAULT_STEPS, DriveOptions
 from modelcheck.conformance.drive.planner import Path, Planner
 from modelcheck.conformance.drive.run import Run, Session
 from modelcheck.conformance.drive.walker import Walker
@@ -49,6 +49,7 @@ class Campaign:
     required         the planners whose goals must be tried for the test to pass
     counterexamples  the number of counterexamples that were replayed
     cut_short        true if the budget ended before the required runs did
+    out_of_time      true if the time limit kept the test from doing some of its work
     """
 
     def __init__(self, session: Session, options: DriveOptions) -> None:
@@ -57,12 +58,11 @@ class Campaign:
         self.graph = graph = session.graph
         self.counterexamples = 0
         self.cut_short = False
+        self.out_of_time = False
         self._random = Random(options.seed)
         self._walker = Walker(self._random)
-        self._has_budget = options.steps is not None or options.seconds is not None
-        self._most_steps = options.steps if self._has_budget else DEFAULT_STEPS
-        self._deadline = Deadline(options.seconds if self._has_budget else DEFAULT_SECONDS)
-        self._required_are_done = False
+        self._most_steps = DEFAULT_STEPS if options.steps is None else options.steps
+        self._deadline = Deadline(options.seconds)
         self._initial_of: dict[Node, Node] = {}
 
         def planner(criterion: type[criteria.Criterion]) -> Planner:
@@ -102,7 +102,6 @@ class Campaign:
         for planner in self.required:
             while (path := planner.next_path()) is not None and not self._must_stop():
                 self._planned_run(planner, path)
-        self._required_are_done = True
         for planner in self._details:
             while not self._is_spent() and (path := planner.next_path()) is not None:
                 self._planned_run(planner, path)
@@ -111,23 +110,20 @@ class Campaign:
     # --- the budget ---
 
     def _is_spent(self) -> bool:
-        return self._steps_are_spent() or self._deadline.has_expired
+        """Return true if there is no budget for optional work."""
+        return self.session.steps >= self._most_steps or self._is_out_of_time()
 
-    def _steps_are_spent(self) -> bool:
-        return self._most_steps is not None and self.session.steps >= self._most_steps
+    def _is_over_budget(self) -> bool:
+        """Return true if a budget of the user has ended, which also stops required work."""
+        return self._is_out_of_time() if self.options.steps is None else self._is_spent()
 
-    def _may_probe(self) -> bool:
-        """Return true if there is budget for probes.
-
-        They find many bugs at little cost, so a slow machine must not drop them from required runs.
-        """
-        if self._has_budget or self._required_are_done:
-            return not self._is_spent()
-        return not self._steps_are_spent()
+    def _is_out_of_time(self) -> bool:
+        self.out_of_time = self._deadline.has_expired
+        return self.out_of_time
 
     def _must_stop(self) -> bool:
         """Return true, and note it, if the user's budget forbids required work that is left."""
-        self.cut_short = self.cut_short or (self._has_budget and self._is_spent())
+        self.cut_short = self.cut_short or self._is_over_budget()
         return self.cut_short
 
     # --- kinds of run ---
@@ -163,7 +159,7 @@ class Campaign:
             self._walk(run, _TAIL_STEPS, with_faults=False)
 
     def _near_goal(self, run: Run, main: Planner) -> tuple[Planner, Path] | None:
-        if self._is_spent() and self._has_budget:
+        if self._is_over_budget():
             return None
         planners = self.required if self._is_spent() else [main, *self.required, *self._details]
         found = [
@@ -231,7 +227,7 @@ class Campaign:
         for edge in path.edges:
             if edge.source not in run.settled or not run.offers(edge.input):
                 return
-            if self._has_budget and self._is_spent():
+            if self._is_over_budget():
                 planner.withdraw(path)
                 return
             self._give(run, edge.input)
@@ -241,7 +237,7 @@ class Campaign:
     def _probe(self, run: Run) -> None:
         """Try the inputs that must be refused now, and that have not yet followed the last step."""
         for edge in self._offered(run):
-            if not self._may_probe() or edge.source not in run.settled:
+            if self._is_spent() or edge.source not in run.settled:
                 return
             if self._walker.is_new_probe(edge) and run.offers(edge.input):
                 self._give(run, edge.input)

@@ -45,6 +45,8 @@ def diagnose(
     failed = FailedRun(model, trace, inputs, len(found.inputs), shrinker.reproduced)
     if (failure := deviation.failure) is not None:
         return evolve(failed, diagnostic=failure.diagnostic, cause=failure.__cause__)
+    if deviation.violated:
+        return evolve(failed, violated=deviation.violated)
     state = graph.states[deviation.closest.node]
     differences = tuple(
         Difference(f.name, show(f.type, f.value(state)), show_pattern(f.type, f.pattern))

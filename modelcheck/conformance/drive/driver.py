@@ -17,6 +17,7 @@ from modelcheck.conformance.drive.diagnosis import diagnose
 from modelcheck.conformance.drive.evidence import changed_variables
 from modelcheck.conformance.drive.graph import Graph
 from modelcheck.conformance.drive.options import DriveOptions
+from modelcheck.conformance.drive.properties import expected_to_hold
 from modelcheck.conformance.drive.report import drive_report
 from modelcheck.conformance.drive.result import Coverage, DriveResult
 from modelcheck.conformance.drive.run import Session
@@ -61,7 +62,8 @@ def drive_adapter(
     is_full = options.cover == "transitions"
     try:
         interface = adapter.interface(check.model)
-        graph = Graph(check.model, interface, MOST_EDGES_FOR_TRANSITIONS if is_full else MOST_EDGES)
+        most_edges = MOST_EDGES_FOR_TRANSITIONS if is_full else MOST_EDGES
+        graph = Graph(check.model, interface, most_edges, expected_to_hold(check))
         if not graph.initial:
             headline = f"check `{check.name}` has no initial state, so there is nothing to drive"
             raise SpecError([Diagnostic("no-initial-state", headline)])
@@ -140,14 +142,21 @@ def _summary(check: Check, campaign: Campaign, without_trace: list[str]) -> Driv
         ),
         without_counterexample=tuple(without_trace),
     )
-    result = evolve(result, gaps=tuple(map(_never_taken, result.never_taken)))
-    result = evolve(result, gaps=(*result.gaps, *session.replies.gaps(never_enabled)))
+    result = evolve(result, gaps=tuple(_gaps(result, campaign)))
     result = evolve(result, warnings=tuple(_warnings(result, campaign)))
     return evolve(result, reason=_undecided_reason(campaign))
 
 
-def _never_taken(action: str) -> Gap:
-    return Gap(action, f"the system was never seen to take `{action}`")
+def _gaps(result: DriveResult, campaign: Campaign) -> Iterator[Gap]:
+    if campaign.out_of_time:
+        yield Gap(None, "time ran out before all runs were made", "raise `seconds`")
+    for action in result.never_taken:
+        yield Gap(action, f"the system was never seen to take `{action}`")
+    yield from campaign.session.replies.gaps(result.never_enabled)
+    yield from campaign.graph.untestable
+    for name in campaign.graph.properties.in_doubt:
+        description = f"`{name}` is false or undefined in a run of the model"
+        yield Gap(name, description, "run `modelcheck check`")
 
 
 def _untested_guards(graph: Graph) -> tuple[str, ...]:

@@ -13,10 +13,12 @@ from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.adapter import Interface
 from modelcheck.conformance.drive.boundaries import BoundaryMeter
+from modelcheck.conformance.drive.parameters import with_parameter_guards
+from modelcheck.conformance.drive.properties import PropertyChecker
 from modelcheck.conformance.steps import Move, Stepper, guard_conjuncts
 from modelcheck.diagnose.blame import quoted
 from modelcheck.model import types
-from modelcheck.model.model import Model
+from modelcheck.model.model import Model, Property
 from modelcheck.model.stuttering import is_stuttering, without_ghosts
 from modelcheck.model.values import State, Value
 
@@ -68,11 +70,19 @@ class Graph:
     version    changes whenever the system is seen to behave differently than was planned
     """
 
-    def __init__(self, model: Model, interface: Interface, most_edges: int) -> None:
+    def __init__(
+        self,
+        model: Model,
+        interface: Interface,
+        most_edges: int,
+        properties: tuple[Property, ...] = (),
+    ) -> None:
         """Create a graph of which surveys explore about `most_edges` inputs."""
+        model, self.untestable = with_parameter_guards(model, interface.inputs)
         self.model = model
         self.interface = interface
         self.stepper = Stepper(model)
+        self.properties = PropertyChecker(self.stepper, properties)
         self.states: list[State] = []
         self.erroneous: dict[str, None] = {}
         self.withheld: dict[Hashable, Move] = {}
@@ -230,6 +240,8 @@ class Graph:
                     self._meter.measure(move.action, move.arguments, state, enabled=enabled)
                 )
             kind.append((name, truths, move.branches, changed))
+            # A step that violates a property is a kind of its own, so that it is a goal.
+            kind.append(self.properties.violated_by(state, move))
         fault = enabled and moves[0].action.fault
         pairs = zip(moves[0].action.binders, input_.arguments, strict=True)
         return Edge(

@@ -9,8 +9,7 @@ from modelcheck.lazy_attrs import frozen
 Cover: TypeAlias = Literal["guards", "pairs", "transitions", "random"]
 
 DEFAULT_STEPS = 5000
-DEFAULT_SECONDS = 20.0
-"""Without a budget, the optional goals are given up after this many steps or seconds in total."""
+"""Without a budget, the optional goals are given up after this many steps in total."""
 
 
 @frozen
@@ -19,9 +18,9 @@ class DriveOptions:
 
     cover     the required goals: "guards" (each outcome of each guard, and again after each kind
               of fault), "pairs" or "transitions"; or "random" for unplanned, enabled steps
-    steps     the budget of the whole test, in calls of step methods
-    seconds   the same in seconds. Without a budget the required goals are always finished, and
-              optional ones are added until the test has taken 5,000 steps or 20 seconds
+    steps     the budget of the whole test, in calls of step methods. Without it the required
+              goals are finished, and optional ones are added up to 5,000 steps in total
+    seconds   a time limit; a test that reaches it is undecided
     seed      for the random choices among the optional goals
     patience  the seconds to wait for a fair step of `by_itself`
     timeout   the seconds that one call of the adapter may take

@@ -97,6 +97,8 @@ def _headline(failure: FailedRun) -> str:
     if failure.diagnostic is not None:
         return f"the adapter fails in {failure.inputs[-1]}, after {plural(steps, 'step')}"
     where = f"after {plural(steps, 'step')}" if steps else "in the initial state"
+    if failure.violated:
+        return f"{failure.violated} fails {where}"
     if failure.overdue:
         return f"the system does not take {failure.overdue} {where}"
     return f"the system differs from the model {where}"
@@ -176,6 +178,7 @@ def _failure_record(failure: FailedRun) -> dict[str, Any]:
         "differences": [asdict(each) for each in failure.differences],
         "reply": failure.reply and asdict(failure.reply),
         "overdue": failure.overdue or None,
+        "violated": failure.violated or None,
         "false_guard": failure.false_guard or None,
         "allowed_by": failure.allowed_by,
         "diagnostic": failure.diagnostic and json_output.diagnostic(failure.diagnostic),

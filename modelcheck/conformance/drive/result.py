@@ -55,6 +55,7 @@ class FailedRun:
     reproduced   whether the failure happened again in a replay; None if there was no replay
     reply        the last call, if its reply differs, with both replies
     overdue      the fair step that the system did not take by itself, or ""
+    violated     the property that the run violates, or ""
     diagnostic   the exception, timeout or exit of the adapter, if that is the failure
     false_guard  the conditions that the system seems to ignore, in one line, or ""
     guard        the same as a source excerpt, with the values of the expressions
@@ -71,6 +72,7 @@ class FailedRun:
     differences: tuple[Difference, ...] = ()
     reply: WrongReply | None = None
     overdue: str = ""
+    violated: str = ""
     diagnostic: Diagnostic | None = None
     false_guard: str = ""
     guard: str = ""

@@ -37,12 +37,14 @@ class Deviation(NamedTuple):
     facts     the last observation; empty if the adapter failed
     overdue   the fair step that the system did not take, if that is the problem
     failure   the failure of the adapter, if that is the problem
+    violated  the property that the run violates, if that is the problem
     """
 
     closest: History
     facts: tuple[Fact, ...] = ()
     overdue: Move | None = None
     failure: AdapterFailure | None = None
+    violated: str = ""
 
 
 @define
@@ -214,12 +216,28 @@ class Run:
         if settled:
             # The unsettled states stay candidates: a fair step that cannot be observed may be late.
             self.candidates, self.settled = fitting, settled
+            self._check_properties(facts)
         elif fitting:
             closest = next(iter(fitting.values()))
             self.deviation = Deviation(closest, tuple(facts), graph.fair_steps(closest.node)[0][0])
         else:
             node = min(possible, key=lambda each: len(differing(facts, graph.states[each])))
             self.deviation = Deviation(possible[node], tuple(facts))
+
+    def _check_properties(self, facts: list[Fact]) -> None:
+        """Fail the run if its last input has violated a property, whichever state it is in."""
+        histories = list(self.candidates.values())
+        if all(names := [self._violated(each) for each in histories]):
+            self.deviation = Deviation(histories[0], tuple(facts), violated=names[0])
+
+    def _violated(self, history: History) -> str:
+        checker, states = self.graph.properties, self.graph.states
+        while history.previous is not None and history.move is not None:
+            name = checker.violated_by(states[history.previous.node], history.move)
+            if name or not history.own:
+                return name
+            history = history.previous
+        return checker.violated_in(states[history.node])
 
     def _observe(self) -> list[Fact]:
         session = self.session

@@ -98,7 +98,8 @@ def _symptom(run: Run) -> Hashable:
     """Return a key that tells wrong states and replies, missing steps and failures apart."""
     if run.deviation is None:
         return None
-    return run.deviation.failure is None, run.deviation.overdue is None, run.wrong_reply
+    found = run.deviation
+    return found.failure is None, found.overdue is None, found.violated, run.wrong_reply
 
 
 def _shortest_way(graph: Graph, start: Node, goal: Node) -> tuple[Input, ...] | None:

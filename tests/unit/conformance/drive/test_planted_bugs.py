@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 import modelcheck
-from modelcheck.conformance.drive import campaign
 
 from .systems import COMMIT_BUGS, COUNTER_BUGS, FENCING, TWO_PHASE, Commit, Counter
 
@@ -29,8 +28,7 @@ def test_a_planted_bug_is_found(model, adapter, bug) -> None:
 
 
 @pytest.mark.slow
-def test_a_slow_machine_still_probes_for_hidden_state(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(campaign, "DEFAULT_SECONDS", 0)
+def test_the_default_plan_probes_for_hidden_state() -> None:
     with pytest.raises(modelcheck.Mismatch):
         modelcheck.drive(*TWO_PHASE, Commit, "counts_votes_twice")
 
