@@ -552,7 +552,7 @@ def simulate(
 @click.option(
     "--steps", type=click.IntRange(min=1), metavar="N",
     help="Stop after N steps. Without this, the required goals are always finished, "
-    "and optional ones are added for up to 5,000 steps.",
+    "and optional ones are added for up to 1,000 steps.",
 )  # fmt: skip
 @click.option(
     "--seed", type=click.IntRange(min=0), default=0, show_default=True, metavar="S",

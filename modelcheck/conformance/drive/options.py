@@ -8,7 +8,7 @@ from modelcheck.lazy_attrs import frozen
 
 Cover: TypeAlias = Literal["guards", "pairs", "transitions", "random"]
 
-DEFAULT_STEPS = 5000
+DEFAULT_STEPS = 1000
 """Without a budget, the optional goals are given up after this many steps in total."""
 
 
@@ -19,7 +19,7 @@ class DriveOptions:
     cover     the required goals: "guards" (each outcome of each guard, and again after each kind
               of fault), "pairs" or "transitions"; or "random" for unplanned, enabled steps
     steps     the budget of the whole test, in calls of step methods. Without it the required
-              goals are finished, and optional ones are added up to 5,000 steps in total
+              goals are finished, and optional ones are added up to 1,000 steps in total
     seconds   a time limit; a test that reaches it is undecided
     seed      for the random choices among the optional goals
     patience  the seconds to wait for a fair step of `by_itself`

@@ -12,7 +12,6 @@ import pytest
 import modelcheck
 from examples.support.bugs import Bug
 from examples.support.servers import Server
-from modelcheck.conformance.drive.options import DEFAULT_STEPS
 from modelcheck.results.result import Status
 from tests.markers import nightly_after
 
@@ -69,8 +68,7 @@ def test_an_edit_must_match_exactly_once(source: str) -> None:
 
 @pytest.mark.parametrize(("example", "bug"), nightly_after(7, BUGS))
 def test_drive_finds_a_bug(example: Example, bug: Bug, servers: Servers) -> None:
-    # The default budget without its time limit, so that the machine's speed does not matter.
-    result = example.drive(servers(example), bug.name, steps=DEFAULT_STEPS)
+    result = example.drive(servers(example), bug.name, steps=5000)
     assert result.status is Status.FAIL, str(result)
     assert result.failure.diagnostic is None, f"the adapter failed instead:\n{result}"
 
