@@ -636,7 +636,7 @@ def prove(
     from modelcheck.api.settings import as_overrides
     from modelcheck.proving.prove import prove
     from modelcheck.report.usage_errors import no_proofs
-    from modelcheck.resolve.proof import check_scopes, instances, open_proof
+    from modelcheck.resolve.proof import check_models, check_scopes, instances, open_proof
     from modelcheck.results.proof import ProofResults
     from modelcheck.solver.queries import ProofOptions
 
@@ -658,6 +658,7 @@ def prove(
         prove(
             proof,
             instances(file.resolved, proof.name, others),
+            check_models(file.resolved, proof, others),
             options or ProofOptions(),
             progress,
             early,

@@ -18,6 +18,7 @@ from modelcheck.model.capacities import Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.rank import Ranking
 from modelcheck.model.settings import Settings
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.terms import Function, Parameter, Term
 from modelcheck.source import Documented, Spanned
 
@@ -85,6 +86,8 @@ class Proof(Documented):
     sorts     those of them that are sorts
     truths    those of them that are Boolean parameters
     settings  the other settings, as written
+    defaults  the parameters that the proof does not mention, with their default values
+    size_conditions  what the types, capacities and divisors of the model require of the open names
     fixed     the variables of `model` that stand for parameters, by position
     numbers   the numeric parameters that are left open
     checked   the sizes and values that each check of the file sets
@@ -114,6 +117,13 @@ class Proof(Documented):
     resized: Callable[[dict[Inferred, int]], Proof | None] | None = field(
         default=None, eq=False, repr=False
     )
+    defaults: Settings = Settings()
+    size_conditions: tuple[SizeCondition, ...] = field(default=(), repr=False)
+
+    @property
+    def fixed_settings(self) -> Settings:
+        """Everything that the proof covers for one value only: its settings and the defaults."""
+        return self.settings | self.defaults
 
     @property
     def runtime_errors(self) -> Argument:
@@ -157,6 +167,10 @@ class CheckScope:
     sizes: Mapping[str, int]
     budgets: Mapping[str, int | None]
     expected_failures: frozenset[str]
+
+
+CheckModels: TypeAlias = Callable[[Mapping[str, int]], Model | None]
+"""Builds the model that a check has for an instance of a proof; None if the file rejects it."""
 
 
 class Instances(Protocol):

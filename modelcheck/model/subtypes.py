@@ -142,9 +142,9 @@ def agree(left: Type, right: Type) -> bool:
         case Seq(element):
             return isinstance(right, Seq) and agree(element, right.element)
         case Map(key, value):
-            return (
-                isinstance(right, Map) and keys_agree(key, right.key) and agree(value, right.value)
-            )
+            if not isinstance(right, Map) or _equal_only_for_some_sizes(key, right.key):
+                return False
+            return keys_agree(key, right.key) and agree(value, right.value)
         case Int() | Range():
             return False
         case _:
@@ -160,6 +160,13 @@ def keys_agree(left: Type, right: Type) -> bool:
     if isinstance(left, Int) and isinstance(right, Int) and INT not in (left, right):
         return left == right
     return agree(left, right)
+
+
+def _equal_only_for_some_sizes(left: Type, right: Type) -> bool:
+    """Return true if a proof leaves the bounds of one range open, and those of the other not."""
+    if isinstance(left, Option) and isinstance(right, Option):
+        return _equal_only_for_some_sizes(left.item, right.item)
+    return {type(left), type(right)} == {Int, Range} and INT not in (left, right)
 
 
 def _forms_agree(left: Form, right: Form) -> bool:

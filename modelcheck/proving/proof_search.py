@@ -17,6 +17,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,
+    Claim,
     Expectation,
     ExpectError,
     ExpectProperty,
@@ -124,6 +125,19 @@ def search_instance(
     Types without bounds get ample ones, beyond which nothing is searched.
     """
     model = _with_lower_budgets(with_capacities(instance, AMPLE).model, budgets or {})
+    return search_model(model, names, settings, limits, progress, symmetry=not instance.sampled)
+
+
+def search_model(
+    model: Model,
+    names: Sequence[str],
+    settings: ProofOptions,
+    limits: Limits,
+    progress: Progress | None = None,
+    *,
+    symmetry: bool = True,
+) -> Outcome | None:
+    """Search a finite model for violations of the named properties, as `search_instance` does."""
     claims = tuple(model.property(name) for name in names if name != NO_RUNTIME_ERRORS.name)
     expected: list[Expectation] = [ExpectProperty(each.name, "fails") for each in claims]
     if NO_RUNTIME_ERRORS.name in names:
@@ -133,7 +147,7 @@ def search_instance(
         return NO_RUNTIME_ERRORS.name in names and first_finding(outcome, names) is not None
 
     check = _check(model, claims, expected)
-    return _searched(check, settings, limits, progress, is_enough, symmetry=not instance.sampled)
+    return _searched(check, settings, limits, progress, is_enough, symmetry=symmetry)
 
 
 def _with_lower_budgets(model: Model, budgets: Mapping[str, int | None]) -> Model:
@@ -223,7 +237,9 @@ def reached(instance: Proof, state: State, settings: ProofOptions) -> tuple[Reac
 
 def _check(model: Model, claims: tuple[Property, ...], expected: Iterable[Expectation]) -> Check:
     """Build a check of the given properties that ignores deadlock, as proofs do."""
-    model = evolve(model, properties=claims, history=None, stops=Truth(True))
+    # The history of operations is a part of the state, and only its properties keep it.
+    of_history = tuple(each for each in model.properties if isinstance(each, Claim))
+    model = evolve(model, properties=(*claims, *of_history), stops=Truth(True))
     return Check("scope", model, tuple(expected))
 
 

@@ -23,7 +23,8 @@ from attrs import Factory, evolve
 
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Argument, CheckScope, Goal, Instances, Proof
+from modelcheck.model.proof import Argument, CheckModels, CheckScope, Goal, Instances, Proof
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.proving.goal_search import GoalSearch
 from modelcheck.proving.lemmas import prove_by_pdr, suggest_lemma
@@ -41,6 +42,7 @@ from modelcheck.results.proof import (
 )
 from modelcheck.results.trace import Trace
 from modelcheck.solver import engine
+from modelcheck.solver.assumed_sizes import assumed_sizes
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
 from modelcheck.solver.queries import TIME_UP, ProofOptions
@@ -54,6 +56,7 @@ _SECONDS_IN_DOUBT = 10.0
 def prove(
     proof: Proof,
     instances: Instances,
+    check_models: CheckModels,
     settings: ProofOptions,
     on_progress: Callable[[str], None] | None = None,
     early: Callable[[ProofResult], None] | None = None,
@@ -61,6 +64,7 @@ def prove(
 ) -> ProofResult:
     """Run a proof and return its result, which is partial if the deadline expires.
 
+    check_models  builds the models for the self-check
     on_progress  called with what is being done, in a few words
     early        called with the counterexamples to induction, if there are any, before larger
                  instances are searched and lemmas are looked for
@@ -74,7 +78,7 @@ def prove(
         certificate = Certificate(settings.certificate / proof.name, proof.name)
     on_progress = on_progress or (lambda _: None)
     goal_search = GoalSearch(proof, instances, checks, on_progress)
-    run = _Run(proof, instances, settings, certificate, on_progress, goal_search)
+    run = _Run(proof, instances, check_models, settings, certificate, on_progress, goal_search)
     try:
         with settings.stopping():
             run.carry_out(early)
@@ -118,10 +122,12 @@ class _Run:
     known   the declared invariants that are proved so far
     lemmas  the lemmas that lines `by pdr` have found and proved
     in_doubt  whether the solver has left a query undecided
+    sizes   the conditions on the open parameters that the proof assumes
     """
 
     proof: Proof
     instances: Instances
+    check_models: CheckModels
     settings: ProofOptions
     certificate: Certificate | None
     on_progress: Callable[[str], None]
@@ -132,6 +138,7 @@ class _Run:
     alive: dict[str, int] | None = None
     known: tuple[Invariant, ...] = ()
     lemmas: tuple[Invariant, ...] = ()
+    sizes: tuple[SizeCondition, ...] = ()
     not_inductive: list[_NotInductive] = Factory(list)
 
     def __attrs_post_init__(self) -> None:
@@ -151,7 +158,9 @@ class _Run:
         alive = None if self.alive is None else self.proof.shown(self.alive)
         seconds = time.monotonic() - self.started
         searched = tuple(self.goal_search.searched) if self._only_lemmas_are_false() else ()
-        return ProofResult(self.proof, tuple(written), errors, alive, seconds, stopped, searched)
+        return ProofResult(
+            self.proof, tuple(written), errors, alive, seconds, stopped, searched, self.sizes
+        )
 
     def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
         """Prove each line and the absence of runtime errors, then self-check or suggest lemmas."""
@@ -170,7 +179,9 @@ class _Run:
             return
         if self.result().verdict is ProofVerdict.PROVED and settings.self_check:
             assert self.alive is not None
-            self_check(proof, self.alive, self.instances, settings, self.on_progress)
+            self_check(
+                proof, self.alive, self.instances, self.check_models, settings, self.on_progress
+            )
         if self.not_inductive and settings.suggest:
             if early is not None:
                 early(self.result())
@@ -247,7 +258,8 @@ class _Run:
     def _prove_no_runtime_errors(self) -> None:
         *written, _ = self.lines
         how = self.instances, self.settings, self.certificate
-        initial = engine.prove_initial_values(self.proof, *how)
+        self.sizes = assumed_sizes(self.proof, self.settings)
+        initial = engine.prove_initial_values(self.proof, self.sizes, *how)
         induction = self._prove_steps() if initial.proved else evolve(initial, queries=())
         induction = evolve(induction, queries=(*initial.queries, *induction.queries))
         lacks_a_line = any(each.verdict is not ProofVerdict.PROVED for each in written)

@@ -2,16 +2,27 @@
 
 A proof trusts the encoding of the language in formulas. The search shares none of that code, so a
 violation or a runtime error in a small instance exposes a bug of ours before a user relies on it.
+
+A proof also trusts that its model behaves like the model of a check, although the two are built
+differently: a proof has no history of operations, for example. So the model that `check` builds is
+searched. The proof's own instance is searched too where that model cannot stand in for it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from modelcheck.model.limits import Limits
-from modelcheck.model.proof import NO_RUNTIME_ERRORS, Instances, Proof
-from modelcheck.proving.proof_search import first_finding, search_instance, searchable_liveness
+from modelcheck.model.model import Liveness, Model
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, CheckModels, Instances, Proof
+from modelcheck.proving.proof_search import (
+    first_finding,
+    search_instance,
+    search_model,
+    searchable_liveness,
+)
 from modelcheck.proving.solver_trace import Disagreement
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.solver import engine
 from modelcheck.solver.counterexample import SMALL, scopes
 from modelcheck.solver.queries import ProofOptions
@@ -24,6 +35,7 @@ def self_check(
     proof: Proof,
     alive: Mapping[str, int],
     instances: Instances,
+    check_models: CheckModels,
     settings: ProofOptions,
     on_progress: Callable[[str], None],
 ) -> None:
@@ -38,14 +50,45 @@ def self_check(
     if engine.refutes_initial_state(proof, alive, settings):
         raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
     for sizes, instance in _smallest(proof, instances):
-        names = [NO_RUNTIME_ERRORS.name, *_claims(instance)]
-        outcome = search_instance(instance, names, settings, BUDGET)
-        result = None if outcome is None else first_finding(outcome, names)
-        if result is not None:
+        for result in _violations(instance, check_models(sizes), settings):
             what = f"`{result.name}` {result.verdict.value}"
             if result.failure is not None:
                 what = f"a step has the runtime error `{result.kind}`"
             raise Disagreement(f"the solver proves it, but {what} in {_named(proof, sizes)}")
+
+
+def _violations(
+    instance: Proof, checked: Model | None, settings: ProofOptions
+) -> Iterator[PropertyResult]:
+    """Yield what contradicts the proof in the model of a check, and then in the proof's own."""
+    is_covered = False
+    if checked is not None:
+        declared = {each.name for each in checked.properties}  # without the lemmas for proofs only
+        names = [name for name in _claim_names(instance) if name in declared]
+        if checked.history is None:  # a proof assumes that the history has no runtime errors
+            names.insert(0, NO_RUNTIME_ERRORS.name)
+        outcome = search_model(checked, names, settings, BUDGET)
+        yield from _finding(outcome, names)
+        is_covered = outcome is not None and _stands_in_for(checked, instance)
+    if not is_covered:
+        searchable = [name for name in _claim_names(instance) if _is_searchable(instance, name)]
+        names = [NO_RUNTIME_ERRORS.name, *searchable]
+        yield from _finding(search_instance(instance, names, settings, BUDGET), names)
+
+
+def _finding(outcome: Outcome | None, names: Sequence[str]) -> Iterator[PropertyResult]:
+    if outcome is not None and (result := first_finding(outcome, names)) is not None:
+        yield result
+
+
+def _stands_in_for(checked: Model, instance: Proof) -> bool:
+    """Return true if a search of the check's model sees all that one of the instance would.
+
+    It does not update `proof` variables, it has one value of each open set or map, and a history
+    can use up the budget within a few steps.
+    """
+    has_proof_variables = any(each.for_proofs for each in instance.model.variables)
+    return not (has_proof_variables or instance.fixed or checked.history is not None)
 
 
 def _smallest(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, int], Proof]]:
@@ -60,13 +103,17 @@ def _smallest(proof: Proof, instances: Instances) -> Iterator[tuple[dict[str, in
             yield alike[-1]
 
 
-def _claims(instance: Proof) -> list[str]:
-    """The names of all goals and lemmas that a search of the instance can check."""
-    names = []
+def _claim_names(instance: Proof) -> list[str]:
+    """The names of all goals and lemmas."""
+    names: list[str] = []
     for argument in instance.arguments:
-        names += [each.name for each in (*argument.goals, *argument.lemmas)]
-        names += [e.name for e in argument.rankings if searchable_liveness(instance, e.name)]
+        names += [*argument.names, *(each.name for each in argument.lemmas)]
     return list(dict.fromkeys(names))
+
+
+def _is_searchable(instance: Proof, name: str) -> bool:
+    is_liveness = isinstance(instance.model.property(name), Liveness)
+    return not is_liveness or searchable_liveness(instance, name)
 
 
 def _named(proof: Proof, sizes: Mapping[str, int]) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from typing import Any
 
 from modelcheck.report.status import INDENT
@@ -14,24 +14,28 @@ MOST_GAPS_SHOWN = 10
 """Further gaps are only counted in the text. The JSON document has all of them."""
 
 
-def caveat_phrases(result: Result) -> list[str]:
-    """Return the caveats in a few phrases, for a summary of one line."""
+def caveat_phrases(result: Result, stated: Collection[str] = ()) -> list[str]:
+    """Return the caveats in a few phrases, for a summary of one line.
+
+    stated  the assumptions to leave out, because the report says them in another place
+    """
     caveats = result.caveats
     phrases = [f"not examined: {gap.description}" for gap in _shown_gaps(result)]
-    return [*phrases, *_conditions(caveats)]
+    return [*phrases, *_conditions(caveats, stated)]
 
 
-def caveat_lines(result: Result, width: int | None) -> Iterator[str]:
+def caveat_lines(result: Result, width: int | None, stated: Collection[str] = ()) -> Iterator[str]:
     """Yield the notes below a result line; none if the result has no caveats.
 
     width  the column at which to wrap; None for no wrapping
+    stated  as for `caveat_phrases`
     """
-    for note in _notes(result):
+    for note in _notes(result, stated):
         line = INDENT + visible(note)
         yield from [line] if width is None else wrap(line, width, f"{INDENT}  ")
 
 
-def _notes(result: Result) -> Iterator[str]:
+def _notes(result: Result, stated: Collection[str]) -> Iterator[str]:
     caveats, shown = result.caveats, _shown_gaps(result)
     yield from (f"not examined: {gap.description}" for gap in shown)
     if shown and len(caveats.open) > len(shown):
@@ -40,7 +44,7 @@ def _notes(result: Result) -> Iterator[str]:
     if names := [name for name in dict.fromkeys(gap.name for gap in shown) if name is not None]:
         options = " ".join(f"--waive {name}" for name in names)
         yield f"help: to accept the result nevertheless, add `{options}`"
-    yield from _conditions(caveats)
+    yield from _conditions(caveats, stated)
     # A run that failed may have ended before it came to the gap that a waiver names.
     if caveats.unused_waivers and result.status is not Status.FAIL:
         yield f"waivers that match nothing: {', '.join(caveats.unused_waivers)}"
@@ -51,11 +55,11 @@ def _shown_gaps(result: Result) -> tuple[Gap, ...]:
     return () if result.status is Status.FAIL else result.caveats.open[:MOST_GAPS_SHOWN]
 
 
-def _conditions(caveats: Caveats) -> Iterator[str]:
+def _conditions(caveats: Caveats, stated: Collection[str]) -> Iterator[str]:
     if caveats.used_waivers:
         yield f"waived: {', '.join(caveats.used_waivers)}"
-    if caveats.assumptions:
-        yield f"assumed: {'; '.join(caveats.assumptions)}"
+    if assumptions := [each for each in caveats.assumptions if each not in stated]:
+        yield f"assumed: {'; '.join(assumptions)}"
 
 
 def caveat_data(name: str, caveats: Caveats) -> dict[str, Any]:

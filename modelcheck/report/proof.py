@@ -18,10 +18,9 @@ from modelcheck.diagnostics import listing
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
 from modelcheck.model.settings import Settings
-from modelcheck.model.statements import CallOperation
 from modelcheck.model.values import State, show
-from modelcheck.model.visit import walk
 from modelcheck.report import rank
+from modelcheck.report.caveats import caveat_lines
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.status import INDENT, result_line
 from modelcheck.report.trace.cells import lanes, step_name
@@ -56,7 +55,9 @@ def report(proof_result: ProofResult, command: str = "", width: int = WIDTH) -> 
 
     command  the command line that repeats the proof; "" if there is none
     """
-    return "\n\n".join([summary(proof_result, width), *details(proof_result, command, width)])
+    assumed = caveat_lines(proof_result, width, stated(proof_result.proof))
+    head = "\n".join([summary(proof_result, width), *assumed])
+    return "\n\n".join([head, *details(proof_result, command, width)])
 
 
 def details(proof_result: ProofResult, command: str, width: int) -> list[str]:
@@ -117,7 +118,7 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     """Format a proof's verdict and title, followed by the status of each of its lines."""
     proof = proof_result.proof
     text = verdict(proof_result)
-    if scope := claim(proof.general, proof.settings):
+    if scope := claim(proof.general, proof.fixed_settings):
         text += f" {scope}" if proof_result.verdict is ProofVerdict.PROVED else f"; claimed {scope}"
     text += f"  ({proof_result.seconds:.1f} s)"
     lines = [result_line(proof_result.status, proof.name, text, width=width)]
@@ -128,8 +129,6 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
         lines += _hanging(f"{argument(each.argument)}: {outcome}", width)
         if each.reason is not None and each.verdict is not ProofVerdict.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
-    if proof_result.verdict is ProofVerdict.PROVED and (assumed := assumptions(proof_result.proof)):
-        lines += _hanging(f"assuming {'; '.join(assumed)}", width)
     if any(each.verdict is ProofVerdict.CONDITIONAL for each in proof_result.lines):
         lines += _hanging(f"note: {_CONDITIONAL}", width)
     if proof_result.stopped is not None:
@@ -143,20 +142,14 @@ def _hanging(text: str, width: int) -> list[str]:
     return wrap(INDENT + visible(text), width, INDENT + "  ")
 
 
-def assumptions(proof: Proof) -> list[str]:
-    """List the assumptions of a proof: ["axiom Large", "limit n < MAX", "crash at most 2"]."""
-    model = proof.model
-    assumed = [f"axiom {each.name}" for each in proof.axioms]
-    assumed += [f"limit {each}" for each in model.limits]
-    assumed += [f"{each.name} at most {each.at_most}" for each in model.counters]
-    if any(isinstance(each, CallOperation) for each in walk(model.actions)):
-        assumed.append("no runtime error in `call`, `return` or `abandon`")
-    return assumed
+def stated(proof: Proof) -> list[str]:
+    """List the assumptions that the result line of a proof names, after `with` and `without`."""
+    return list(proof.fixed_settings.phrases().values())
 
 
 def title(proof: Proof) -> str:
     """Format a proof's name and scope: `Fencing for any Node, MAX, with LIMIT = 3`."""
-    return f"{proof.name} {claim(proof.general, proof.settings)}".rstrip()
+    return f"{proof.name} {claim(proof.general, proof.fixed_settings)}".rstrip()
 
 
 def claim(general: Sequence[str], settings: Settings) -> str:

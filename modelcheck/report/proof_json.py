@@ -10,7 +10,7 @@ from modelcheck.model.model import Invariant, Liveness, StepProperty
 from modelcheck.report import rank
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
-from modelcheck.report.proof import assumptions, run_of, verdict
+from modelcheck.report.proof import run_of, verdict
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
@@ -31,9 +31,8 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "status": proof_result.status.value,
         "verdict": verdict(proof_result),
         "for_any": list(proof.general),
-        "settings": proof.settings.written(),
+        "settings": proof.fixed_settings.written(),
         "axioms": [each.name for each in proof.axioms],
-        "assumptions": assumptions(proof),
         "nonvacuous_instance": None if proof_result.alive is None else dict(proof_result.alive),
         "seconds": round(proof_result.seconds, 3),
         "stopped": proof_result.stopped,

@@ -27,5 +27,6 @@ def proof_report(
         data=lambda: {"proofs": [proof_json.record(result)]},
         problems=lambda: proof_problems(path, at, result, command),
         seconds=result.seconds,
+        stated=proof.stated(result.proof),
     )
     return evolve(report, set_apart=not result)

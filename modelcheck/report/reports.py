@@ -7,7 +7,7 @@ are all made from reports. Each kind of result has one function that calls `asse
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any, Literal, TypeAlias
 
@@ -133,14 +133,16 @@ def assemble(
     data: Callable[[], dict[str, Any]],
     problems: Callable[[], Iterable[Problem]] = tuple,
     seconds: float = 0.0,
+    stated: Collection[str] = (),
 ) -> Report:
     """Build the report of a result, calling the functions for the parts that `options` asks for.
 
     The status and the caveats are taken from the result here and nowhere else. The other arguments
-    are the fields of `Report`.
+    are the fields of `Report`, except for `stated`: the assumptions that `summary` and `line`
+    already express, and that the text therefore does not repeat.
     """
-    summary = "; ".join([summary, *caveat_phrases(result)])
-    line = "\n".join([line, *caveat_lines(result, options.line_width)])
+    summary = "; ".join([summary, *caveat_phrases(result, stated)])
+    line = "\n".join([line, *caveat_lines(result, options.line_width, stated)])
     report = Report(path, name, result.status, summary, line, at=at, seconds=seconds)
     stage = f"report of {name} of {path}"
     if options.details:

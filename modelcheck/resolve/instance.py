@@ -92,6 +92,24 @@ def instantiate(
     )
 
 
+def model_with(
+    file: ResolvedFile, name: tree.Identifier, settings: Sequence[tree.Setting]
+) -> Model:
+    """Build the model of a check that has only these settings. Raises SpecError.
+
+    Inferred bounds get their default sizes, which no search will raise.
+    """
+    declared = tree.Check(name, None, tuple(settings), None, (), span=name.span)
+    capacities: dict[Inferred, int] = {}
+    while True:
+        closing = _closing(file, declared, Overrides(), capacities)
+        try:
+            return _built(file, declared, Overrides(), closing).model
+        except SpecError as error:
+            if not enlarge_for_constant(error.diagnostics[0], capacities):
+                raise
+
+
 def sizes_and_budgets(file: ResolvedFile, name: str) -> tuple[dict[str, int], Budgets]:
     """Evaluate the settings of the check `name` without building its model. Raises SpecError.
 

@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from functools import cache
 
 from attrs import evolve
 
 from modelcheck.diagnostics import SpecError
-from modelcheck.model.model import ExpectProperty
-from modelcheck.model.proof import CheckScope, Instances, Proof
-from modelcheck.model.settings import LINES, WITH, Settings
+from modelcheck.model.model import ExpectProperty, Model
+from modelcheck.model.proof import CheckModels, CheckScope, Instances, Proof
+from modelcheck.model.settings import LINES, WITH, Settings, value_text
 from modelcheck.parse import tree
 from modelcheck.resolve.file import CheckInfo, ResolvedFile
-from modelcheck.resolve.instance import sizes_and_budgets
+from modelcheck.resolve.instance import model_with, sizes_and_budgets
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.resolve.symbols.names import ParameterEntity
+from modelcheck.source import Source, Span
 
 
 def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Proof:
@@ -66,6 +68,39 @@ def check_scopes(file: ResolvedFile, proof: Proof) -> list[CheckScope]:
         sizes = {name: values[name] for name in proof.general if name in values}
         scopes.append(CheckScope(sizes, budgets, failures))
     return scopes
+
+
+def check_models(
+    file: ResolvedFile, proof: Proof, others: Sequence[tree.Setting] = ()
+) -> CheckModels:
+    """Return a function from sizes to the model that `check` builds for that instance of a proof.
+
+    A check needs a value for each open set or map. They are taken from the first check of the file
+    whose values the axioms allow, or else from the defaults.
+    """
+    declared = file.proof_table.proofs[proof.name]
+    open_values = {proof.model.variables[position].name for position in proof.fixed}
+    in_checks = (file.table.settings(each) for each in file.table.checks.values() if open_values)
+    samples = [[each[name] for name in open_values & each.keys()] for each in in_checks]
+
+    def model(sizes: Mapping[str, int]) -> Model | None:
+        sized = [_setting(name, size, name in proof.truths) for name, size in sizes.items()]
+        for sample in (*samples, []):
+            with suppress(SpecError):
+                settings = (*declared.settings, *others, *sized, *sample)
+                return model_with(file, declared.name, settings)
+        return None
+
+    return model
+
+
+def _setting(name: str, size: int, is_boolean: bool) -> tree.Setting:
+    text = value_text(bool(size) if is_boolean else size)
+    span = Span(Source(name, text), 0, len(text))
+    value = (
+        tree.BoolLiteral(bool(size), span=span) if is_boolean else tree.IntLiteral(size, span=span)
+    )
+    return tree.Setting(tree.Identifier(name, span=span), value, span=span)
 
 
 def proof_instance(

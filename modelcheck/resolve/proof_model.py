@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 
 from attrs import evolve, field
 
@@ -11,7 +12,8 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import Argument, Goal, Proof
-from modelcheck.model.settings import Settings
+from modelcheck.model.settings import Settings, value_from_text
+from modelcheck.model.size_conditions import implied_conditions
 from modelcheck.model.terms import Function, Parameter
 from modelcheck.model.types import Bool
 from modelcheck.model.visit import walk
@@ -118,6 +120,11 @@ class _Proving:
         arguments = tuple(self._argument(each, model, protocol) for each in self.declared.goals)
         self.collector.raise_if_errors()
         general = tuple(each.name for each in self.declared.generalised)
+        numbers = tuple(
+            term
+            for term in dict.fromkeys(self.closing.values.values())
+            if isinstance(term, Parameter) and not isinstance(term.type, Bool)
+        )
         return Proof(
             self.declared.name.name,
             general,
@@ -128,16 +135,30 @@ class _Proving:
             tuple(each.position for each in self.closing.fixed),
             tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
             tuple(n for n in general if self._is_truth(n)),
-            tuple(
-                term
-                for term in dict.fromkeys(self.closing.values.values())
-                if isinstance(term, Parameter) and not isinstance(term.type, Bool)
-            ),
+            numbers,
             lets=self._lets(model),
             names=self._names(),
+            defaults=self._defaults(),
+            size_conditions=(
+                *implied_conditions(model, numbers),
+                *self.closing.terms.types.size_conditions,
+            ),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
+
+    def _defaults(self) -> Settings:
+        """Return the parameters that have their default values, those of imported files too."""
+        mentioned = self.closing.general | self.closing.settings.keys()
+        texts = {}
+        for entity in self.closing.values:
+            is_own = self.module.upper.get(entity.name) is entity
+            if entity.default is None or (is_own and entity.name in mentioned):
+                continue
+            # Another file may use the same name for a parameter of its own.
+            name = entity.name if is_own else f"{Path(entity.span.source.path).stem}.{entity.name}"
+            texts[name] = " ".join(entity.default.span.text.split())
+        return Settings({name: value_from_text(text) for name, text in texts.items()})
 
     def _names(self) -> frozenset[str]:
         module = self.module

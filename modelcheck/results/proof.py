@@ -15,10 +15,12 @@ from modelcheck.model.proof import (
     Argument,
     Proof,
 )
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.values import State
 from modelcheck.model.variables import Variable
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.outcome import PropertyResult
+from modelcheck.results.proof_assumptions import assumptions
 from modelcheck.results.query_subject import Subject
 from modelcheck.results.rank import FailedCondition
 from modelcheck.results.result import Result, Status
@@ -176,6 +178,8 @@ class ProofResult(Result):
                     false goal
     goals_searched  if a lemma is violated: the instances in which a search found no violation of
                     any goal of the proof
+    size_conditions  what the types and initial values require of the open parameters, as far as it
+                    does not follow from the axioms
     """
 
     proof: Proof
@@ -185,6 +189,7 @@ class ProofResult(Result):
     seconds: float = field(default=0.0, eq=False)
     stopped: str | None = None
     goals_searched: tuple[Searched, ...] = ()
+    size_conditions: tuple[SizeCondition, ...] = ()
 
     @property
     def lines(self) -> tuple[GoalResult, ...]:
@@ -207,8 +212,10 @@ class ProofResult(Result):
 
     @property
     def caveats(self) -> Caveats:
-        """None: the verdict says everything."""
-        return Caveats()
+        """The assumptions on which `proved` rests. Any other verdict rests on none."""
+        if self.verdict is not ProofVerdict.PROVED:
+            return Caveats()
+        return Caveats(assumptions=tuple(assumptions(self.proof, self.size_conditions)))
 
     def _status_of_verdict(self) -> Status:
         if self.verdict is ProofVerdict.UNKNOWN:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from itertools import chain, islice
 
@@ -11,6 +11,7 @@ from attrs import evolve
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Instances, Proof
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.results.proof import QueryResult, RejectedInstance
 from modelcheck.results.query_subject import BaseCase, InitialValue, NonVacuity
 from modelcheck.solver import initial_values
@@ -187,12 +188,17 @@ def _consequences(induction: Induction, settings: ProofOptions) -> Iterator[tupl
 
 
 def prove_initial_values(
-    proof: Proof, instances: Instances, settings: ProofOptions, certificate: Certificate | None
+    proof: Proof,
+    sizes: Sequence[SizeCondition],
+    instances: Instances,
+    settings: ProofOptions,
+    certificate: Certificate | None,
 ) -> InductionResult:
-    """Prove that the constant initial values fit their types; see `solver.initial_values`."""
+    """Prove that the constant initial values fit their types, at sizes that meet the conditions."""
+    queries = (each.query(sizes) for each in initial_values.misfits(proof))
     result = InductionResult(proof.runtime_errors, ())
     try:
-        for query, answer in ask_all(initial_values.queries(proof), settings):
+        for query, answer in ask_all(queries, settings):
             if answer.status != "unsat":
                 return _misfit(result, proof, query, answer, instances, settings)
             result = evolve(

@@ -3,35 +3,57 @@
 A check rejects an instance in which one does not, so no run shows the problem. Without this
 obligation `left: 0..3 = SEATS` would silently restrict a proof "for any SEATS" to at most 3.
 
-Two kinds of instances are degenerate, and may be rejected: those in which a variable's type has no
-value at all (`1..N` with N = 0), and those in which the initial value depends on a parameter that
-is below 1 (`0..MAX = 1` with MAX = 0).
+Degenerate instances are excluded, such as `1..N` with N = 0, or `0..MAX = 1` with MAX = 0. The
+verdict states the conditions that exclude them; see `solver/assumed_sizes.py`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Initial
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.subtypes import covers
-from modelcheck.model.terms import Binder, Interval, Subsets, Values
+from modelcheck.model.terms import Binder, Interval, Parameter, Subsets, Values
 from modelcheck.model.types import INT, Bag, Seq, Set
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import dependencies
 from modelcheck.results.query_subject import InitialValue
-from modelcheck.solver.formulas.algebra import Expr, at_most, equal
+from modelcheck.solver.formulas.algebra import Expr, equal
 from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.choices import alternatives
 from modelcheck.solver.formulas.frame import Frame
-from modelcheck.solver.formulas.scalars import value_of
+from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.formulas.system import System, runtime_error
-from modelcheck.solver.instances import allowed_state
+from modelcheck.solver.instances import allowed_state, size_formula
 from modelcheck.solver.queries import Query, build_query
 
 
-def queries(proof: Proof) -> Iterator[Query]:
-    """Yield a query for each initial value that may not fit its type. Raises Unsupported."""
+@frozen(eq=False)
+class Misfit:
+    """The assertions that the initial value of a variable is undefined or does not fit its type.
+
+    parameters  the open numbers on which the value and the type depend
+    """
+
+    variable: Variable
+    parameters: tuple[Parameter, ...]
+    assertions: tuple[Expr, ...]
+
+    def query(self, sizes: Iterable[SizeCondition]) -> Query:
+        """Build the query whether that can happen at sizes that meet the given conditions."""
+        assertions = list(self.assertions)
+        for condition in sizes:
+            with suppress(Unsupported):  # to assume less is sound
+                assertions.append(size_formula(condition))
+        return build_query(InitialValue(self.variable), NO_RUNTIME_ERRORS.name, 0, assertions)
+
+
+def misfits(proof: Proof) -> Iterator[Misfit]:
+    """Yield an item for each initial value that may not fit its type. Raises Unsupported."""
     queried: list[Expr] = []
     for variable, first in zip(proof.model.variables, proof.model.initial, strict=True):
         system = System(proof.model)
@@ -43,10 +65,9 @@ def queries(proof: Proof) -> Iterator[Query]:
             continue  # many variables are `0..MAX = 0`, and one query does for all
         queried.append(misfit)
         used = dependencies((variable.type, first))
-        positive = [at_most(1, value_of(each)) for each in proof.numbers if each.name in used]
-        assertions = [*allowed_state(system, proof, state), *positive, misfit]
-        subject = InitialValue(variable)
-        yield build_query(subject, NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()])
+        parameters = tuple(each for each in proof.numbers if each.name in used)
+        assertions = (*allowed_state(system, proof, state), misfit, *system.space.facts())
+        yield Misfit(variable, parameters, assertions)
 
 
 def _evaluate(variable: Variable, first: Initial, frame: Frame) -> None:

@@ -16,10 +16,11 @@ from attrs import evolve
 from modelcheck.model.constant import constant
 from modelcheck.model.model import Initial
 from modelcheck.model.proof import Proof
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.terms import SetOf, Values
 from modelcheck.model.types import Set
 from modelcheck.model.values import State, Value, cardinality
-from modelcheck.solver.formulas.algebra import Expr, choose, formula, negated, total
+from modelcheck.solver.formulas.algebra import Expr, at_most, choose, formula, negated, total
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.scalars import open_sort, size_of_sort, value_of
 from modelcheck.solver.formulas.symbols import (
@@ -112,6 +113,11 @@ def allowed_state(system: System, proof: Proof, state: Sequence[Sym]) -> list[Ex
     typed_state = system.typed(state)
     axioms = [system.holds(each.parts, state, assumed=True) for each in proof.axioms]
     return [typed_state, *axioms, *(each for each in parameters if each is not True)]
+
+
+def size_formula(condition: SizeCondition) -> Expr:
+    """Build the formula of a condition on the open parameters. Raises Unsupported."""
+    return at_most(value_of(condition.low), value_of(condition.high))
 
 
 def searchable(instance: Proof, state: State | None = None) -> Proof | None:

@@ -1,15 +1,19 @@
 """`python -m tests.protocols.systems` generates docs/generated/systems.md.
 
 The page says, for each named system, at which sizes its main properties are checked and for which
-they are proved. It is made from the declarations alone: other tests run the checks and the proofs.
+they are proved. It is made without a search or a proof: other tests run those.
 """
 
 from __future__ import annotations
 
 from modelcheck import api
 from modelcheck.model.model import ExpectHolds, ExpectProperty
+from modelcheck.report.proof import stated
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import open_proof
+from modelcheck.results.proof_assumptions import assumptions
+from modelcheck.solver.assumed_sizes import assumed_sizes
+from modelcheck.solver.queries import ProofOptions
 
 from .mechanisms import ROOT, load
 
@@ -21,8 +25,9 @@ INTRODUCTION = """\
 This page lists three guarantees of the systems that the shipped protocols model: one leader for
 each epoch, the safety of a replicated log, and exactly-once effects at a sink. *Checked* means that
 the search was exhaustive for these sizes, within the fault budgets and limits of the check.
-*Proved* means that the property holds for any value of the listed sizes. Both are statements about
-the model, whose header says what it leaves out.
+*Proved* means that the property holds for any value of the listed sizes, with the other parameters
+fixed as shown and under the listed assumptions. Both are statements about the model, whose header
+says what it leaves out.
 See [what a verdict means](../explanation/guarantees.md).
 
 `python -m tests.protocols.systems` generates this page from the model files. The test suite runs
@@ -98,13 +103,22 @@ def _expects_to_hold(check: CheckInfo, properties: tuple[str, ...]) -> bool:
 
 
 def _proved_sizes(file: api.File, properties: tuple[str, ...]) -> list[str]:
-    """Return the open and the fixed settings of each proof that has all the properties as goals."""
+    """Describe what each proof that has all the properties as goals covers and assumes."""
     texts = []
-    for proof in file.proofs:
-        lines = open_proof(file.resolved, proof.name).arguments
-        if set(properties) <= {goal.name for line in lines for goal in line.goals}:
-            fixed = ", ".join(f"{name}={value}" for name, value in proof.settings.written().items())
-            texts.append(", ".join(proof.general) + (f" (with {fixed})" if fixed else ""))
+    for declared in file.proofs:
+        proof = open_proof(file.resolved, declared.name)
+        if set(properties) <= {goal.name for line in proof.arguments for goal in line.goals}:
+            fixed = proof.fixed_settings.written()
+            everything = assumptions(proof, assumed_sizes(proof, ProofOptions()))
+            assumed = [
+                f"`{each.replace('`', '')}`" for each in everything if each not in stated(proof)
+            ]
+            text = ", ".join(proof.general)
+            if fixed:
+                text += f" (with {', '.join(f'{name}={value}' for name, value in fixed.items())})"
+            if assumed:
+                text += f"; assumed: {', '.join(assumed)}"
+            texts.append(text)
     return texts
 
 

@@ -32,6 +32,8 @@ def help_for_mismatch(found: Type, wanted: Type) -> tuple[str, ...]:
     if found == Option(NOTHING):
         return ("to allow `none`, make the declared type optional by adding `?`",)
     match wanted:
+        case Map(Int() | Range(), value) if isinstance(found, Map) and agree(found.value, value):
+            return ("the two maps must have the same keys, for all sizes; use one key type",)
         case Set(element) | Bag(element) if agree(found, element):
             return ("to make a set of one element, put it in braces",)
         case Seq(element) if agree(found, element):

@@ -9,6 +9,7 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Label
 from modelcheck.model import terms as core
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.subtypes import agree, join
 from modelcheck.model.types import (
     Bag,
@@ -195,6 +196,8 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
         return e.wrong(span)
     if value is not None and intervals.constant(term.type) is None:
         return core.Number(value, type=Range(value, value), span=span)
+    if value is None and e.general:
+        e.types.size_conditions.append(SizeCondition.at_least(1, term))
     return term
 
 

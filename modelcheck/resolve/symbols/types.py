@@ -16,6 +16,7 @@ from modelcheck.analysis.members import types_in
 from modelcheck.diagnostics import Collector, Label, listing, near
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import AMPLE, Inferred
+from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.subtypes import agree
 from modelcheck.model.terms import Term
 from modelcheck.model.types import (
@@ -97,6 +98,8 @@ class TypeTable:
     uses: Uses = UNWANTED
     interpreted: bool = False
     """True if only the interpreter will take steps: the native engine's sizes do not apply."""
+    size_conditions: list[SizeCondition] = Factory(list)
+    """In a proof, what a check would demand of the capacities and divisors that are left open."""
 
     def of(self, ref: tree.TypeRef, module: Module) -> Type:
         """Resolve type syntax to a model type; return `NOTHING` after an error."""
@@ -131,7 +134,9 @@ class TypeTable:
         if ref.bound is None and not is_set:
             self._without_up_to[id(made)] = made
         elif ref.bound is not None and made.bound is None and self.general:
-            return kind(made.element, open_bound=self.bound_term(ref.bound, module))
+            capacity = self.bound_term(ref.bound, module)
+            self.size_conditions.append(SizeCondition.at_least(0, capacity))
+            return kind(made.element, open_bound=capacity)
         return made
 
     def sized(self, type_: Type, owner: str, name: str) -> Type:

@@ -281,8 +281,8 @@ def test_the_verdict_names_every_assumption() -> None:
     actions = "action up\n  limit v.x < MAX\n  v.x += 1\nfault reset at most 2\n  v.x := 0"
     result = proved(file("x: 0..MAX = 0", actions))
     expected = ["axiom Positive", "limit v.x < MAX", "reset at most 2"]
-    assert proof_json.record(result)["assumptions"] == expected
-    assert proof.report(result).splitlines()[-1].strip() == f"assuming {'; '.join(expected)}"
+    assert list(result.caveats.assumptions) == expected
+    assert proof.report(result).splitlines()[-1].strip() == f"assumed: {'; '.join(expected)}"
 
 
 @pytest.mark.parametrize("method", ["induction", "k-induction 2", "pdr"])

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
+from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.results.proof import ProofVerdict
@@ -16,6 +17,7 @@ from modelcheck.solver.formulas import next_state, system
 from modelcheck.solver.formulas.algebra import at_most
 from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.rank import conditions
 from modelcheck.solver.rank.prover import Prover
 
 from .tokens import opened
@@ -77,6 +79,71 @@ def test_a_false_liveness_property_is_noticed(monkeypatch: pytest.MonkeyPatch) -
     assert_only_the_self_check_notices(
         FILE.format(guard="<", goal=goal, method="rank 0"), "livelocks"
     )
+
+
+HISTORY = """\
+protocol History
+import "register.model" (Register)
+{declarations}
+sort Client
+state
+  job
+    done: bool = false
+    {variable}
+effect store(c: Client, v: Bit)
+  call cell.write(v) by c
+  return by c
+action write(c in Client, v in Bit)
+  {body}
+action finish
+  job.done := true
+fair one of write, finish
+linearizable cell: Register(Value = Bit, first = 0)
+type Bit = 0..1
+liveness Done
+  eventually job.done
+proof Any
+  for any Client{open}
+  Done by rank not job.done
+check one
+  Client = 1{setting}
+  expect Done livelocks
+"""
+"""A client can write 1 and 0 in turn for ever, which changes only the history."""
+
+VARIANTS = {
+    "markers in the action": {"body": "call cell.write(v) by c\n  return by c"},
+    "markers in an effect": {},
+    "a proof variable": {"variable": "proof spare: bool = false"},
+    "an open set": {
+        "declarations": "param SOME: set of Bit",
+        "open": ", SOME",
+        "setting": ", SOME = {1}",
+    },
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("variant", VARIANTS)
+def test_a_livelock_that_only_the_model_of_a_check_has_is_noticed(
+    variant: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    plain = dict.fromkeys(("declarations", "variable", "open", "setting"), "")
+    text = HISTORY.format(**plain | {"body": "store(c, v)"} | VARIANTS[variant])
+    assert api.check(opened(text)["one"], engine="reference")
+    assert standing(text, self_check=False) is ProofVerdict.NOT_INDUCTIVE
+    monkeypatch.setattr(conditions, "may_change_history", lambda _: False)
+    assert_only_the_self_check_notices(text, "`Done` livelocks in the instance Client = 1")
+
+
+def test_a_false_lemma_about_a_proof_variable_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The model of a check has neither the lemma nor the update."""
+    monkeypatch.setattr(induction, "broken", lambda *_: False)
+    goal = f"{TRUE}\nlemma Untouched\n  forall n in Node: not n.moved"
+    text = FILE.format(guard="<", goal=goal, method="induction using Untouched")
+    text = text.replace("= 0\n", "= 0\n    proof moved: bool = false\n")
+    text = text.replace("+= 1\n", "+= 1\n  n.moved := true\n")
+    assert_only_the_self_check_notices(text, "`Untouched` fails")
 
 
 def test_initial_states_that_vanish_are_noticed(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,0 +1,39 @@
+"""What a proof takes for granted, as clauses for `Caveats.assumptions`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from modelcheck.analysis.possible_errors import errors_of
+from modelcheck.model.model import Liveness
+from modelcheck.model.proof import Proof
+from modelcheck.model.size_conditions import SizeCondition
+from modelcheck.model.stuttering import may_change_history
+from modelcheck.model.visit import dependence
+
+
+def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
+    """Yield the assumptions of a proof: `NOISE = 0`, `MAX >= 1`, `axiom Large`, `crash at most 2`.
+
+    sizes  the conditions on its open parameters
+    """
+    model = proof.model
+    yield from proof.fixed_settings.phrases().values()
+    yield from map(str, sizes)
+    yield from (f"axiom {each.name}" for each in proof.axioms)
+    yield from (f"limit {each}" for each in model.limits)
+    yield from (f"{each.name} at most {each.at_most}" for each in model.counters)
+    if any(map(may_change_history, model.actions)):
+        yield "no runtime error in `call`, `return` or `abandon`"
+    for claim in model.properties:
+        if isinstance(claim, Liveness) and _may_lack_choices(claim):
+            yield f"no runtime error in the domain of a `forall` of {claim.name}"
+
+
+def _may_lack_choices(claim: Liveness) -> bool:
+    """Return true if the domain of a `forall` may be undefined for some open parameters.
+
+    A check rejects such an instance.
+    """
+    domains = (line.binders for line in claim.obligations)
+    return any(errors_of(each) and dependence(each) is not None for each in domains)
