@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 from argparse import ArgumentTypeError
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from shutil import get_terminal_size
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -51,6 +51,7 @@ class _Options(NamedTuple):
     states: int | None
     depth: int | None
     seconds: float | None
+    memory: int | None
     vacuity: str | None = None
 
 
@@ -80,12 +81,22 @@ def _duration(text: str) -> float:
     return seconds
 
 
+def _size(text: str) -> int:
+    from modelcheck.text import parse_size
+
+    size = parse_size(text)
+    if size is None:
+        raise ArgumentTypeError(f"{text!r} is not a size such as 500M or 8G")
+    return size
+
+
 _VACUITY = ("error", "warn", "off")
 
 _LIMITS: tuple[tuple[str, str, Callable[[str], Any], str], ...] = (
     ("states", "N", _count(1), "stop each check when N states have been seen"),
     ("depth", "N", _count(0), "search at most N steps from the initial states"),
     ("seconds", "T", _duration, "stop each check or proof after T seconds"),
+    ("memory", "SIZE", _size, "limit the memory for the states of each check to SIZE"),
 )
 
 
@@ -175,7 +186,8 @@ class ModelFile(pytest.File):
         from modelcheck.description import describe
 
         self.add_marker("modelcheck")
-        self.file = api.load_file(shipped.shown(self.path))
+        with _within_time_limit(self.config, "the loading of the file"):
+            self.file = api.load_file(shipped.shown(self.path))
         for warning in self.file.warnings:
             self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
         # As in `modelcheck check`, a library is passed over only if it was found in a directory.
@@ -230,20 +242,7 @@ class _Item(pytest.Item):
         from modelcheck.report.reports import ReportOptions
 
         width = _width(self.config)
-        return ReportOptions(width, line_width=width)
-
-    @contextmanager
-    def within_time_limit(self) -> Iterator[None]:
-        """Fail if the time limit ends work in the block that has no result to return."""
-        from modelcheck.model.deadline import Deadline
-        from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
-
-        deadline = Deadline(self.config.stash[_OPTIONS].seconds)
-        try:
-            with stopping_when(deadline.is_over, TRACE_GRACE_SECONDS):
-                yield
-        except OutOfTime:
-            pytest.fail("--modelcheck-seconds stopped the evaluation of constants", False)
+        return ReportOptions(width, line_width=width, guard=_part_of_report)
 
     def conclude(self, report: Report) -> None:
         """Raise NotPassed unless the result has passed; otherwise attach its text to the test."""
@@ -266,25 +265,29 @@ class CheckItem(_Item):
         from modelcheck.report.check_report import check_report
 
         options = self.config.stash[_OPTIONS]
-        limits = Limits(options.states, options.depth, options.seconds)
+        limits = Limits(options.states, options.depth, options.seconds, options.memory)
         with _interrupted_here():
-            with self.within_time_limit():
+            with _within_time_limit(self.config, "the evaluation of constants"):
                 check = self.file[self.name]
-            if options.engine is None:
-                outcome = api.check(check, limits)
-            else:
-                outcome = api.check(check, limits, options.engine)
+            with _within_time_limit(self.config, "the search"):
+                if options.engine is None:
+                    outcome = api.check(check, limits)
+                else:
+                    outcome = api.check(check, limits, options.engine)
+                report = check_report(
+                    outcome,
+                    self.report_options,
+                    self.file.path,
+                    lambda name: f"{self.command} {name}",
+                )
         self.user_properties += [
             ("verdict", outcome.verdict),
             ("states", outcome.stats.distinct),
             ("depth", outcome.stats.depth),
         ]
-        self.conclude(
-            check_report(
-                outcome, self.report_options, self.file.path, lambda name: f"{self.command} {name}"
-            )
-        )
-        self._report_vacuity(outcome, options.vacuity)
+        self.conclude(report)
+        with _within_time_limit(self.config, "the analysis of vacuity"):
+            self._report_vacuity(outcome, options.vacuity)
 
     def _report_vacuity(self, outcome: Outcome, wanted: str | None) -> None:
         """Report this check's vacuous properties as warnings or errors, as `wanted` says."""
@@ -314,12 +317,34 @@ class ProofItem(_Item):
         from modelcheck.solver.queries import ProofOptions
 
         options = ProofOptions().with_time_limit(self.config.stash[_OPTIONS].seconds)
-        with _interrupted_here(), self.within_time_limit():
+        with _interrupted_here(), _within_time_limit(self.config, "the evaluation of constants"):
             (result,) = api.prove(self.file, self.name, options)
+            report = proof_report(
+                result, self.report_options, self.file.path, self.info.span, self.command
+            )
         self.user_properties.append(("verdict", result.verdict.value))
-        self.conclude(
-            proof_report(result, self.report_options, self.file.path, self.info.span, self.command)
-        )
+        self.conclude(report)
+
+
+@contextmanager
+def _within_time_limit(config: pytest.Config, stage: str) -> Iterator[None]:
+    """Fail if the time limit ends work in the block that has no result to return."""
+    from modelcheck.model.deadline import Deadline
+    from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
+
+    deadline = Deadline(config.stash[_OPTIONS].seconds)
+    try:
+        with stopping_when(deadline.is_over, TRACE_GRACE_SECONDS):
+            yield
+    except OutOfTime:
+        pytest.fail(f"--modelcheck-seconds stopped {stage}", False)
+
+
+def _part_of_report(_stage: str) -> AbstractContextManager[None]:
+    """Leave out a part of a report, such as a trace, if the time runs out. The verdict stays."""
+    from modelcheck.model.stopping import OutOfTime
+
+    return suppress(OutOfTime)
 
 
 @contextmanager

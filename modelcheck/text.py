@@ -213,3 +213,17 @@ def prose(doc: str | None) -> str:
 def plural(count: int, noun: str) -> str:
     """Format a count with its noun in the singular or plural: `1 step`, `1,080 states`."""
     return f"{count:,} {noun}" if count == 1 else f"{count:,} {noun}s"
+
+
+def parse_size(text: str) -> int | None:
+    """Parse a positive number of bytes with an optional binary unit; None if it is not one.
+
+    >>> parse_size("1.5K"), parse_size("8 apples")
+    (1536, None)
+    """
+    match = re.fullmatch(r"(\d+(?:\.\d+)?)([KMGT]?)(?:i?B)?", text.strip(), re.IGNORECASE)
+    if match is None or len(match[1]) >= 16:
+        return None
+    exponent = {"": 0, "K": 10, "M": 20, "G": 30, "T": 40}[match[2].upper()]
+    size = int(float(match[1]) * (1 << exponent))
+    return size if 0 < size < 1 << 60 else None

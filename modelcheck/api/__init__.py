@@ -32,7 +32,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectProperty, has_only_scenarios
 from modelcheck.model.settings import Settings, SettingsLike, as_names
 from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
-from modelcheck.results.outcome import Outcome
+from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.source import Source, Span
 
 if TYPE_CHECKING:
@@ -525,24 +525,38 @@ def check_with(check: Check, options: SearchOptions, progress: Progress | None =
     from modelcheck.diagnose.fair_loop import with_loop_fairness
     from modelcheck.diagnose.limit_notes import with_edge, with_edge_of_runs
     from modelcheck.diagnose.removed_rules import with_removed_rules
-    from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
+    from modelcheck.diagnose.scenarios import with_scenarios
 
     def annotate(outcome: Outcome) -> Outcome:
         return with_edge(with_loop_fairness(outcome))
 
-    scenarios = run_scenarios(check, options.limits.seconds)
+    deadline = Deadline(options.limits.seconds)
+    scenarios = _run_scenarios(check, options.limits, deadline)
+    started = deadline if scenarios else None  # the scenarios and the search share the time
     if has_only_scenarios(check.expectations) and not (options.keep_going or options.until):
         # The search ends at the initial states, so there is no point in compiling the model.
         options = evolve(options, engine="reference", checkpoint=None, cluster=None)
     if options.hunt is None or options.engine != "native":
-        outcome = search(check, options, progress, annotate)
+        outcome = search(check, options, progress, annotate, started)
     else:
         hunt = Hunt(check, options, options.hunt, progress)
-        outcome = with_edge_of_runs(hunt.beside(partial(search, check, options, annotate=annotate)))
+        exhaustive = partial(search, check, options, annotate=annotate, started=started)
+        outcome = with_edge_of_runs(hunt.beside(exhaustive))
     nothing = nothing_to_check(outcome)
     if nothing is not None:
         raise SpecError([nothing])
     return with_scenarios(with_removed_rules(with_possible_causes(outcome)), scenarios)
+
+
+def _run_scenarios(check: Check, limits: Limits, deadline: Deadline) -> tuple[PropertyResult, ...]:
+    """Run a check's scenarios. Without a memory limit they get that of the native engine."""
+    if not check.model.scenarios:
+        return ()
+    from modelcheck.diagnose.scenarios import run_scenarios
+    from modelcheck.native.memory import SHARE, available_memory
+
+    memory = limits.memory or int(SHARE * available_memory())
+    return run_scenarios(check, evolve(limits, memory=memory), deadline)
 
 
 @_rejecting_long_chains()
@@ -595,7 +609,7 @@ def simulate(
     from modelcheck.checking.search import rejecting_uncompiled
     from modelcheck.checking.simulate import simulate
     from modelcheck.diagnose.limit_notes import with_edge_of_runs
-    from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
+    from modelcheck.diagnose.scenarios import with_scenarios
     from modelcheck.diagnose.why_not import unknown_action
     from modelcheck.native.simulation.simulate import SimulationOptions
 
@@ -604,7 +618,7 @@ def simulate(
     if unknown := dict(options.weights).keys() - {each.name for each in actions}:
         raise SpecError(unknown_action(name, actions) for name in sorted(unknown))
     deadline = Deadline(options.seconds)
-    scenarios = run_scenarios(check, deadline.remaining())
+    scenarios = _run_scenarios(check, Limits(), deadline)
     with rejecting_uncompiled():
         sampled = simulate(check, options, deadline, progress)
     outcome = with_edge_of_runs(sampled.outcome)
@@ -682,13 +696,13 @@ def bounded(
     finds is replayed by the reference engine.
     """
     from modelcheck.checking.capacities import with_enough_capacity
-    from modelcheck.diagnose.scenarios import run_scenarios, with_scenarios
+    from modelcheck.diagnose.scenarios import with_scenarios
     from modelcheck.proving import bounded
 
     def search(sized: Check, most: int | None = None) -> Outcome:
         return bounded.check(sized, steps if most is None else most, options, progress)
 
-    scenarios = run_scenarios(check, None if options is None else options.deadline.remaining())
+    scenarios = _run_scenarios(check, Limits(), Deadline() if options is None else options.deadline)
     return with_scenarios(with_enough_capacity(check, search, probe=search), scenarios)
 
 

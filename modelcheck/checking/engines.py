@@ -26,20 +26,22 @@ def search(
     options: SearchOptions,
     progress: Progress | None = None,
     annotate: Callable[[Outcome], Outcome] = lambda outcome: outcome,
+    started: Deadline | None = None,
 ) -> Outcome:
     """Search a check, again with larger inferred bounds where needed. Raises SpecError.
 
     annotate  adds explanations to the outcome; they are left out if the time limit ends it
+    started   replaces `options.limits.seconds`, if the time began to run before this search
     """
     on_progress = None if progress is None else LatestProgress(progress)
-    deadline = Deadline(options.limits.seconds).interrupted_by(
+    deadline = (started or Deadline(options.limits.seconds)).interrupted_by(
         lambda: on_progress is not None and on_progress(on_progress.last)
     )
 
     @functools.cache
     def engine_deadline() -> Deadline:
         """The one deadline of all tries. It starts with the first, once the engine is imported."""
-        return Deadline(options.limits.seconds)
+        return started or Deadline(options.limits.seconds)
 
     capacities = RememberedCapacities(check, options)
     searched: list[Model] = []

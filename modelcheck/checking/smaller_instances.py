@@ -17,7 +17,13 @@ from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Clock, Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
-from modelcheck.model.model import Check, ExpectCount, ExpectProperty, ExpectScenario
+from modelcheck.model.model import (
+    Check,
+    ExpectCount,
+    ExpectProperty,
+    ExpectScenario,
+    has_only_scenarios,
+)
 from modelcheck.model.settings import Settings
 from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
@@ -32,7 +38,11 @@ def is_too_large(outcome: Outcome) -> bool:
     """Return true if a check is undecided only because of a state, time or memory limit."""
     if outcome.verdict != "unfinished" or outcome.as_expected is not None:
         return False
-    reasons = outcome.stop_reasons
+    # A smaller instance is searched without the scenarios, so it cannot stand in for them.
+    searched = tuple(each for each in outcome.results if each.kind != "scenario")
+    if has_only_scenarios(outcome.check.expectations):
+        return False
+    reasons = evolve(outcome, results=searched).stop_reasons
     if reasons & {StopReason.INTERRUPTED, StopReason.DEPTH}:
         return False
     return bool(reasons & {StopReason.STATES, StopReason.SECONDS, StopReason.MEMORY})

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import closing
 from functools import wraps
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, ClassVar, TypeAlias
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 import click
 
@@ -83,16 +83,13 @@ class Bytes(click.ParamType):  # type: ignore[type-arg]
     """A click parameter type for a size in bytes, such as 500M, 8G or 1.5G."""
 
     name = "size"
-    _UNITS: ClassVar[dict[str, int]] = {"": 0, "K": 10, "M": 20, "G": 30, "T": 40}
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
         """Parse a size with an optional binary unit (K, M, G, T) into a number of bytes."""
-        match = re.fullmatch(r"(\d+(?:\.\d+)?)([KMGT]?)(?:i?B)?", str(value).strip(), re.IGNORECASE)
-        size = 0
-        if match is not None:
-            exponent = self._UNITS[match[2].upper()]
-            size = int(float(match[1]) * (1 << exponent)) if len(match[1]) < 16 else 0
-        if not 0 < size < 1 << 60:
+        from modelcheck.text import parse_size
+
+        size = parse_size(str(value))
+        if size is None:
             self.fail(f"{value!r} is not a size such as 500M or 8G.", param, ctx)
         return size
 

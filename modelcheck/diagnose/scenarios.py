@@ -29,6 +29,8 @@ from modelcheck.linearizability.numbering import with_new_history
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.failure import Failure
+from modelcheck.model.limits import Limits, Stop, StopReason
+from modelcheck.model.memory_watch import MemoryWatch
 from modelcheck.model.model import Action, Check, ExpectScenario, Model
 from modelcheck.model.scenario import Cannot, NoSuchMember, Scenario, ScenarioLine, Take, Then
 from modelcheck.model.stopping import OutOfTime, current_condition, polling, stopping_when
@@ -46,16 +48,21 @@ _MOST_COMPARED = 100
 """Among how many runs the one is chosen that comes closest to taking a disabled step."""
 
 
-def run_scenarios(check: Check, seconds: float | None = None) -> tuple[PropertyResult, ...]:
+def run_scenarios(
+    check: Check, limits: Limits | None = None, deadline: Deadline | None = None
+) -> tuple[PropertyResult, ...]:
     """Return a result for each scenario that a check expects to hold. Raises SpecError.
 
-    seconds  the time limit for all of them; those that it stops are undecided
+    limits    a scenario that one of them stops is undecided. `states` limits the states in which
+              the runs can be after one step. `depth` does not apply, because the steps are written
+    deadline  for all scenarios together; replaces `limits.seconds`
 
     Cost: every matching step from every state at the end of a matching run, in the interpreter.
     """
-    deadline = Deadline(seconds)
+    limits = limits or Limits()
+    deadline = deadline or Deadline(limits.seconds)
     is_interrupted = current_condition()
-    runners = _Runners(check)
+    runners = _Runners(check, limits)
     results = []
     for name in (each.name for each in check.expectations if isinstance(each, ExpectScenario)):
         try:
@@ -64,9 +71,14 @@ def run_scenarios(check: Check, seconds: float | None = None) -> tuple[PropertyR
         except OutOfTime:
             if not deadline.is_over():  # the caller has ended the work
                 raise
-            reason = Stopped((deadline.reason,))
-            results.append(PropertyResult(name, "scenario", Verdict.UNDECIDED, reason=reason))
+            results.append(_undecided(name, deadline.reason))
+        except _TooLarge as too_large:
+            results.append(_undecided(name, too_large.stop))
     return tuple(results)
+
+
+def _undecided(name: str, stop: Stop) -> PropertyResult:
+    return PropertyResult(name, "scenario", Verdict.UNDECIDED, reason=Stopped((stop,)))
 
 
 def with_scenarios(outcome: Outcome, scenarios: Sequence[PropertyResult]) -> Outcome:
@@ -91,8 +103,10 @@ def matching_attempts(
 class _Runners:
     """Runs the scenarios of a check. They share an interpreter, which takes long to build."""
 
-    def __init__(self, check: Check) -> None:
+    def __init__(self, check: Check, limits: Limits) -> None:
         self._check = check
+        self._limits = limits
+        self._memory = MemoryWatch(limits.memory)
         self._runner = cache(self._new_runner)
 
     def result(self, name: str) -> PropertyResult:
@@ -115,7 +129,7 @@ class _Runners:
         check, sizes = self._check, dict(wanted)
         model = check.resized(sizes) if sizes and check.resized else check.model
         # The numbers that the search gives to histories must not depend on the scenarios.
-        return _Runner(with_new_history(model)), sizes
+        return _Runner(with_new_history(model), self._limits, self._memory), sizes
 
 
 class _Run(NamedTuple):
@@ -150,11 +164,20 @@ class _Fails(Exception):
         self.failure = failure
 
 
+class _TooLarge(Exception):
+    """Ends a scenario that has reached the limit on states or on memory."""
+
+    def __init__(self, stop: Stop) -> None:
+        self.stop = stop
+
+
 class _Runner:
     """Follows scenarios in one model. `runs` has a run for each state the current one may be in."""
 
-    def __init__(self, model: Model) -> None:
+    def __init__(self, model: Model, limits: Limits, memory: MemoryWatch) -> None:
         self.model = model
+        self._limits = limits
+        self._memory = memory
         self.semantics = Semantics(model)
         self.runs: dict[State, _Run] = {}
 
@@ -164,7 +187,10 @@ class _Runner:
         return Semantics(without_budgets(self.model))
 
     def result(self, scenario: Scenario) -> PropertyResult:
-        """Run a scenario; return its verdict with a run that shows it. Raises OutOfTime."""
+        """Run a scenario; return its verdict with a run that shows it.
+
+        Raises OutOfTime and _TooLarge.
+        """
         line: ScenarioLine | None = None
         try:
             self._start()
@@ -193,9 +219,17 @@ class _Runner:
         for state, failure in self.semantics.initial_states():
             if failure is not None:
                 raise _Fails(Cause.RUNTIME_ERROR, _Run(state), failure=failure)
-            self.runs[state] = _Run(state)
+            self._keep(self.runs, state, _Run(state))
         if not self.runs:
             raise _Fails(Cause.NO_INITIAL_STATE, None)
+
+    def _keep(self, runs: dict[State, _Run], state: State, run: _Run) -> None:
+        """Add a run that ends in `state`, unless there is one already. Raises _TooLarge."""
+        runs.setdefault(state, run)
+        if self._limits.states is not None and len(runs) > self._limits.states:
+            raise _TooLarge(Stop(StopReason.STATES, self._limits.states))
+        if self._memory.is_exceeded():
+            raise _TooLarge(Stop(StopReason.MEMORY, self._limits.memory))
 
     def _follow(self, line: ScenarioLine) -> None:
         match line:
@@ -234,7 +268,7 @@ class _Runner:
                 step = Step(action, each.arguments, each.process, each.result)
                 if each.after is None:
                     raise _Fails(Cause.RUNTIME_ERROR, _Run(None, step, run), failure=each.failure)
-                following.setdefault(each.after, _Run(each.after, step, run))
+                self._keep(following, each.after, _Run(each.after, step, run))
         if not following:
             raise self._disabled(line, islice(expanded, _MOST_COMPARED))
         self.runs = following

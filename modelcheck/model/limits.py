@@ -50,7 +50,8 @@ class Limits:
     depth    the maximum number of steps from an initial state
     seconds  the time limit, which can end the search in the middle of a level
     memory   the maximum bytes for states and the hash table. With None the native engine takes most
-             of the free memory. The reference engine ignores this limit
+             of the free memory. For the reference engine and scenarios, it limits the growth
+             of the process
     """
 
     states: int | None = None

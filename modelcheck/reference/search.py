@@ -17,6 +17,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Limits, Stop, StopReason
+from modelcheck.model.memory_watch import MemoryWatch
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.values import State
 from modelcheck.reference.safety import Safety
@@ -110,6 +111,7 @@ class _Search:
     ) -> None:
         self.found = found
         self.limits = limits
+        self.memory = MemoryWatch(limits.memory)
         self.decided = decided
         reports = Reports(progress)
         self.deadline = deadline.interrupted_by(lambda: reports.report(self._snapshot))
@@ -175,9 +177,12 @@ class _Search:
         return True
 
     def _must_end(self) -> bool:
-        """Return true, and record the reason, if the search is interrupted or out of time."""
+        """Return true, and record the reason, after an interruption or without time or memory."""
         if self.deadline.is_over():
             self.found.limits += (self.deadline.reason,)
+            return True
+        if self.memory.is_exceeded():
+            self.found.limits += (Stop(StopReason.MEMORY, self.limits.memory),)
             return True
         return False
 

@@ -73,6 +73,8 @@ def _notes(small: Outcome, first: Outcome) -> list[str]:
     notes = []
     if small.complete and (idle := [each.name for each in small.results if not each.triggered]):
         notes.append(f"it does not test {', '.join(few(idle))}: never triggered at this size")
+    if first.check.model.scenarios:
+        notes.append("the scenarios were not run at this size")
     expected = (each for each in first.check.expectations if not isinstance(each, ExpectScenario))
     check = evolve(first.check, expectations=tuple(expected))  # the smaller search has no scenarios
     if not check_expectations(check, small.results, small.stats, complete=small.complete)[0]:

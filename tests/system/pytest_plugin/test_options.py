@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.api import ENGINES
+from modelcheck.model.stopping import poll
+from modelcheck.report import check_report
 
 BRIGHT = "lamp.model::bright"
 
@@ -27,6 +29,45 @@ def test_a_limit_on_the_command_line(lamp: pytest.Pytester, option: str, clause:
 def test_a_limit_in_the_configuration(lamp: pytest.Pytester, line: str) -> None:
     lamp.makeini(f"[pytest]\nmodelcheck_{line}\n")
     lamp.runpytest(BRIGHT).assert_outcomes(failed=1)
+
+
+HUGE = """\
+protocol Huge
+sort Node
+state
+  each Node
+    digit: 0..9 in 0..9
+action reset(n in Node)
+  n.digit := 0
+check huge
+  Node = 12
+  scenario
+    reset(n1)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("limit", ["states=50", "memory=1K", "seconds=0"])
+def test_a_limit_stops_a_scenario(project: pytest.Pytester, limit: str) -> None:
+    project.makefile(".model", huge=HUGE)
+    result = project.runpytest("huge.model", f"--modelcheck-{limit}")
+    result.assert_outcomes(failed=1)
+    result.stdout.fnmatch_lines(["UNDECIDED  huge*"])
+
+
+@pytest.mark.slow
+def test_a_trace_that_takes_too_long_is_left_out(
+    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def endless(*_: object) -> None:
+        while True:
+            poll()
+
+    monkeypatch.setattr(check_report, "traces", endless)
+    project.makefile(".model", huge=HUGE.replace("12", "1") + "    then false\n")
+    result = project.runpytest_inprocess("huge.model", "--modelcheck-seconds=1")
+    result.assert_outcomes(failed=1)
+    assert "a bug in modelcheck" not in result.stdout.str()
 
 
 def test_a_limit_in_pyproject(lamp: pytest.Pytester) -> None:
