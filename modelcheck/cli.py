@@ -362,12 +362,19 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
 @click.argument("check", required=False)
 @click.option("--no-traces", is_flag=True, help="Show only the table, without counterexamples.")
 @click.option("--html", type=_OUT, metavar="OUT", help="Write the table to OUT as a web page.")
+@waive
 @reports(markdown=False, formats=("text", "markdown", "json", "github"))
 @shared(
     "-D", "--without", "--faults", "--states", "--depth", "--seconds", "--memory", "-j", "--color"
 )
 def matrix(
-    options: Options, out: Console, file: str, check: str | None, no_traces: bool, html: Path | None
+    options: Options,
+    out: Console,
+    file: str,
+    check: str | None,
+    no_traces: bool,
+    html: Path | None,
+    waivers: tuple[str, ...],
 ) -> None:
     """Compare design variants in a table of verdicts.
 
@@ -379,7 +386,7 @@ def matrix(
     from modelcheck.commands.matrix import MatrixSearch
 
     for each in _single(out, file, "`matrix` takes a single file"):
-        MatrixSearch(options, out, not (no_traces or html), html).span(each, check)
+        MatrixSearch(options, out, not (no_traces or html), html, waivers).span(each, check)
 
 
 # --- audit -----------------------------------------------------------------------------

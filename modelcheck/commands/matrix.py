@@ -20,8 +20,10 @@ from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.lazy_attrs import define
 from modelcheck.report import markup, violation
 from modelcheck.report import matrix as tables
+from modelcheck.report.caveats import caveat_lines
 from modelcheck.report.check_report import check_report
-from modelcheck.report.status import Columns
+from modelcheck.report.reports import assemble
+from modelcheck.report.status import Columns, result_line
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.text import visible
@@ -33,12 +35,14 @@ class MatrixSearch:
 
     traces  whether the trace of each violated cell is shown below the table
     html    the file to which the matrix is written as a web page
+    waivers  the names of the gaps that the user accepts
     """
 
     options: Options
     out: Console
     traces: bool
     html: Path | None
+    waivers: tuple[str, ...] = ()
 
     def span(self, file: api.File, name: str | None) -> None:
         """Search and print a file's matrix, taking the other settings from the check `name`.
@@ -69,7 +73,7 @@ class MatrixSearch:
                         self.out.count(others[-1])
             finally:
                 if cells:
-                    self._show(file, name, Matrix.of(axes, cells, others))
+                    self._show(file, name, Matrix.of(axes, cells, others, self.waivers))
 
     def _outside_table(self, file: api.File, cells: Sequence[tuple[Cell, Outcome]]) -> list[str]:
         """The checks that apply to this command line but belong to no cell."""
@@ -89,6 +93,7 @@ class MatrixSearch:
         if self.out.as_json:
             self.out.files[file.path] = {"matrix": tables.record(matrix)}
         self._record_results(file, name, matrix)
+        caveats = self._record_caveats(file, matrix)
         if self.out.as_json:
             return
         called, markdown = shipped.called(file.path), self.out.format == "markdown"
@@ -102,6 +107,8 @@ class MatrixSearch:
                 if result is not None:
                     self._show_cell(called, name, matrix, cell, outcome, result)
         self._show_results(matrix)
+        if caveats:
+            self.out.say_apart(markup.code_block(caveats) if markdown else caveats)
         self.out.remark(tables.cells_that_hold(matrix))
 
     def _record_results(self, file: api.File, name: str, matrix: Matrix) -> None:
@@ -117,6 +124,25 @@ class MatrixSearch:
         for cell, outcome in matrix.undecided_cells:
             report = check_report(outcome, parts, file.path, lambda _: "")
             self.out.record(evolve(report, name=f"{name} with {tables.at(matrix, cell)}"))
+
+    def _record_caveats(self, file: api.File, matrix: Matrix) -> str:
+        """Count the table as a result if it has a gap. Return the text for its caveats, or ""."""
+        if not matrix.caveats.gaps:
+            return "\n".join(caveat_lines(matrix, line_width()))
+        summary = "no check applies"
+        report = assemble(
+            matrix,
+            self.out.report_options,
+            path=file.path,
+            name="(matrix)",
+            at=None,
+            summary=summary,
+            line=result_line(matrix.status, "(matrix)", summary),
+            details=tuple,
+            data=dict,
+        )
+        self.out.record(report)
+        return report.line
 
     def _show_results(self, matrix: Matrix) -> None:
         """Print a result line for each check of the file, and for each undecided cell.

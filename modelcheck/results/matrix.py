@@ -9,8 +9,9 @@ from attrs import field
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
+from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.outcome import Outcome
-from modelcheck.results.result import Status
+from modelcheck.results.result import Result, Status
 
 _WORST_FIRST = (False, None, True)
 """Values of `Outcome.as_expected`."""
@@ -39,18 +40,20 @@ class Cell:
 
 
 @frozen
-class Matrix:
+class Matrix(Result):
     """The outcomes of running a check for each combination of a file's `axis` parameters.
 
     cells   in the order of the axes' values, the last axis changing fastest; without those that
             could not be run
     others  the checks that were run but are not in the table: further checks of a cell, and those
             whose settings are those of no cell
+    waivers  the names of the gaps that the user accepts
     """
 
     axes: tuple[Axis, ...]
     cells: tuple[tuple[Cell, Outcome], ...] = field(repr=False)
     others: tuple[Outcome, ...] = field(default=(), repr=False)
+    waivers: tuple[str, ...] = ()
 
     @classmethod
     def of(
@@ -58,6 +61,7 @@ class Matrix:
         axes: tuple[Axis, ...],
         searched: Iterable[tuple[Cell, Outcome]],
         others: Iterable[Outcome] = (),
+        waivers: tuple[str, ...] = (),
     ) -> Matrix:
         """Build a matrix from the searched cells and their outcomes.
 
@@ -72,7 +76,25 @@ class Matrix:
             worst, *rest = sorted(alike, key=lambda each: _WORST_FIRST.index(each[1].as_expected))
             cells.append(worst)
             further += (outcome for _, outcome in rest)
-        return cls(axes, tuple(cells), (*further, *others))
+        return cls(axes, tuple(cells), (*further, *others), waivers)
+
+    @property
+    def caveats(self) -> Caveats:
+        """A gap if cells are violated, and no check of the file was compared with anything."""
+        if self.checked or all(outcome.verdict != "violated" for _, outcome in self.cells):
+            return Caveats(waivers=self.waivers)
+        gap = Gap(
+            "expectations",
+            "whether the violations are expected, because no check of the file has these settings",
+            "add a check with these settings and an `expect` line",
+        )
+        return Caveats((gap,), waivers=self.waivers)
+
+    def _status_of_verdict(self) -> Status:
+        counted = [*self.checked, *(outcome for _, outcome in self.undecided_cells)]
+        if self.cells and not counted:
+            return Status.PASS  # every cell has a verdict; `caveats` says whether that is enough
+        return Status.worst(outcome.status for outcome in counted)
 
     @property
     def checked(self) -> list[Outcome]:

@@ -90,11 +90,11 @@ def test_a_cell_that_is_not_as_its_check_expects_is_marked_and_fails_the_run(lam
     assert result.return_value == 1
 
 
-def test_what_no_check_is_about_can_fail_without_failing_the_run(lamp: Path) -> None:
+def test_what_no_check_is_about_is_undecided_and_no_failure(lamp: Path) -> None:
     result = matrix("lamp", "-D", "STEP=2")  # no check has this step
     assert "Dim fails, 2" in result.output
-    assert "\nno checks in " in result.output and "FAIL" not in result.output
-    assert result.return_value == 0
+    assert "\n1 undecided in " in result.output and "FAIL" not in result.output
+    assert result.return_value == 3
 
 
 def test_in_json_only_a_cell_with_a_check_has_a_status(lamp: Path) -> None:
@@ -202,3 +202,20 @@ def test_a_check_that_belongs_to_no_cell_counts(lamp: Path, line: str) -> None:
     assert [each["name"] for each in file["matrix"]["other_checks"]] == ["wrong"]
     assert matrix("lamp", "-D", "COLOUR=Red").return_value == 1
     assert matrix("lamp", "-D", "COLOUR=Green").return_value == 0
+
+
+@pytest.mark.parametrize("form", ["text", "markdown", "json"])
+def test_violations_that_no_check_speaks_of_are_undecided(lamp: Path, form: str) -> None:
+    result = matrix("lamp", "-D", "STEP=2", "--format", form)
+    assert result.return_value == 3
+    if form == "json":
+        assert [each["name"] for each in json.loads(result.stdout)["files"][0]["gaps"]] == [
+            "expectations"
+        ]
+    else:
+        assert "UNDECIDED  (matrix)  no check applies" in result.stdout
+
+
+def test_the_missing_expectations_can_be_waived(lamp: Path) -> None:
+    result = matrix("lamp", "-D", "STEP=2", "--waive", "expectations")
+    assert result.return_value == 0 and "waived: expectations" in result.stdout
