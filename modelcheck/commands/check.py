@@ -157,6 +157,8 @@ class Checking:
         name = outcome.check.name
         if self.options.cross_check:
             outcomes[-1] = self._cross_check(file, outcome)
+        if self.options.grow is not None and outcome.verdict != "holds" and outcome:
+            self.out.remark("`--grow` skipped the checks that do not expect `holds`")
         if self.options.grow is not None and outcome.verdict == "holds":
             with self.out.guarded(f"larger instances of {name} of {file.path}"):
                 outcomes[-1] = self._grow(file, outcomes[-1], self.options.grow)

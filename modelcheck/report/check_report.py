@@ -123,6 +123,10 @@ def _assemble(
         data=lambda: {"checks": [entry()]},
         problems=lambda: check_problems(path, outcome, command),
         seconds=outcome.stats.seconds,
+        # The line and its notes say where the search was cut off, with the numbers of states.
+        stated=[
+            each for each in outcome.caveats.assumptions if each not in outcome.unchecked_budgets
+        ],
     )
 
 

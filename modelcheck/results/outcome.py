@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from enum import Enum
 from typing import Literal, TypeAlias
 
@@ -17,6 +17,7 @@ from modelcheck.model.model import (
     AlwaysPossible,
     Check,
     Expectation,
+    ExpectCount,
     Invariant,
     Linearizable,
     Liveness,
@@ -26,6 +27,7 @@ from modelcheck.model.model import (
     Refinement,
     SequentiallyConsistent,
     StepProperty,
+    has_only_scenarios,
 )
 from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Term
@@ -409,8 +411,33 @@ class Outcome(Result):
 
     @property
     def caveats(self) -> Caveats:
-        """None: the verdict says everything."""
-        return Caveats()
+        """What the verdict is restricted to. There are no gaps: what is undecided has a result."""
+        return Caveats(assumptions=tuple(self._restrictions()))
+
+    def _restrictions(self) -> Iterator[str]:
+        model, expectations = self.check.model, self.check.expectations
+        if has_only_scenarios(expectations):
+            yield "no property is checked, because there is no `expect` line"
+            return
+        # Only a complete search can tell that a constraint excludes nothing.
+        if model.constraint is not None and (self.outside or not self.complete):
+            yield "runs stay within the constraint"
+        for limit, count in zip(model.limits, self.stats.at_limits[1:], strict=False):
+            if count:
+                yield f"limit {limit}"
+        yield from self.unchecked_budgets
+        if self.larger_instances and any(isinstance(each, ExpectCount) for each in expectations):
+            yield "the expected counts do not apply to larger instances"
+
+    @property
+    def unchecked_budgets(self) -> tuple[str, ...]:
+        """An assumption for each refinement that holds without its abstract protocol's budgets."""
+        holding = {each.name for each in self.results if each.verdict is Verdict.HOLDS}
+        return tuple(
+            f"{claim.abstract.name} allows any number of faults"
+            for claim in self.check.model.properties
+            if isinstance(claim, Refinement) and claim.name in holding and claim.abstract.counters
+        )
 
     def _status_of_verdict(self) -> Status:
         if self.larger_instances is not None and self.larger_instances.failed is not None:
