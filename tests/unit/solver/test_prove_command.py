@@ -37,7 +37,12 @@ class Solver:
     general: list[tuple[str, tuple[str, ...]]] = field(factory=list)
 
     def prove(
-        self, proof: Proof, instances: Instances, settings: ProofOptions, *callbacks: Any
+        self,
+        proof: Proof,
+        instances: Instances,
+        _models: object,
+        settings: ProofOptions,
+        *callbacks: Any,
     ) -> ProofResult:
         assert instances({"Node": 1, "MAX": 1}) is not None
         self.general.append((proof.name, proof.general))

@@ -27,7 +27,7 @@ from modelcheck.reference.replay import replay
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
-from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.resolve.proof import check_models, instances, open_proof
 from modelcheck.results.proof import Counterexample, ProofResult, ProofVerdict, Reach
 from modelcheck.solver import engine
 from modelcheck.solver.queries import ProofOptions
@@ -247,7 +247,9 @@ def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
         for lemma in argument.lemmas:
             fewer = tuple(each for each in argument.lemmas if each is not lemma)
             weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
-            proved = prove.prove(weaker, instances(file.resolved, name), SETTINGS)
+            proved = prove.prove(
+                weaker, instances(file.resolved, name), check_models(file.resolved, proof), SETTINGS
+            )
             # The protocol is what it was: whatever is missing, nothing false can be reached.
             assert proved.verdict is not ProofVerdict.VIOLATED, lemma.name
             judge(proved)
