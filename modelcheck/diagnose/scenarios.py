@@ -202,6 +202,8 @@ class _Runner:
         else:
             end = ScenarioEnd(self.model)
             verdict, run, failure = Verdict.HOLDS, self._first_run(), None
+        finally:
+            self.runs = {}  # what comes next has the same memory limit, and needs the memory
         trace = None if run is None else run.trace()
         steps = None if trace is None else len(trace.steps)
         return PropertyResult(
