@@ -7,7 +7,7 @@ import subprocess
 import tempfile
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from statistics import median
 
@@ -35,15 +35,23 @@ class Run:
     peak: int
 
 
-def run(command: Sequence[str], directory: Path, limit: float) -> Run:
+def run(
+    command: Sequence[str],
+    directory: Path,
+    limit: float,
+    environment: Mapping[str, str] | None = None,
+) -> Run:
     """Runs a command to its end, with standard error in its output.
 
+    `environment` replaces the variables of this process.
     Raises Failed if it cannot be started or takes longer than `limit` seconds.
     """
     with tempfile.TemporaryFile() as output:
         start = time.perf_counter()
         try:
-            process = subprocess.Popen(command, cwd=directory, stdout=output, stderr=output)
+            process = subprocess.Popen(
+                command, cwd=directory, env=environment, stdout=output, stderr=output
+            )
         except OSError as error:
             raise Failed(f"cannot run `{command[0]}`: {error}") from error
         late = threading.Event()
@@ -66,11 +74,18 @@ def run(command: Sequence[str], directory: Path, limit: float) -> Run:
     return Run(text, process.returncode, seconds, usage.ru_maxrss * 1024)
 
 
+def with_cache(folder: Path) -> dict[str, str]:
+    """The environment for a command whose cache is `folder`. An empty one gives a first run."""
+    # A compiler that outlived its command would slow down the next tool.
+    return os.environ | {"XDG_CACHE_HOME": str(folder), "MODELCHECK_BACKGROUND_COMPILE": "off"}
+
+
 @mutable
 class Series:
     """All that is measured of one tool on one case.
 
-    setup  seconds to generate and compile, once
+    setup      seconds to generate and compile, once
+    run_times  seconds of the search command; of a first run, if the tool has a cache
     """
 
     tool: Tool
@@ -95,21 +110,32 @@ class Series:
         except Failed as failure:
             self.problem = str(failure)
 
-    def search(self, limit: float, keep: bool) -> None:
-        """Runs the search once; its times count if `keep`."""
+    def search(self, limit: float) -> None:
+        """Times the search once.
+
+        A tool with a cache runs twice. Its first run, with an empty cache, is the whole command,
+        as generating and compiling are part of it for the other tools. The second run finds its
+        compiled code, and gives the time of the search alone.
+        """
         if self.problem is not None:
             return
         try:
-            done = run(self.plan.search, self.directory, limit)
-            self.reading = self.tool.read(done.output)
+            with tempfile.TemporaryDirectory(dir=self.directory) as cache:
+                first = last = self._run(Path(cache), limit)
+                if self.plan.has_cache:
+                    self.tool.read(first.output)  # a run that failed must not be timed
+                    last = self._run(Path(cache), limit)
+            self.reading = self.tool.read(last.output)
         except (Failed, Unreadable) as failure:
             self.problem = str(failure)
             return
-        if keep:
-            reported = self.reading.seconds if self.tool.reports_search_time else None
-            self.search_times.append(done.seconds if reported is None else reported)
-            self.run_times.append(done.seconds)
-            self.peaks.append(done.peak)
+        reported = self.reading.seconds if self.tool.reports_search_time else None
+        self.search_times.append(last.seconds if reported is None else reported)
+        self.run_times.append(first.seconds)
+        self.peaks.append(first.peak)
+
+    def _run(self, cache: Path, limit: float) -> Run:
+        return run(self.plan.search, self.directory, limit, with_cache(cache))
 
     @property
     def search_seconds(self) -> float | None:
@@ -138,8 +164,8 @@ class Settings:
 def compare(case: Case, tools: Sequence[Tool], settings: Settings, scratch: Path) -> list[Series]:
     """All tools on one case.
 
-    Everything is compiled and run once before anything is timed. Then the tools take turns, so
-    that what else the machine does meets all of them alike.
+    The tools take turns, so that other load on the machine affects all of them alike. If their
+    counts differ, there is no further repetition.
     """
     every = []
     for place, tool in enumerate(each for each in tools if each.takes(case)):
@@ -148,12 +174,11 @@ def compare(case: Case, tools: Sequence[Tool], settings: Settings, scratch: Path
         every.append(Series(tool, case, tool.plan(case, directory), directory))
     for series in every:
         series.prepare(settings.limit)
-        series.search(settings.limit, keep=False)
-    if disagreement(every):
-        return every
     for _ in range(settings.repeats):
         for series in every:
-            series.search(settings.limit, keep=True)
+            series.search(settings.limit)
+        if disagreement(every):
+            break
     return every
 
 

@@ -20,7 +20,7 @@ from pathlib import Path
 from attrs import evolve, frozen
 
 from benchmarks.cases import PEERS
-from benchmarks.measure import Failed, run
+from benchmarks.measure import Failed, run, with_cache
 
 MODELS = PEERS / "partial_order"
 
@@ -67,12 +67,12 @@ def with_spin(instance: Instance, directory: Path, limit: float) -> Result:
 
 
 def with_modelcheck(instance: Instance, directory: Path, limit: float) -> Result:
-    """Run `modelcheck check` with one thread. Raises Failed unless the check holds."""
+    """Run `modelcheck check` with one thread and no cached code. Raises Failed unless it holds."""
     command = [
         *(sys.executable, "-m", "modelcheck", "check", str(MODELS / f"{instance.protocol}.model")),
         *("-D", f"{instance.parameter}={instance.size}", "-j", "1", "--format", "json", "--stats"),
     ]
-    done = run(command, directory, limit)
+    done = run(command, directory, limit, with_cache(directory))
     if done.code != 0:
         raise Failed(f"the check did not pass:\n{done.output[-2000:]}")
     stats = json.loads(done.output)["files"][0]["checks"][0]["stats"]

@@ -25,18 +25,20 @@ COLUMNS = (
     "tool",
     "distinct",
     "search s",
-    "command s",
+    "first run s",
     "states/s",
     "bytes/state",
     "peak/state",
     "search, ours = 1",
-    "command, ours = 1",
+    "first run, ours = 1",
 )
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """0 if all tools that ran agree, 1 if some do not or cannot be read."""
     options = parser().parse_args(arguments)
+    if options.repeats < 1:
+        parser().error("--repeats must be at least 1")
     cases = known()
     names = options.case or (QUICK if options.quick else USUAL)
     unknown = [name for name in names if name not in cases]

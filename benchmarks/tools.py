@@ -41,10 +41,14 @@ class Reading:
 
 @frozen
 class Plan:
-    """The commands that prepare a case, in order, and the one that searches it."""
+    """The commands that prepare a case, in order, and the one that searches it.
+
+    has_cache  the search command also compiles, and keeps its code in `XDG_CACHE_HOME`
+    """
 
     prepare: tuple[tuple[str, ...], ...]
     search: tuple[str, ...]
+    has_cache: bool = False
 
 
 class Tool(Protocol):
@@ -100,7 +104,7 @@ class Ours:
             command += ["--engine", self.engine]
         if self.threads is not None:
             command += ["-j", str(self.threads)]
-        return Plan((), tuple(command))
+        return Plan((), tuple(command), has_cache=True)
 
     def read(self, output: str) -> Reading:
         """The statistics of the only check, or its own counts where there are no statistics."""

@@ -137,6 +137,19 @@ def test_a_command_that_cannot_be_started_is_a_failure(tmp_path: Path) -> None:
         run_command(["no-such-command"], tmp_path, limit=1)
 
 
+def test_the_whole_command_of_a_tool_with_a_cache_is_timed_with_an_empty_one(
+    tmp_path: Path,
+) -> None:
+    """Otherwise our cached code would be compared with the compilation of the other tools."""
+    script = 'ls "$XDG_CACHE_HOME" | wc -l >> entries; touch "$XDG_CACHE_HOME/code"; echo "$0"'
+    plan = Plan((), ("sh", "-c", script, "288\t1146\t11\t0.001\tok"), has_cache=True)
+    series = Series(Handwritten("C", PEERS / "c"), FENCED, plan, tmp_path)
+    series.search(limit=60)
+    series.search(limit=60)
+    assert series.problem is None
+    assert (tmp_path / "entries").read_text("utf-8").split() == ["0", "1", "0", "1"]
+
+
 # --- what is printed ----------------------------------------------------------------------
 
 
@@ -202,7 +215,7 @@ def test_a_tool_that_is_installed_has_the_counts_of_the_table(
     if missing:
         pytest.skip(f"no {' and no '.join(missing)} here")
     case: Case = known()[name]
-    (series,) = compare(case, [tool], Settings(repeats=0, limit=120), tmp_path)
+    (series,) = compare(case, [tool], Settings(repeats=1, limit=120), tmp_path)
     assert series.problem is None
     assert series.reading is not None
     assert series.reading.distinct == case.counts.distinct
