@@ -7,9 +7,8 @@ the numbers of states are those of a run.
 from __future__ import annotations
 
 import tomllib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from functools import cache
-from itertools import groupby
 from pathlib import Path
 
 from attrs import frozen
@@ -75,15 +74,25 @@ def outcome(file: str, check: str) -> Outcome:
     return api.check(load(file)[check])
 
 
-def page(every: Iterable[Claim], outcomes: Mapping[Claim, Outcome]) -> str:
-    """The document."""
-    parts = [HEAD]
-    for file, here in groupby(every, key=lambda claim: claim.file):
-        parts.append(f"\n## {file}\n\n{load(file).about}\n")
-        parts.append("| mechanism | claim | shown by | verdict | states |")
-        parts.append("|---|---|---|---|--:|")
-        parts += [_row(claim, outcomes[claim]) for claim in here]
-    return "\n".join(parts) + "\n"
+def files(every: Iterable[Claim]) -> list[str]:
+    """The files of the claims, in the order of the page."""
+    return list(dict.fromkeys(claim.file for claim in every))
+
+
+def section(file: str, every: Iterable[Claim]) -> str:
+    """The section of the page about one file. Runs the checks of that file's claims."""
+    lines = [
+        f"\n\n## {file}\n\n{load(file).about}\n",
+        "| mechanism | claim | shown by | verdict | states |",
+        "|---|---|---|---|--:|",
+        *(_row(claim, outcome(file, claim.check)) for claim in every if claim.file == file),
+    ]
+    return "\n".join(lines)
+
+
+def page(sections: Iterable[str]) -> str:
+    """The document with the given sections."""
+    return HEAD + "".join(sections) + "\n"
 
 
 def _row(claim: Claim, outcome: Outcome) -> str:
@@ -113,4 +122,4 @@ def expected(claim: Claim) -> list[str]:
 
 if __name__ == "__main__":
     every = claims()
-    PAGE.write_text(page(every, {c: outcome(c.file, c.check) for c in every}), encoding="utf-8")
+    PAGE.write_text(page(section(file, every) for file in files(every)), encoding="utf-8")

@@ -33,9 +33,17 @@ def test_every_record_belongs_to_a_shipped_protocol() -> None:
 @pytest.mark.parametrize("file", corpus.sweep_names(FILES))
 def test_every_failing_check_and_every_witness_is_recorded_and_nothing_else(file: str) -> None:
     failing = {check for check, name in failures(file) if outcome(file, check)[name].trace}
-    shown = {check for check in load(file) if worth_keeping(load(file), outcome(file, check))}
-    assert failing <= shown
-    assert {path.stem for path in (KEPT / file).glob("*.json")} == shown
+    quick = [check for check in load(file) if check != "larger"]
+    shown = {check for check in quick if worth_keeping(load(file), outcome(file, check))}
+    assert failing - {"larger"} <= shown
+    assert {path.stem for path in (KEPT / file).glob("*.json")} - {"larger"} == shown
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("file", FILES)
+def test_a_larger_instance_is_recorded_if_it_has_something_to_show(file: str) -> None:
+    shows = "larger" in load(file) and bool(worth_keeping(load(file), outcome(file, "larger")))
+    assert (KEPT / file / "larger.json").exists() == shows
 
 
 @pytest.mark.parametrize("file", RECORDED)

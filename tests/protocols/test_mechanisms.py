@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
-from .mechanisms import DATA, PAGE, claims, outcome, page
+from tests import corpus
+
+from .mechanisms import DATA, PAGE, claims, files, page, section
 from .test_protocols import FILES
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
 EVERY = claims()
+REGENERATE = "run `python -m tests.protocols.mechanisms`"
 
 
 def test_every_protocol_has_a_claim() -> None:
@@ -17,11 +22,26 @@ def test_every_protocol_has_a_claim() -> None:
 
 
 def test_claims_of_a_file_stand_together() -> None:
-    files = [claim.file for claim in EVERY]
-    changes = [file for file, before in zip(files, ["", *files], strict=False) if file != before]
+    names = [claim.file for claim in EVERY]
+    changes = [file for file, before in zip(names, ["", *names], strict=False) if file != before]
     assert len(changes) == len(set(changes)), f"sort {DATA.name} by file"
 
 
-def test_the_page_is_what_a_run_gives() -> None:
-    made = page(EVERY, {claim: outcome(claim.file, claim.check) for claim in EVERY})
-    assert PAGE.read_text("utf-8") == made, "run `python -m tests.protocols.mechanisms`"
+def written_sections() -> dict[str, str]:
+    """The sections of the page on disk, by the file that each is about."""
+    text = PAGE.read_text("utf-8").removesuffix("\n")
+    _head, *sections = re.split(r"(?=\n\n## )", text)
+    return {each.split()[1]: each for each in sections}
+
+
+def test_the_page_has_one_section_for_each_file_and_nothing_else() -> None:
+    written = written_sections()
+    assert list(written) == files(EVERY), REGENERATE
+    for claim in EVERY:
+        assert f" | {claim.claim} | " in written[claim.file], REGENERATE
+    assert PAGE.read_text("utf-8") == page(written.values()), REGENERATE
+
+
+@pytest.mark.parametrize("file", corpus.sweep_names(FILES))
+def test_a_section_of_the_page_is_what_a_run_gives(file: str) -> None:
+    assert written_sections()[file] == section(file, EVERY), REGENERATE

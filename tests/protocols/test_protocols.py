@@ -51,11 +51,9 @@ def test_every_check_comes_out_as_the_file_expects(file: str) -> None:
     assert {name for name in names if outcome(file, name).as_expected is not True} == set()
 
 
+@pytest.mark.nightly
 @pytest.mark.parametrize(
-    "file",
-    corpus.sweep_names(
-        corpus.short_name(path) for path in corpus.ALL if "larger" in declared.checks(path)
-    ),
+    "file", [corpus.short_name(path) for path in corpus.ALL if "larger" in declared.checks(path)]
 )
 def test_the_larger_instance_comes_out_as_the_file_expects(file: str) -> None:
     assert outcome(file, "larger").as_expected is True
@@ -76,9 +74,8 @@ WITHOUT = ("consensus/", "detect/", "registers/", "zoo/", "fencing/fenced_leader
 which everybody begins, which answers at once."""
 
 
-@pytest.mark.parametrize(
-    "file", corpus.sweep_names(file for file in FILES if not file.startswith(WITHOUT))
-)
+@pytest.mark.nightly
+@pytest.mark.parametrize("file", [file for file in FILES if not file.startswith(WITHOUT)])
 def test_a_protocol_that_holds_has_a_larger_instance(file: str) -> None:
     holding = [c.name for c in load(file).checks if ExpectHolds() in c.expectations]
     if holding:  # else there is nothing that could hold in a larger one

@@ -17,7 +17,7 @@ from modelcheck.text import wrap_prose
 from tests.markers import nightly_after
 
 from .mechanisms import PROTOCOLS, ROOT
-from .tour import DOCS, PICTURES, documents, output, picture, table
+from .tour import DOCS, PAGES, PICTURES, documents, output, paragraphs, picture, picture_name, table
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -25,10 +25,13 @@ ENGLISH, CHINESE = (
     [each for chapter in Tour.read(language).chapters for each in chapter.sections]
     for language in ("en", "zh")
 )
+SAMPLE = 20
+"""The number of sections that are run on every change. The nightly run takes all."""
+REGENERATE = "run `python -m tests.protocols.tour`"
 HAN = re.compile(r"[\u4e00-\u9fff]")
 
 
-@pytest.mark.parametrize("section", nightly_after(20, ENGLISH), ids=lambda section: section.number)
+@pytest.mark.parametrize("section", nightly_after(SAMPLE, ENGLISH), ids=lambda each: each.number)
 def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Section) -> None:
     if section.run.startswith("matrix "):
         assert "](../../counterexamples/" in table(section.run)
@@ -38,12 +41,31 @@ def test_a_section_shows_a_run_and_its_change_comes_out_as_expected(section: Sec
     output(section.then)
 
 
+@pytest.mark.parametrize("language", PAGES)
+def test_the_first_sections_of_a_page_are_what_a_run_gives(
+    language: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The sample of the next test, which needs minutes."""
+    monkeypatch.chdir(ROOT)
+    tour, written = Tour.read(language), (DOCS / PAGES[language]).read_text("utf-8")
+    sections = [each for chapter in tour.chapters for each in chapter.sections]
+    for each in sections[:SAMPLE]:
+        assert "\n\n".join(paragraphs(each, tour.phrases)) in written, REGENERATE
+        if each.run.startswith("trace "):
+            drawn = (DOCS / picture_name(each)).read_text("utf-8")
+            assert drawn == picture(each.run)[0], REGENERATE
+    for each in sections:
+        for text in (each.title, each.claim, each.first_try, each.story, each.change):
+            assert text in written, REGENERATE
+
+
+@pytest.mark.nightly
 def test_the_pages_and_pictures_are_what_a_run_gives(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
     made = documents()
     assert {DOCS / name for name in made if name.endswith(".svg")} == set(PICTURES.iterdir())
     for name, text in made.items():
-        assert (DOCS / name).read_text("utf-8") == text, "run `python -m tests.protocols.tour`"
+        assert (DOCS / name).read_text("utf-8") == text, REGENERATE
 
 
 def test_all_prose_is_in_both_languages() -> None:

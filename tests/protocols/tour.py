@@ -64,7 +64,8 @@ def table(command: str) -> str:
     return VERDICT.sub(linked, "\n".join(rows))
 
 
-def _section(section: Section, phrases: dict[str, str]) -> list[str]:
+def paragraphs(section: Section, phrases: dict[str, str]) -> list[str]:
+    """The text of a section on the page. Runs both of its commands."""
     verb, file, *_ = shlex.split(section.run)
     if verb == "matrix":
         shown = table(section.run)
@@ -98,7 +99,7 @@ def page(tour: Tour) -> str:
         parts += [f"## {chapter.part}"] if chapter.part else []
         parts.append(f"### {headings[chapter.number]}")
         parts += [f"<i>{phrases['sources']}</i> {chapter.sources}"] if chapter.sources else []
-        parts += [line for each in chapter.sections for line in _section(each, phrases)]
+        parts += [line for each in chapter.sections for line in paragraphs(each, phrases)]
     return "\n\n".join(parts) + "\n"
 
 

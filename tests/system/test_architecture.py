@@ -41,6 +41,7 @@ class Import:
     line: int
 
 
+@cache
 def modules() -> dict[str, Path]:
     """Every module of the package by its dotted name below it."""
     found = {}
@@ -107,6 +108,7 @@ def broken_rules(imports: list[Import]) -> list[str]:
     return broken
 
 
+@cache
 @cache
 def all_imports() -> list[Import]:
     return [

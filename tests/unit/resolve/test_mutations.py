@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 import re
+from pathlib import Path
 
 import pytest
 
@@ -76,9 +77,9 @@ def attack(number: int, seed: int) -> set[str]:
 
 
 @pytest.mark.slow
-def test_the_good_files_are_loaded() -> None:
-    for path in GOOD:
-        assert load_and_close(path.read_text("utf-8"), str(path)) == "loaded"
+@pytest.mark.parametrize("path", corpus.sweep(GOOD, corpus.short_name))
+def test_a_good_file_is_loaded(path: Path) -> None:
+    assert load_and_close(path.read_text("utf-8"), str(path)) == "loaded"
 
 
 @pytest.mark.slow

@@ -14,6 +14,7 @@ from modelcheck.native.engine import Run
 from modelcheck.native.search import breadth_first, tier_up
 from modelcheck.native.search.prepare import prepare
 from modelcheck.native.symmetry import symmetry_of
+from tests.markers import nightly_after
 
 
 @pytest.fixture
@@ -36,7 +37,8 @@ def change_over_early(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "file", ["commit/two_phase", "registers/quorum_register", "streams/flink_barrier"]
+    "file",
+    nightly_after(2, ["commit/two_phase", "registers/quorum_register", "streams/flink_barrier"]),
 )
 def test_what_is_found_does_not_depend_on_the_code(
     file: str, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
