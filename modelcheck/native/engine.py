@@ -69,6 +69,7 @@ from modelcheck.native.search.prepare import (
 )
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
+from modelcheck.native.search.tier_up import tier_up_frugally
 from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
 from modelcheck.native.shape import Shape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
@@ -202,9 +203,13 @@ class Run:
                 Budget(self.deadline, memory).applied(),
                 stopping_when(self._interruptible.is_over),
             ):
-                return self.compiled(
+                prepared = self.compiled(
                     ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
                 )
+                if self.options.frugal:
+                    lines = prepared.lowered.module.text().count("\n")
+                    tier_up_frugally(prepared.program, lines, memory)
+                return prepared
         except OutOfTime:
             raise NotCompiled(self._interruptible.reason) from None
         except OutOfMemory:
@@ -477,6 +482,8 @@ class Run:
         steps = self._steps(kind, self.explored.first_hit)
         if steps is None:
             return self._absent(kind)
+        if not self.options.error_traces:
+            return PropertyResult(kind, kind, Verdict.FAILS, steps)
         path = self.path_or_reason(self.error_goal(kind, steps))
         if isinstance(path, NoTrace):
             return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=path)

@@ -54,9 +54,12 @@ class SearchOptions:
     unexpected_only  build only the traces of violations that the check does not expect. An expected
                      livelock still gets a loop that confirms it, but perhaps not the shortest
     liveness_traces  if false, a violated liveness property has a verdict, but no trace or length
+    error_traces     if false, a runtime error in a step has a length, but no trace or description.
+                     Inferred bounds cannot be raised without these
     symmetry         store one state for all that differ by a renaming of members
     tuning           sizes and switches of the kernel, for tests
     threads          the number of threads that search
+    frugal           optimise the code only if that saves processor time: see `search/tier_up.py`
     shared           machine code to reuse; the model must come from its method `selecting`
     cache            the folder of the verdict cache
     checkpoint       the folder in which searches keep their finished levels
@@ -78,10 +81,12 @@ class SearchOptions:
     least: bool = False
     unexpected_only: bool = False
     liveness_traces: bool = True
+    error_traces: bool = True
     symmetry: bool = True
     tuning: Tuning | None = None
     # These say where the work is done. Verdicts, counts and traces do not depend on them.
     threads: int = field(default=1, metadata=NOT_IN_CACHE_KEY)
+    frugal: bool = field(default=False, metadata=NOT_IN_CACHE_KEY)
     shared: SharedCode | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     cache: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     checkpoint: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)

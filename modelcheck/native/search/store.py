@@ -61,11 +61,14 @@ class SearchCode:
     """A model's machine code, linked with the search kernel.
 
     better  compiles an optimised version within a memory limit; None if there is none to come
+    due     the processor seconds for which searches must still run before it is compiled; None if
+            the expected duration of a search decides alone
     """
 
     native: Native = field(repr=False)
     shape: Shape
     better: Callable[[int, Handover | None], Native] | None = field(default=None, repr=False)
+    due: float | None = None
 
 
 class Stopped(Exception):

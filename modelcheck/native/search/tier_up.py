@@ -4,15 +4,21 @@ Unoptimised code is available at once, and most searches finish before optimised
 ready. A longer search compiles the same module again in the background, and switches between two
 kernel calls. All search state is in memory that both versions share, so nothing else changes.
 If the search ends first, the compiler finishes for the next run: see `native/handover.py`.
+
+That spends an idle processor to save waiting. A caller that makes many short searches would start
+and cancel the compiler in each. It can ask for *frugal* tier-up instead, where code is optimised
+only after it has run for longer than optimising takes, in all searches that share it.
 """
 
 from __future__ import annotations
 
 import atexit
+import time
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
 
-from modelcheck.native.budget import Budget
+from modelcheck.native.budget import Budget, OutOfMemory
 from modelcheck.native.handover import Handover, new_handover
 from modelcheck.native.jit import Native
 from modelcheck.native.memory import available_memory
@@ -22,8 +28,27 @@ _AFTER_SECONDS = 0.75
 """A search expected to take less time than this would finish before the optimiser does."""
 _LEAST_BYTES = 1 << 26
 """The free memory needed to start the compiler without starving the search."""
+_LINES_PER_SECOND = 3_500
+"""Frugal tier-up waits a second for this many lines of IR, about twice what optimising takes."""
 
 _pool: ThreadPoolExecutor | None = None
+
+
+def tier_up_frugally(program: SearchCode, lines: int, memory: int) -> None:
+    """Before a search, postpone the optimiser, or run it if earlier searches have made it due.
+
+    lines   the length of the program's IR
+    memory  the bytes that the compiler may use
+
+    Raises OutOfTime, according to the current budget.
+    """
+    if program.due is None:
+        program.due = 1 + lines / _LINES_PER_SECOND
+    elif program.due <= 0 and program.better is not None:
+        # In the background, it would be cancelled at the end of the next short search.
+        with suppress(OutOfMemory):
+            program.native = program.better(memory, None)
+        program.better = None
 
 
 class TierUp:
@@ -36,6 +61,7 @@ class TierUp:
         self._program = program
         self._memory = memory
         self._budget = Budget()
+        self._began = time.process_time()
         self._coming: Future[Native] | None = None
         self._handover: Handover | None = None
 
@@ -47,7 +73,7 @@ class TierUp:
         """
         program = self._program
         if self._coming is None:
-            if program.better is not None and expected > _AFTER_SECONDS:
+            if program.better is not None and expected > _AFTER_SECONDS and self._is_due():
                 self._order(program.better)
             return False
         if program.better is None or not self._coming.done():
@@ -63,6 +89,8 @@ class TierUp:
 
         keep  let the compiler finish for the next run; otherwise it is cancelled
         """
+        if self._program.due is not None:
+            self._program.due -= time.process_time() - self._began
         handover, self._handover = self._handover, None
         if handover is not None and keep:
             handover.give()
@@ -72,6 +100,10 @@ class TierUp:
                 handover.close()
             else:
                 self._coming.add_done_callback(lambda _: handover.close())
+
+    def _is_due(self) -> bool:
+        due = self._program.due
+        return due is None or time.process_time() - self._began >= due
 
     def _order(self, better: Callable[[int, Handover | None], Native]) -> None:
         if available_memory() < _LEAST_BYTES:

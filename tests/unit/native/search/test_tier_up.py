@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -13,6 +14,7 @@ from modelcheck.native import threads
 from modelcheck.native.engine import Run
 from modelcheck.native.search import breadth_first, tier_up
 from modelcheck.native.search.prepare import prepare
+from modelcheck.native.search.store import SearchCode
 from modelcheck.native.symmetry import symmetry_of
 from tests.markers import nightly_after
 
@@ -57,6 +59,24 @@ def test_what_is_found_does_not_depend_on_the_code(
     later = prepare(check.model, None, symmetry_of(check.model))
     assert later.program.better is None, "the next search begins with the better code"
     assert Run(check).explored.counts == first.explored.counts
+
+
+def test_frugal_searches_optimise_only_code_that_has_run_long_enough(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    now, optimised = [0.0], mock.Mock()
+    monkeypatch.setattr(tier_up, "time", mock.Mock(process_time=lambda: now[0]))
+    monkeypatch.setattr(tier_up.TierUp, "_order", lambda *_: pytest.fail("in the background"))
+    program = SearchCode(mock.Mock(), mock.Mock(), lambda *_: optimised)
+    was_optimised = []
+    for _ in range(4):  # without any lines, the optimiser is due after a second
+        tier_up.tier_up_frugally(program, lines=0, memory=1 << 30)
+        was_optimised.append(program.native is optimised)
+        search = tier_up.TierUp(program, 1 << 30)
+        assert not search.is_ready(math.inf)
+        now[0] += 0.4
+        search.close(keep=False)
+    assert was_optimised == [False, False, False, True]
 
 
 @pytest.mark.parametrize("after", [-1.0, math.inf])
