@@ -27,7 +27,7 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.statements import AtField, Lose, Place
 from modelcheck.model.terms import fields_of
 from modelcheck.model.types import Bag, Int, Map, Range, Seq, Set, Type, Union
-from modelcheck.model.values import State, Value, misfit, show
+from modelcheck.model.values import State, Value, show
 from modelcheck.model.variables import Owner
 from modelcheck.source import Span
 
@@ -229,7 +229,7 @@ def _check_bounds(type_: Type, value: Any, group: list[Write]) -> None:
         added = [each.value for each in group if each.operator == "+="]
         elements = added if isinstance(type_, Seq) else chain(*added)
         is_within_capacity = type_.bound is None or len(value) <= type_.bound
-        if is_within_capacity and all(misfit(type_.element, each) is None for each in elements):
+        if is_within_capacity and all(write.fits(type_.element, each) for each in elements):
             return
     elif write.fits(type_, value):
         return

@@ -8,12 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum
+from functools import cache
 from typing import Any, NamedTuple
 
 from modelcheck.conformance.drive.conditions import Mutant, Mutator, Outcome
 from modelcheck.conformance.drive.criteria import Criterion
 from modelcheck.conformance.drive.evidence import shows_difference
-from modelcheck.conformance.drive.graph import Edge, Graph, Input, Node
+from modelcheck.conformance.drive.footprints import Footprint
+from modelcheck.conformance.drive.graph import Edge, Graph, Input
 from modelcheck.conformance.patterns import Fact, is_known
 from modelcheck.conformance.steps import matching
 from modelcheck.diagnose.blame import quoted
@@ -67,13 +69,15 @@ class Decisions(Criterion):
             self._actions.setdefault(first, []).append(name)
         self._best: dict[Mutant, Sign] = {}
         self._goals_of: dict[str, dict[Mutant, Goal]] = {}
-        self._studied: set[tuple[Node, Input]] = set()
+        self._studied: set[tuple[Input, Hashable]] = set()
+        self._footprint = cache(self._compute_footprint)
 
     def study(self, edges: Iterable[Edge]) -> None:
         """Find the best evidence that there is against each mutant."""
         for edge in edges:
-            if (edge.source, edge.input) not in self._studied:
-                self._studied.add((edge.source, edge.input))
+            case = edge.input, self._footprint(edge.input.action).of(self.graph.states[edge.source])
+            if case not in self._studied:
+                self._studied.add(case)
                 for mutant, sign in self._signs(edge, lambda m: self._best.get(m) != Sign.OBSERVED):
                     self._best[mutant] = max(sign, self._best.get(mutant, sign))
                     of_input = self._goals_of.setdefault(self._group(edge), {})
@@ -115,6 +119,16 @@ class Decisions(Criterion):
         assert isinstance(goal, Goal)
         span = self._mutators[goal.mutant.action].span(goal.mutant)
         return f"{self.graph.describe(edge)}, decided by {quoted(span) if span else 'a condition'}"
+
+    def _compute_footprint(self, first: str) -> Footprint:
+        """Return all that the signs of an input depend on; `first` is `Input.action`."""
+        graph = self.graph
+        names = (*self._actions[first], *self._following_actions())
+        return Footprint(graph.model, (graph.stepper.actions[name] for name in names))
+
+    def _following_actions(self) -> Iterable[str]:
+        """Return the own actions that are executed to judge an input."""
+        return self.graph.fair_actions
 
     def _group(self, edge: Edge) -> str:
         """Return a key that is equal for all steps in which the same mutants can show."""

@@ -40,7 +40,7 @@ from modelcheck.report.reports import ReportOptions
 from modelcheck.results.caveats import Caveats, Gap
 
 MOST_EDGES = 60_000
-"""The inputs that planning explores: about five seconds of work for the interpreter."""
+"""The inputs that planning explores: five to twenty seconds of work for the interpreter."""
 
 MOST_EDGES_FOR_TRANSITIONS = 1_000_000
 
@@ -221,7 +221,7 @@ def _never_enabled(graph: Graph, suspects: list[str], handled: list[str]) -> set
         if not left or len(states) > _MOST_STATES_TO_SCAN:
             return set()
         for name in handled if graph.stepper.semantics.is_within_constraint(state) else ():
-            for move in graph.stepper.taken(name, state, {}):
+            for move in graph.taken(name, state):
                 left.discard(name)
                 if move.after is not None and move.after not in seen:
                     seen.add(move.after)

@@ -8,11 +8,12 @@ system takes by itself. The graph is built lazily, so the model may be too large
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator
-from functools import cache
+from functools import cache, partial
 from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.adapter import Interface
 from modelcheck.conformance.drive.boundaries import BoundaryMeter
+from modelcheck.conformance.drive.footprints import Footprint, RememberedMoves
 from modelcheck.conformance.drive.parameters import with_parameter_guards
 from modelcheck.conformance.drive.properties import PropertyChecker
 from modelcheck.conformance.steps import Move, Stepper, guard_conjuncts
@@ -99,8 +100,13 @@ class Graph:
         self._conjuncts = {action.name: guard_conjuncts(action) for action in model.actions}
         self._own = [each.name for each in model.actions if each.name in interface.by_itself]
         self._ordinary = [each.position for each in model.variables if not each.ghost]
+        self._footprints = {each.name: Footprint(model, [each]) for each in model.actions}
+        self._tried = RememberedMoves(self._footprints, self.stepper.tried)
+        self._traits: dict[Hashable, tuple[Hashable, Hashable]] = {}
+        self.taken = RememberedMoves(self._footprints, partial(self.stepper.taken, given={}))
         self.forced = cache(self._forced)
         self.own_steps = cache(self._own_steps)
+        self.fair_steps = cache(self._fair_steps)
         self.fair_closure = cache(self._compute_fair_closure)
         self.is_settled = cache(self._is_settled)
         self.initial = [self.node(state) for state in self.stepper.initial]
@@ -177,7 +183,7 @@ class Graph:
             moves: dict[Input, list[Move]] = {}
             if self.stepper.semantics.is_within_constraint(state):
                 for name, first in self.interface.inputs.items():
-                    for move in self.stepper.tried(name, state):
+                    for move in self._tried(name, state):
                         moves.setdefault(Input(first, move.arguments), []).append(move)
                         if move.after is None and all(move.truths):
                             self.erroneous[name] = None
@@ -269,15 +275,10 @@ class Graph:
         boundaries: list[Hashable] = []
         for move in moves:
             name, truths = move.action.name, self._when_truths(move)
-            changed = None
+            changed: Hashable = None
             if truths.count(False) <= 1:
-                # A missing guard shows only in a state in which the step would change something.
-                changed = self._changed(
-                    state, move.after if enabled else self.stepper.forced(name, state, input_[1])
-                )
-                boundaries.append(
-                    self._meter.measure(move.action, move.arguments, state, enabled=enabled)
-                )
+                changed, measured = self._traits_of(move, state)
+                boundaries.append(measured)
             kind.append((name, truths, move.branches, changed))
             # A step that violates a property is a kind of its own, so that it is a goal.
             kind.append(self.properties.violated_by(state, move))
@@ -297,6 +298,17 @@ class Graph:
             cost=_FAULT_COST if fault else 1,
         )
 
+    def _traits_of(self, move: Move, state: State) -> tuple[Hashable, Hashable]:
+        """Return the variables that a move changes or would change, and its boundary values."""
+        name, enabled = move.action.name, move.after is not None
+        key = name, move.arguments, self._footprints[name].of(state)
+        if (traits := self._traits.get(key)) is None:
+            # A missing guard shows only in a state in which the step would change something.
+            after = move.after if enabled else self.stepper.forced(name, state, move.arguments)
+            measured = self._meter.measure(move.action, move.arguments, state, enabled=enabled)
+            traits = self._traits[key] = self._changed(state, after), measured
+        return traits
+
     def _changed(self, before: State, after: State | None) -> tuple[int, ...] | None:
         if after is None:
             return None
@@ -312,7 +324,7 @@ class Graph:
         state = self.states[node]
         if not self._own or not self.stepper.semantics.is_within_constraint(state):
             return []
-        moves = (move for name in self._own for move in self.stepper.taken(name, state, {}))
+        moves = (move for name in self._own for move in self.taken(name, state))
         return [(m, self.node(m.after)) for m in moves if m.after is not None and m.after != state]
 
     @property
@@ -320,7 +332,7 @@ class Graph:
         """The own actions that are fair."""
         return [name for name in self._own if self.stepper.actions[name].fairness is not None]
 
-    def fair_steps(self, node: Node) -> list[tuple[Move, Node]]:
+    def _fair_steps(self, node: Node) -> list[tuple[Move, Node]]:
         """Return the own steps of a state that the system must take in the end."""
         return [
             (move, target)

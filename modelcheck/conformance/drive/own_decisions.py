@@ -6,7 +6,7 @@ The system must then take the step if it is fair and enabled, and must not if it
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import cache
 
 from modelcheck.conformance.drive.conditions import Mutant, Mutator, Outcome
@@ -28,6 +28,9 @@ class OwnDecisions(Decisions):
         }
         self._attempts_in = cache(self._compute_attempts_in)
         self._wrong_in = cache(self._compute_wrong_in)
+
+    def _following_actions(self) -> Iterable[str]:
+        return self._mutators
 
     def _group(self, edge: Edge) -> str:
         return ""  # any input may lead to any own step
