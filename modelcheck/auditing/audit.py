@@ -18,9 +18,10 @@ from modelcheck.auditing import allowance, fates, guarantees
 from modelcheck.auditing.bench import Bench, Target
 from modelcheck.auditing.bounds import Bounds, recording
 from modelcheck.auditing.findings import declaration_of, hollow_parts, with_findings
+from modelcheck.auditing.hidden_deadlock import hidden_deadlock
 from modelcheck.auditing.larger import try_larger
 from modelcheck.auditing.left_out import left_out
-from modelcheck.auditing.missing_properties import decisive_mutants, lacks_evidence
+from modelcheck.auditing.missing_properties import awaited_mutants, decisive_mutants, lacks_evidence
 from modelcheck.auditing.mutants import Mutation, mutants_of
 from modelcheck.auditing.observers import Observers
 from modelcheck.auditing.result import Audit, AuditProgress, AuditSettings, Fate, Part, RuleEffect
@@ -68,7 +69,7 @@ def audit(
     strict      search every mutant, and report the remarks as findings: above all, each ordinary
                 line that no property depends on
     thorough    bound no stage by an allowance, search the mutants in every check and larger
-                instance, and do not end as `clean` if a larger instance is unfinished
+                instance, and do not pass if it is undecided whether the checks are too small
     states      the unit of the allowances; see `allowance.py`. An instance with more faults or
                 larger sizes is given up after at most this many states, and a named rule after at
                 least ten times as many
@@ -188,7 +189,7 @@ class _Stages:
 
     def _check(self, name: str, done: int, total: int) -> Outcome:
         self.monitor.so_far = AuditProgress("checks", done, total)
-        options = SearchOptions(threads=self.settings.processes, unexpected_only=True)
+        options = SearchOptions(threads=self.settings.processes, unexpected_only=True, frugal=True)
         check = recording(self.file[name], self.bounds[name])
         outcome = api.check_with(check, options, lambda _: self.monitor.is_over())
         return self.monitor.with_cause(outcome)
@@ -253,6 +254,9 @@ class _Stages:
         work = inf if settings.thorough else 5 * settings.states
         fates.try_to_break(workers, main, examined, must_fail, work)
         fates.confirm_hollow(workers, plan, large, examined)
+        if audit.is_whole:
+            awaited = partial(self._awaited, audit, examined)
+            fates.search_awaited(workers, plan, main, examined, awaited)
         unbroken = {} if self.monitor.stopped else _unbroken(must_fail, examined)
         larger, killed = try_larger(workers, [*main, *large], examined, settings)
         confirmed = fates.confirm_too_small(workers, plan, large, examined, killed)
@@ -278,7 +282,8 @@ class _Stages:
         self.monitor.so_far = AuditProgress("stronger properties", 0, None)
         reported = {each.subject for each in found}
         weak = weak_properties(self.bench, targets)
-        return found + [each for each in weak if each.subject not in reported]
+        found += (each for each in weak if each.subject not in reported)
+        return [*found, *hidden_deadlock(self.bench, audit)]
 
     def _examine(
         self,
@@ -320,6 +325,12 @@ class _Stages:
                 return True
         results = [each.result(self.bench, index) for index, each in examined.items()]
         return audit.is_whole and lacks_evidence(audit, results)
+
+    def _awaited(self, audit: Audit, examined: dict[int, fates.Examined]) -> list[int]:
+        """The undecided mutants that keep the audit from ruling out a missing property."""
+        results = tuple(each.result(self.bench, index) for index, each in examined.items())
+        awaited = awaited_mutants(evolve(audit, mutants=results))
+        return [index for index in examined if self.bench.mutants[index] in awaited]
 
     def _unmutated(self, audit: Audit, rejected: Sequence[int]) -> tuple[Unmutated, ...]:
         """The code of the selected lines that decides something and has no well-typed mutant."""

@@ -205,7 +205,10 @@ class Bench:
         """Instantiate a mutant, or for None the unchanged protocol. Raises SpecError."""
         rule = None if index is None else self.mutants[index].rule
         removed = Settings(rules={rule: False} if rule else {})
-        return self._resolved(index).instance(target.check, target.sizes | removed)
+        # All named rules are removed from the one unchanged file, which is resolved only once.
+        return self._resolved(None if rule else index).instance(
+            target.check, target.sizes | removed
+        )
 
     def unshareable(self, group: Group) -> Group | None:
         """Return None if the resolver accepts these mutants behind a switch.
@@ -251,7 +254,7 @@ class Bench:
 
     def search(self, check: Check, options: SearchOptions) -> Outcome:
         """Search a check until the audit must end. Raises SpecError."""
-        return search(check, options, lambda _: self.is_over())
+        return search(check, evolve(options, frugal=True), lambda _: self.is_over())
 
     def verdicts(
         self, check: Check, states: int, code: SharedCode | None = None, *, is_small: bool = False
@@ -261,7 +264,7 @@ class Bench:
         is_small  the check probably has so few states that compiling it is not worth while
         """
         check = evolve(check, expectations=tuple(_expecting_failure(check.model, ())))
-        options = evolve(_without_traces(states, code), keep_going=True)
+        options = evolve(_without_traces(check, states, code), keep_going=True)
         if is_small:
             few = Limits(states=min(states, 3 * INTERPRETED_STATES))
             outcome = self.search(check, evolve(options, limits=few, engine="reference"))
@@ -283,7 +286,7 @@ class Bench:
         """Search a check up to the first violation of a claim or new error but an overflow."""
         required = target.claims | frozenset(ERROR_KINDS) - target.errors - OVERFLOWS
         expectations = (ExpectHolds(), *_expecting_failure(check.model, required))
-        options = evolve(_without_traces(states, code), until=(ANY_VIOLATION,))
+        options = evolve(_without_traces(check, states, code), until=(ANY_VIOLATION,))
         return self.search(evolve(check, expectations=expectations), options)
 
     def trial(self, index: int, target: Target, group: Group, effort: Effort) -> Trial:
@@ -317,7 +320,7 @@ class Bench:
         check = with_fixed_bounds(check, dict(target.bounds))
         most = 3 * target.states + (_SHORT_SEARCH if effort is Effort.BOUNDED else 5000)
         first = most if effort is Effort.ALL else min(most, _SHORT_SEARCH)
-        if effort is Effort.BOUNDED and target.states > _SHORT_SEARCH:
+        if effort in (Effort.BOUNDED, Effort.FIRST) and target.states > _SHORT_SEARCH:
             first //= 4  # it can hardly finish, so a survivor is searched twice
         if effort is Effort.PERSIST:  # a limit counts the states before symmetry reduction
             most = max(
@@ -345,7 +348,7 @@ class Bench:
 
         def search_for_failures(check: Check, code: SharedCode | None) -> Outcome:
             check = evolve(check, expectations=tuple(_expecting_failure(check.model, ())))
-            options = _without_traces(3 * control.states + _SHORT_SEARCH, code)
+            options = _without_traces(check, 3 * control.states + _SHORT_SEARCH, code)
             return self.search(check, evolve(options, until=tuple(sorted(control.claims))))
 
         if self.is_over():
@@ -392,9 +395,14 @@ def _with_bounds(check: Check, bounds: Bounds) -> Model:
     return check.resized(dict(bounds)) if bounds and check.resized else check.model
 
 
-def _without_traces(states: int, code: SharedCode | None) -> SearchOptions:
-    limits = Limits(states=states)
-    return SearchOptions(limits=limits, unexpected_only=True, liveness_traces=False, shared=code)
+def _without_traces(check: Check, states: int, code: SharedCode | None) -> SearchOptions:
+    return SearchOptions(
+        limits=Limits(states=states),
+        unexpected_only=True,
+        liveness_traces=False,
+        error_traces=bool(check.model.inferred),
+        shared=code,
+    )
 
 
 def _expecting_failure(model: Model, but: Collection[str]) -> Iterator[Expectation]:

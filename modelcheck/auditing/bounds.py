@@ -61,7 +61,10 @@ def with_fixed_bounds(check: Check, needed: Mapping[Inferred, int]) -> Check:
 
 
 def giving_up_beyond(check: Check, needed: Mapping[Inferred, int]) -> Check:
-    """Return a check whose search ends undecided if it must raise a needed bound a second time."""
+    """Return a check whose search starts with the needed bounds, and raises each at most once.
+
+    If that is not enough, the search ends undecided.
+    """
     original = check.resized
     if original is None:
         return check
@@ -70,6 +73,8 @@ def giving_up_beyond(check: Check, needed: Mapping[Inferred, int]) -> Check:
         for bound, size in sizes.items():
             if size > (bound.after(needed.get(bound, size)) or size):
                 raise OutOfTime
+        # With smaller bounds than the protocol has needed, the model would be compiled in vain.
+        sizes |= {bound: max(size, needed.get(bound, size)) for bound, size in sizes.items()}
         return original(sizes)
 
     return evolve(check, resized=resized)

@@ -148,11 +148,22 @@ def examine(
 
     `targets` are in ascending order of size.
     """
-    mutants = workers.bench.mutants
     new = _well_typed(workers, indexes)
     found |= new
     _search(workers, plan, targets, found, list(new))
-    passed = [index for index, each in new.items() if each.has_passed]
+    _compare(workers, plan, targets, found, list(new))
+
+
+def _compare(
+    workers: Workers,
+    plan: Plan,
+    targets: Sequence[Target],
+    found: dict[int, Examined],
+    indexes: Sequence[int],
+) -> None:
+    """Decide which of these mutants are equivalent to the protocol, if no check notices them."""
+    mutants = workers.bench.mutants
+    passed = [index for index in indexes if found[index].has_passed]
     comparisons = [
         (index, targets, found[index].trials, plan.too_large_to_compare(targets, mutants[index]))
         for index in passed
@@ -196,6 +207,30 @@ def confirm_hollow(
         trials = workers.map_within(stage, Bench.trial, tasks, Allowance(0), 1, is_in_doubt)
         for index, trial in zip(waiting, trials, strict=False):
             found[index].trials[target.check] = trial
+
+
+def search_awaited(
+    workers: Workers,
+    plan: Plan,
+    targets: Sequence[Target],
+    found: dict[int, Examined],
+    awaited: Callable[[], list[int]],
+) -> None:
+    """Search undecided mutants as far as a named rule, for as long as the verdict awaits them."""
+    if not plan.allowance.is_bounded:  # they have been searched so already
+        return
+    first = awaited()
+    for target in targets if first else ():
+        waiting = [e for e in awaited() if found[e].trials.get(target.check, Trial()).open]
+        group = group_of(found, waiting)
+        tasks = [(index, target, group, Effort.PERSIST) for index in waiting]
+        stage = f"mutants in {target.check}"
+        trials = workers.map_within(
+            stage, Bench.trial, tasks, Allowance(0), 1, lambda: bool(awaited())
+        )
+        for index, trial in zip(waiting, trials, strict=False):
+            found[index].trials[target.check] = trial
+    _compare(workers, plan, targets, found, first)
 
 
 def search_beyond_lemmas(

@@ -214,7 +214,9 @@ def _breaks_only_lemmas(audit: Audit, result: MutantResult) -> bool:
 def _holds_back_a_finding(audit: Audit, result: MutantResult) -> bool:
     """Return true if the search of a mutant is unfinished, and its end might be a finding."""
     if result.is_open:
-        return audit.settings.strict or result.mutant.rule is not None
+        # In a thorough audit, a larger instance must not be able to show a check too small for it.
+        may_need_more = audit.settings.thorough and bool(audit.larger)
+        return audit.settings.strict or may_need_more or result.mutant.rule is not None
     return _breaks_only_lemmas(audit, result) and not (result.is_complete or result.errors)
 
 

@@ -48,7 +48,7 @@ def _assumptions(audit: Audit) -> Iterator[str]:
         yield f"the code in {lines}, which has no effect in the audited checks, is right"
     if lines := words.lines_text(_undecided_without_a_gap(audit)):
         accepted = ", which a comment accepts," if audit.settings.strict else ""
-        yield f"the undecided mutants of {lines}{accepted} are harmless"
+        yield f"the undecided mutants of {lines}{accepted} would be no findings"
     if audit.large:
         large = ", ".join(audit.large)
         yield f"the mutants that are no findings need no search in {large}"

@@ -66,7 +66,26 @@ def decisive_mutants(audit: Audit, mutants: Sequence[Mutant]) -> set[Mutant]:
 
 
 def awaited_mutants(audit: Audit) -> set[Mutant]:
-    """Return the undecided mutants that alone hold back a finding about the whole protocol."""
+    """Return the undecided mutants without which no finding `missing-property` is ruled out."""
+    return _awaited_by_the_whole(audit) | _awaited_by_parts(audit)
+
+
+def _awaited_by_parts(audit: Audit) -> set[Mutant]:
+    at_worst = [MutantResult(each.mutant, Fate.OVERFLOW) for each in audit.mutants if each.is_open]
+    if not at_worst:
+        return set()
+    missed = [result for result in audit.mutants if result.is_missed]
+    reported = {part.finding.headline for part in _unspecified_parts(audit, missed)}
+    return {
+        result.mutant
+        for part in _unspecified_parts(audit, at_worst)
+        if part.finding.headline not in reported
+        if not (part.finding.primary and acceptance_of(part.finding.id, part.finding.primary.span))
+        for result in part.evidence
+    }
+
+
+def _awaited_by_the_whole(audit: Audit) -> set[Mutant]:
     if acceptance_of("missing-property", _protocol_name(audit)):
         return set()
     groups = [_majorities(audit.mutants)] if _may_need_no_majority(audit.mutants) else []

@@ -157,13 +157,8 @@ class _Finder:
         self.uses = Counter(each.name for each in self.labels)
         self.environment = {id(each) for each in _of_environment(file)}
         self.guards = {id(each) for each in _guards(file)}
-        # An optional value may be ordered where it is narrowed, so the resolver must decide.
         equalities = (each for each in walk(model.actions) if isinstance(each, terms.Equal))
-        self.unordered = {
-            each.span
-            for each in equalities
-            if not (numbers_of(each.left) or isinstance(each.left.type, Option))
-        }
+        self.unordered = {each.span for each in equalities if not _may_be_ordered(each.left)}
 
     def rules(self) -> Iterator[Mutant]:
         """Yield a mutant for each named rule, at the first line with its label."""
@@ -264,6 +259,12 @@ class _Finder:
         """Return true if removing a named rule removes this node and nothing else."""
         rule = node.rule if isinstance(node, tree.MayBeRule) else None
         return rule is not None and self.uses[rule.name] == 1
+
+
+def _may_be_ordered(term: terms.Term) -> bool:
+    """An optional value has the order of its item where it is narrowed; the resolver decides."""
+    type_ = term.type.item if isinstance(term.type, Option) else term.type
+    return bool(numbers_of(terms.Name("value", type=type_)))
 
 
 def _of_environment(file: Separated) -> Iterator[tree.Node]:

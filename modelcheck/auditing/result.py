@@ -253,6 +253,9 @@ class LargerInstance:
 # --- the whole audit -----------------------------------------------------------------
 
 
+Verdicts: TypeAlias = Literal["clean", "sizes undecided", "findings", "check failed", "undecided"]
+
+
 @frozen
 class Finding:
     """A weakness of the specification.
@@ -275,7 +278,7 @@ class RuleEffect:
 
 @frozen
 class Audit(Result):
-    """The result of `modelcheck.audit`. It passes, and is true, only if it is `clean`.
+    """The result of `modelcheck.audit`. It passes, and is true, as `verdict` says.
 
     outcomes    the results of the selected checks as they are written. If one is not as expected,
                 nothing else was done. The checks of `tolerances` have `fairness_needed`
@@ -339,18 +342,34 @@ class Audit(Result):
         return tuple(e for e in self.larger if not e.finished or e.unfinished or e.errors)
 
     @property
-    def verdict(self) -> Literal["clean", "findings", "check failed", "undecided"]:
-        """The overall result. It is not `clean` if a mutant that may be a finding is undecided.
+    def has_undecided_sizes(self) -> bool:
+        """True if a search that was not finished might have shown that a check is too small.
 
-        Unfinished larger instances make it `undecided` only if the audit is thorough.
-        Fault budgets that exceed the state limit do not affect it: they cannot lead to a finding.
+        A mutant that is undecided in the checks is not tried in the larger instances.
+        """
+        is_open = any(each.is_open for each in self.mutants)
+        return bool(self.unfinished_larger or (self.larger and is_open))
+
+    @property
+    def verdict(self) -> Verdicts:
+        """The overall result. The first two pass.
+
+        clean            no finding is open, and every search that could make one was finished
+        sizes undecided  the same, except for the finding that a check is too small. No bounded
+                         audit could otherwise pass a model whose next size is beyond its bound. In
+                         a thorough audit this is `undecided`
+        undecided        another search that could make a finding was not finished
+
+        Fault budgets and fairness do not affect it: they cannot lead to a finding.
         """
         if any(outcome.status is Status.FAIL for outcome in self.outcomes):
             return "check failed"
         if self.open_findings:
             return "findings"
         unfinished = any(outcome.status is Status.UNDECIDED for outcome in self.outcomes)
-        return "undecided" if unfinished or self.caveats.open else "clean"
+        if unfinished or self.caveats.open:
+            return "undecided"
+        return "sizes undecided" if self.has_undecided_sizes else "clean"
 
     @property
     def caveats(self) -> Caveats:
@@ -360,7 +379,7 @@ class Audit(Result):
     def _status_of_verdict(self) -> Status:
         if self.verdict == "undecided":
             return Status.UNDECIDED
-        return Status.PASS if self.verdict == "clean" else Status.FAIL
+        return Status.PASS if self.verdict in ("clean", "sizes undecided") else Status.FAIL
 
     def broken_by(self, name: str) -> tuple[MutantResult, ...]:
         """Return the mutants that were seen to violate the property `name` in an audited check."""

@@ -144,7 +144,7 @@ def _summary(audit: Audit) -> Iterator[Text]:
     yield from (Text(f"Proved{scope}: {_codes(names)}.") for scope, names in proved.items())
     if not proved:
         yield Text(f"{_why_nothing_is_proved(audit)}: the results are for the checked sizes only.")
-    tones: dict[str, Tone] = {"clean": "good", "undecided": "open"}
+    tones: dict[str, Tone] = {"clean": "good", "sizes undecided": "open", "undecided": "open"}
     tone = tones.get(audit.verdict, "bad")
     text = f"Audit of the model itself: {words.verdict_text(audit)} ({words.counts_text(audit)})."
     if any(each.accepted is not None for each in audit.findings):

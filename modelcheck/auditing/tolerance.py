@@ -93,7 +93,10 @@ def tolerance_of(
         except (SpecError, OutOfTime, MemoryError):  # a number may keep growing with more faults
             allowance.spend(COMPILING)
             return None
-        allowance.spend(max(work_of(outcome), 0 if outcome.complete else states + COMPILING))
+        unfinished = 0 if outcome.complete else states + COMPILING
+        allowance.spend(max(work_of(outcome), unfinished))
+        if allowance.left < unfinished:  # the next search would probably be as long, and overdraw
+            allowance.spend(allowance.left)
         return outcome
 
     def without_traces(sized: Check) -> Outcome:

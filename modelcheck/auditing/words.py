@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck import shipped
 from modelcheck.auditing.guarantees import declared, is_lemma
+from modelcheck.auditing.hidden_deadlock import ignores_deadlock
 from modelcheck.auditing.mutants import Mutant, Mutation
 from modelcheck.auditing.result import (
     Audit,
@@ -24,6 +25,7 @@ from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.settings import Settings
 from modelcheck.report.words import finding
 from modelcheck.results.outcome import VIOLATED, PropertyResult, Verdict
+from modelcheck.results.result import Status
 from modelcheck.text import command_line, plural
 
 _FATES = {
@@ -244,6 +246,8 @@ def instances_text(instances: Iterable[LargerInstance]) -> str:
 def notes(audit: Audit) -> list[str]:
     """Return clauses on what the options have left out, and on how to read the result."""
     found = []
+    if audit.verdict == "sizes undecided":
+        found.append("the pass is for the properties and named rules, not for the checks' sizes")
     if audit.settings.lines:
         found.append("only the selected lines were audited")
     if audit.audited and not audit.settings.larger:
@@ -254,12 +258,14 @@ def notes(audit: Audit) -> list[str]:
             "`tautology`, `idle-rule` and `redundant-control` were not examined: they need all "
             "checks and lines"
         )
+    if audit.is_whole and ignores_deadlock(audit):
+        found.append("`stops when` allows every deadlock, and no property demands progress")
     is_skipped = audit.large or any(not each.errors for each in audit.unfinished_larger)
     if audit.unexamined_fairness:
         checks = ", ".join(audit.unexamined_fairness)
         found.append(f"it was not examined which `fair` marks are needed in {checks}")
     is_cut_short = any(each.is_cut_short for each in audit.tolerances) or audit.unexamined_fairness
-    is_open = any(each.is_open for each in audit.mutants)
+    is_open = any(each.fate is Fate.UNDECIDED for each in audit.mutants)
     if (is_skipped or is_cut_short or is_open) and not (audit.stopped or audit.settings.thorough):
         found.append(
             "the audit has bounded its work; `--thorough` or a higher `--states` does more"
@@ -275,19 +281,22 @@ def verdict_text(audit: Audit) -> str:
     if audit.verdict == "check failed":
         return "not audited, because a check has failed"
     accepted = len(audit.findings) - len(audit.open_findings)
-    text = plural(len(audit.open_findings), "finding") if audit.open_findings else audit.verdict
+    text = "no findings" if audit.verdict == "sizes undecided" else audit.verdict
+    if audit.open_findings:
+        text = plural(len(audit.open_findings), "finding")
     if accepted:
         text += f", {accepted:,} accepted"
     if audit.remarks:
         text += f", {plural(len(audit.remarks), 'remark')}"
     if audit.stopped and audit.open_findings:
         text += "; stopped early"
-    undecided = sum(each.is_open for each in audit.mutants)
-    if undecided and audit.verdict == "clean":
+    if audit.verdict == "sizes undecided":
+        text += "; undecided whether the checks are large enough"
+    undecided = sum(each.fate is Fate.UNDECIDED for each in audit.mutants)
+    if undecided and audit.status is Status.PASS:
         text += f"; {undecided:,} of {plural(len(audit.mutants), 'mutant')} undecided"
-    skipped = len(audit.unfinished_larger) + len(audit.large)
-    if skipped and not audit.open_findings:
-        text += f"; {plural(skipped, 'large instance')} not fully searched"
+    if audit.large and audit.status is Status.PASS:
+        text += f"; {plural(len(audit.large), 'large check')} used for only some mutants"
     return text
 
 

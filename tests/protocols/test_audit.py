@@ -1,8 +1,8 @@
 """The shipped protocols and the starters pass `modelcheck audit`.
 
-So no property is hollow or missing, each named rule is needed, and no check is too small, unless a
-comment in the file gives a reason. An audit takes from a second to minutes, so CI runs it only on
-two small protocols and one starter, and the nightly run on all.
+So no property is hollow or missing, each named rule is needed, and no check is seen to be too
+small, unless a comment in the file gives a reason. An audit takes from a second to minutes, so CI
+runs it only on two small protocols and one starter, and the nightly run on all.
 """
 
 from __future__ import annotations
@@ -32,9 +32,9 @@ def case(path: Path):
 @pytest.mark.parametrize(
     "path", [case(e) for e in corpus.ALL if corpus.short_name(e) not in NOTHING_TO_AUDIT]
 )
-def test_the_audit_of_a_protocol_is_clean(path: Path) -> None:
+def test_a_protocol_passes_its_audit(path: Path) -> None:
     audit = modelcheck.audit(path, max_faults=0)
-    assert (audit.verdict, audit.warnings) == ("clean", ()), modelcheck.describe(audit)
+    assert audit and not audit.warnings, modelcheck.describe(audit)
 
 
 @pytest.mark.parametrize(
@@ -44,9 +44,9 @@ def test_the_audit_of_a_protocol_is_clean(path: Path) -> None:
         for path in STARTERS
     ],
 )
-def test_the_audit_of_a_starter_is_clean(path: Path) -> None:
+def test_a_starter_passes_its_audit_without_a_waiver(path: Path) -> None:
     audit = modelcheck.audit(path)
-    assert (audit.verdict, audit.findings) == ("clean", ()), modelcheck.describe(audit)
+    assert audit and not audit.findings, modelcheck.describe(audit)
 
 
 @pytest.mark.parametrize("name", sorted(NOTHING_TO_AUDIT))

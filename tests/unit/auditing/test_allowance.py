@@ -8,15 +8,15 @@ import modelcheck
 from modelcheck.auditing import allowance, bench
 from modelcheck.auditing import fates as fates_module
 from modelcheck.auditing.audit import audit_with
-from modelcheck.auditing.bench import Bench, Trial
+from modelcheck.auditing.bench import Bench, Effort, Trial
 from modelcheck.auditing.mutants import Mutation
-from modelcheck.auditing.result import AuditSettings, Part
+from modelcheck.auditing.result import AuditSettings, Fate, Part
 from modelcheck.native import engine
 
 from .models import TANK, audited, fates, findings, loaded
 from .test_command import DEPOSITS
 from .test_default import HOLLOW, STORE, changed, default
-from .test_mutants import PAYMENTS
+from .test_mutants import PAYMENTS, SEMAPHORE
 
 
 @pytest.fixture
@@ -57,12 +57,51 @@ def test_a_mutant_that_counts_without_end_is_given_up_early(monkeypatch, searche
 @pytest.mark.slow
 def test_the_mutants_beyond_the_allowance_are_counted_and_named(no_allowance):
     audit = default(STORE, larger=0)
-    undecided = [each for each in audit.mutants if each.is_open]
+    undecided = [each for each in audit.mutants if each.fate is Fate.UNDECIDED]
     assert audit.verdict == "clean" and undecided
     assert not any(each.mutant.rule for each in undecided)
     report = " ".join(modelcheck.describe(audit).split())
     assert f"{len(undecided)} of {len(audit.mutants)} mutants undecided" in report
     assert "the undecided mutants of line" in report
+
+
+@pytest.mark.slow
+def test_the_verdict_and_the_counts_agree_on_the_undecided_mutants(no_allowance):
+    audit = default(f"{STORE}\nfault forget at most 1\n  network.writes := {{}}\n", max_faults=0)
+    undecided = [each for each in audit.mutants if each.fate is Fate.UNDECIDED]
+    assert any(each.mutant.environment for each in undecided)
+    report = " ".join(modelcheck.describe(audit).split())
+    assert f"; {len(undecided)} of {len(audit.mutants)} mutants undecided" in report
+    assert f", {len(undecided)} undecided" in report
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("thorough", "verdict"), [(False, "sizes undecided"), (True, "undecided")])
+def test_a_mutant_that_may_show_a_check_too_small_is_not_clean(monkeypatch, thorough, verdict):
+    monkeypatch.setattr(Bench, "trial", lambda _, __, target, *___: Trial(open=target.claims))
+    audit = default(SEMAPHORE, lines=[10], thorough=thorough)
+    assert not audit.unfinished_larger
+    assert (audit.verdict, bool(audit)) == (verdict, not thorough)
+    report = " ".join(modelcheck.describe(audit).split())
+    assert "clean" not in report
+    assert ("undecided whether the checks are large enough" in report) != thorough
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("given_up", "verdict"), [({Effort.BOUNDED}, "findings"), (set(Effort), "undecided")]
+)
+def test_an_action_that_may_be_unspecified_is_no_pass(monkeypatch, given_up, verdict):
+    trial = Bench.trial
+
+    def give_up_on_accept(self, index, target, group, effort):
+        if self.mutants[index].line == 23 and effort in given_up:
+            return Trial(open=target.claims)
+        return trial(self, index, target, group, effort)
+
+    monkeypatch.setattr(Bench, "trial", give_up_on_accept)
+    text, _ = HOLLOW["the property of an action is missing"]
+    assert default(text, max_faults=0, larger=0).verdict == verdict
 
 
 @pytest.mark.slow

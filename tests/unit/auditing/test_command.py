@@ -10,7 +10,7 @@ import pytest
 
 import modelcheck
 from modelcheck.auditing.json_output import record
-from modelcheck.auditing.words import notes
+from modelcheck.auditing.words import notes, verdict_text
 from tests.command import run
 
 from .models import DRAINED, TANK, UNCOVERED, audited
@@ -131,13 +131,13 @@ check two
 
 def test_a_larger_instance_in_which_the_protocol_has_a_runtime_error_is_not_claimed():
     audit = audited(COUNTER, lines=[11])
-    assert audit.verdict == "clean"
+    assert audit.verdict == "sizes undecided"
     assert record(audit)["larger_instances"][0]["errors"] == ["range"]
     why = "has a runtime error in the protocol itself (range)"
     for text in (modelcheck.describe(audit), modelcheck.review_page(audit)):
         assert f"nothing fails in two with Node = 3, which {why}" in " ".join(text.split())
         assert "larger instances tried" not in text
-    assert "clean; 1 large instance not fully searched" in modelcheck.describe(audit)
+    assert "no findings; undecided whether the checks are large enough" in verdict_text(audit)
     thorough = audited(COUNTER, lines=[11], thorough=True)
     assert (thorough.verdict, bool(thorough)) == ("undecided", False)
     assert [each.description for each in thorough.caveats.open] == [f"two with Node = 3 {why}"]
@@ -158,7 +158,7 @@ def test_a_check_that_is_stopped_names_the_cause(settings, cause):
 def test_an_audit_of_some_checks_says_what_it_did_not_examine():
     text = TANK + "\ncheck again\n  expect holds\n"
     assert "`redundant-control` were not examined" in notes(audited(text, "small"))[0]
-    assert notes(audited(TANK, "small")) == []
+    assert not any("not examined" in each for each in notes(audited(TANK, "small")))
 
 
 def test_the_page_says_which_checks_a_limit_cuts_off():

@@ -429,7 +429,7 @@ def test_a_large_check_can_kill_what_would_be_a_finding_and_is_otherwise_named(m
     # Without the guard, with `<=`, which adds only a step that changes nothing, and with `>=`.
     assert [fate for _, fate in fates(audit)] == ["killed", "equivalent", "killed"]
     assert audit.large == ("large",)
-    assert "clean; 1 large instance not fully searched" in modelcheck.describe(audit)
+    assert "clean; 1 large check used for only some mutants" in modelcheck.describe(audit)
     assert audited(text, lines=[14], larger=0, thorough=True).large == ()
 
 
@@ -438,5 +438,5 @@ def test_a_large_check_can_kill_what_would_be_a_finding_and_is_otherwise_named(m
 def test_a_thorough_audit_is_not_clean_if_a_larger_instance_is_unfinished(states, verdict):
     # The check has 4 states, and the instance with three nodes has 7.
     assert audited(SEMAPHORE, lines=[10], states=states, thorough=True).verdict == verdict
-    report = modelcheck.describe(audited(SEMAPHORE, lines=[10], states=states))
-    assert ("clean; 1 large instance not fully searched" in report) == (verdict == "undecided")
+    bounded = audited(SEMAPHORE, lines=[10], states=states)
+    assert bounded.verdict == verdict.replace("undecided", "sizes undecided")
