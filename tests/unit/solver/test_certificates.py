@@ -85,7 +85,7 @@ def test_a_small_finite_instance_is_confirmed(path: Path, name: str, tmp_path: P
 
 UNBOUNDED = ("name_by_stamps",)
 """Their clocks are of type `int`, so setting all sizes leaves no finite instance to confirm."""
-TOO_LARGE = ("flink_2pc_db", "millwheel", "raft")
+TOO_LARGE = ("flink_2pc_db", "flink_2pc_kafka", "millwheel", "raft")
 """Size 2 takes more than ten minutes, or for Raft ends as unknown after about six.
 
 Their certificates for any size are tested below.
