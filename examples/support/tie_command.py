@@ -10,6 +10,7 @@ import tempfile
 from collections.abc import Mapping
 from pathlib import Path
 
+import modelcheck
 from examples.support import java
 from examples.support.cache import InstallError
 from examples.support.ties import Engine, Tie, describe, log_name, write_log
@@ -32,7 +33,8 @@ def main(tie: Tie) -> int:
     try:
         with tie.start() as engine:
             return arguments.run(tie, engine, arguments)
-    except (InstallError, OSError, RuntimeError) as error:
+    # `drive` raises SpecError if an adapter's constructor fails, as when its JVM does not start.
+    except (InstallError, OSError, RuntimeError, modelcheck.SpecError) as error:
         print(f"error: {error}", file=sys.stderr)
         return _ERROR
     except KeyboardInterrupt:

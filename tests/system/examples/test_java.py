@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import socket
-from contextlib import closing
+from contextlib import closing, nullcontext
+from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from examples.spark_query.reproduction import Reproduction
+from examples.spark_query.study import TIE
 from examples.support import tie_command
 from examples.support.cache import InstallError, cached
 from examples.support.gates import Gate
@@ -62,3 +66,17 @@ def test_a_command_says_which_tool_is_missing(
     monkeypatch.setattr("sys.argv", ["example", "record"])
     assert tie_command.main(tie) == 2
     assert capsys.readouterr().err.startswith(f"error: {advice} is not installed")
+
+
+def test_an_engine_that_does_not_start_is_an_error_and_not_a_verdict(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    class Broken(Reproduction):
+        def __init__(self) -> None:
+            raise RuntimeError("java did not start")
+
+    engine = SimpleNamespace(adapter=lambda *_: (Broken, ()))
+    tie = replace(TIE, tools=(), start=lambda: nullcontext(engine))
+    monkeypatch.setattr("sys.argv", ["example", "reproduce", "defaults", "--control"])
+    assert tie_command.main(tie) == 2
+    assert "java did not start" in capsys.readouterr().err
