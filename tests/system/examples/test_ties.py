@@ -17,6 +17,21 @@ from .ties import TIES
 
 each_tie = pytest.mark.parametrize("tie", TIES, ids=lambda tie: tie.folder.name)
 
+EVENTS_BEFORE_MISTAKE = {
+    "flink_kafka_sink": {"short_timeout": 6, "read_uncommitted": 5, "skips_recovered_commits": 6},
+    "flink_sink": {"drops_sink_state": 7, "commits_twice": 10, "commits_early": 4, "gives_up": 8},
+    "kafka_streams": {
+        "no_group_metadata": 17,
+        "unstable_offset": 11,
+        "offset_alone": 5,
+        "no_changelog": 6,
+        "reads_uncommitted": 5,
+    },
+    "kafka_transactions": {"read_uncommitted": 20, "no_rewind": 13, "late_marker": 33},
+    "spark_query": {"appending_sink": 7, "overwriting_rename": 11, "swallowed_error": 5},
+}
+"""A log that is rejected at another event says nothing about its mistake."""
+
 
 @pytest.mark.parametrize(
     ("tie", "name"),
@@ -50,6 +65,7 @@ def test_a_recorded_run_is_explained_to_its_end(tie: Tie, name: str) -> None:
 def test_the_recorded_run_of_a_mistake_is_rejected(tie: Tie, mistake: str) -> None:
     result = tie.explain(tie.folder / "recorded" / log_name(0, mistake))
     assert result.verdict == "rejected", str(result)
+    assert result.explained == EVENTS_BEFORE_MISTAKE[tie.folder.name][mistake], str(result)
 
 
 @each_tie
