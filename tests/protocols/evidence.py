@@ -31,6 +31,11 @@ DEPARTURES = {
 }
 """Where a real system is known to lack the guarantee that is proved for its model."""
 
+REPRODUCTION_NOTES = {
+    "streams/kafka_transactions": " (one of them only on Kafka 4.1.2)",
+    "streams/flink_2pc_kafka": " (one of them without a control)",
+}
+
 
 def evidence(model: str) -> str:
     """Return the cell of the table of systems. Raises KeyError if nothing is known of the model."""
@@ -56,6 +61,7 @@ def _tested(tie: Tie) -> str:
     parts = [
         f"[tested against {tie.release}](../../examples/{tie.folder.name}/README.md): "
         f"{len(tie.recorded_runs)} runs, {len(tie.counterexamples)} counterexamples reproduced"
+        + REPRODUCTION_NOTES.get(tie.model, "")
     ]
     for label, names in (
         ("inferred, not logged", [name for name in unseen if name in unlogged]),
