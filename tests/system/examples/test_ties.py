@@ -5,10 +5,13 @@ These tests need no Java. `test_engines.py` runs the systems.
 
 from __future__ import annotations
 
+from functools import cache
+
 import pytest
 
 import modelcheck
 from examples.support.ties import Tie, log_name
+from modelcheck.model.proof import Proof
 from modelcheck.resolve.proof import open_proof
 from modelcheck.solver.queries import ProofOptions
 from tests.markers import nightly_after
@@ -33,6 +36,11 @@ EVENTS_BEFORE_MISTAKE = {
 """A log that is rejected at another event says nothing about its mistake."""
 
 
+@cache
+def opened_proof(model: str, name: str) -> Proof:
+    return open_proof(modelcheck.load(model).resolved, name)
+
+
 @pytest.mark.parametrize(
     ("tie", "name"),
     [
@@ -47,9 +55,20 @@ EVENTS_BEFORE_MISTAKE = {
         )
     ],
 )
-def test_a_recorded_run_is_explained_to_its_end(tie: Tie, name: str) -> None:
+def test_a_recorded_run_is_explained_by_an_instance_that_the_proof_covers(
+    tie: Tie, name: str
+) -> None:
     result = tie.explain(tie.folder / "recorded" / name)
     assert result, str(result)
+
+    proof, used = opened_proof(tie.model, tie.proof), result.model.settings
+    assert all(used.rules.values()), "the runs must not need a rule to be removed"
+    assert set(result.removed) <= set(proof.general)
+    fixed = proof.fixed_settings.written()
+    with_defaults = proof.defaults.written() | used.written()
+    assert {name: with_defaults.get(name) for name in fixed} == fixed
+    bounded_faults = {each.name for each in proof.model.counters}
+    assert all(used.budgets.get(name) == 0 for name in bounded_faults)
 
 
 @pytest.mark.parametrize(
@@ -69,21 +88,10 @@ def test_the_recorded_run_of_a_mistake_is_rejected(tie: Tie, mistake: str) -> No
 
 
 @each_tie
-def test_the_proof_covers_the_instance_that_explains_the_runs(tie: Tie) -> None:
-    file = modelcheck.load(tie.model)
-    proof = open_proof(file.resolved, tie.proof)
+def test_the_proof_is_about_one_effect_and_no_loss(tie: Tie) -> None:
+    proof = opened_proof(tie.model, tie.proof)
     goals = {goal.name.rpartition(".")[2] for line in proof.arguments for goal in line.goals}
     assert {"OneEffect", "NoLoss"} <= goals
-
-    result = tie.explain(tie.recorded_runs[0])
-    used = result.model.settings
-    assert all(used.rules.values()), "the runs must not need a rule to be removed"
-    assert set(result.removed) <= set(proof.general)
-    fixed = proof.fixed_settings.written()
-    with_defaults = proof.defaults.written() | used.written()
-    assert {name: with_defaults.get(name) for name in fixed} == fixed
-    bounded_faults = {each.name for each in proof.model.counters}
-    assert all(used.budgets.get(name) == 0 for name in bounded_faults)
 
 
 @pytest.mark.nightly
