@@ -115,7 +115,8 @@ class _Draft:
 
     def table(self, opened: Sequence[str]) -> ProofTable:
         """Return a table of proofs that has only this one."""
-        return evolve(self._file.proof_table, proofs={self.name: self._declaration(opened)})
+        proofs = {self.name: self._declaration(opened)}
+        return evolve(self._file.proof_table, proofs=proofs, is_default=True)
 
     def proof(self, opened: Sequence[str]) -> Proof:
         """Build the proof that leaves these names open. Raises SpecError."""

@@ -232,26 +232,27 @@ class _Proving:
         for used in self.table.lemmas(goal):
             lemma = found[used.name]
             assert isinstance(lemma, Invariant), "validated by the table"
-            self._validate_lemma(lemma, goals, used)
-            lemmas.append(lemma)
+            same = [e for e in goals if isinstance(e, Invariant) and e.parts == lemma.parts]
+            if not same:
+                lemmas.append(lemma)
+            elif not self.table.is_default:  # which uses every lemma of the file, unasked
+                self._reject_lemma(lemma, same[0], used)
         ranked = tuple(rankings(protocol, goal))
         return Argument(
             tuple(goals), tuple(lemmas), goal.method, goal.k or 1, ranked, span=goal.span
         )
 
-    def _validate_lemma(self, lemma: Invariant, goals: list[Goal], used: tree.Identifier) -> None:
+    def _reject_lemma(self, lemma: Invariant, goal: Invariant, used: tree.Identifier) -> None:
         """Report a lemma that is identical to a goal, and therefore adds nothing to the proof."""
-        for goal in goals:
-            if isinstance(goal, Invariant) and goal.parts == lemma.parts:
-                assert goal.span is not None
-                self.collector.error(
-                    "lemma-is-goal",
-                    f"the lemma `{lemma.name}` is the same as the goal `{goal.name}`",
-                    used.span,
-                    labels=(Label(goal.span, "the goal"),),
-                    notes=(
-                        "an induction already assumes its goals before each step, so the lemma "
-                        "adds nothing",
-                    ),
-                    help=("remove it from `using`, or change it to state an additional fact",),
-                )
+        assert goal.span is not None
+        self.collector.error(
+            "lemma-is-goal",
+            f"the lemma `{lemma.name}` is the same as the goal `{goal.name}`",
+            used.span,
+            labels=(Label(goal.span, "the goal"),),
+            notes=(
+                "an induction already assumes its goals before each step, so the lemma adds "
+                "nothing",
+            ),
+            help=("remove it from `using`, or change it to state an additional fact",),
+        )

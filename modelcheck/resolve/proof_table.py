@@ -33,6 +33,7 @@ class ProofTable:
     """The `proof` blocks of a file by name, and the properties and axioms that they may name.
 
     added_axioms  those of a default proof, which the file does not declare
+    is_default    whether its only proof is the default one, which the user has not written
     """
 
     checks: CheckTable
@@ -41,6 +42,7 @@ class ProofTable:
     named: dict[str, Named] = field(factory=dict)
     axioms: dict[str, Named] = field(factory=dict)
     added_axioms: tuple[tree.Axiom, ...] = ()
+    is_default: bool = False
 
     def __attrs_post_init__(self) -> None:
         for each in self.declarations:

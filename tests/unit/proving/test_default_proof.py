@@ -139,6 +139,14 @@ def test_without_checks_every_invariant_is_a_goal() -> None:
     assert chosen(COUNTER).goal_names == ("Bounded", "Zero")
 
 
+def test_a_lemma_that_repeats_a_goal_is_left_out() -> None:
+    again = "lemma Again\n  forall node in Node: node.n <= TOP\n"
+    other = "lemma Other\n  forall node in Node: node.n >= 0\n"
+    check = SMALL.replace("Bounded holds", "Bounded holds, Again holds, Other holds")
+    (line,) = chosen(COUNTER + again + other + check).arguments
+    assert (line.names, [each.name for each in line.lemmas]) == (("Bounded",), ["Other"])
+
+
 def test_a_file_whose_checks_all_fail_has_nothing_to_prove() -> None:
     with pytest.raises(SpecError, match="nothing to prove"):
         chosen(COUNTER + "check broken\n  Node = 1\n  expect Zero fails\n")
