@@ -42,6 +42,10 @@ def _truth(make: Any, *operands: Expr) -> Any:
     return z3.BoolRef(make(_C, *[term_of(each).ast for each in operands]), _CONTEXT)
 
 
+def _number(make: Any, *operands: Expr) -> Any:
+    return z3.ArithRef(make(_C, len(operands), _array(operands)), _CONTEXT)
+
+
 def applied(name: str, sort: Any, arguments: Sequence[Expr]) -> Any:
     """Apply the uninterpreted function `name` to the arguments; a constant if there are none."""
     poll()
@@ -196,12 +200,16 @@ def plus(left: Expr, right: Expr) -> Any:
     """Build the term `left + right`, dropping an operand that is 0."""
     if _is(left, 0):
         return right
-    return left if _is(right, 0) else left + right
+    if isinstance(left, int) and isinstance(right, int):
+        return left + right
+    return left if _is(right, 0) else _number(z3.Z3_mk_add, left, right)
 
 
 def minus(left: Expr, right: Expr) -> Any:
     """Build the term `left - right`, dropping a subtrahend that is 0."""
-    return left if _is(right, 0) else left - right
+    if isinstance(left, int) and isinstance(right, int):
+        return left - right
+    return left if _is(right, 0) else _number(z3.Z3_mk_sub, left, right)
 
 
 def total(numbers: Iterable[Expr]) -> Any:

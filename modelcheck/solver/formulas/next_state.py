@@ -146,6 +146,8 @@ def _check_place(base: Sequence[Sym], write: Write, earlier: Sequence[Write], fr
     # Both get new variables: a renamed map would also rename a key that it is asked for.
     other = _another_iteration(write)
     for each in earlier:
+        if not each.variables and _commute(each, write):
+            continue  # an unrolled loop has many such pairs
         if reach.strict or not each.variables:
             first = _another_iteration(each)
             with reach.quantified((*first.variables, *other.variables), True):
@@ -236,16 +238,22 @@ def _overlap(one: Write, other: Write) -> Expr:
 
 def _clash(first: Write, second: Write, frame: Frame) -> Expr:
     """Build the formula that two writes both happen and conflict."""
+    if _commute(first, second):
+        return False
     there = both(first.condition, second.condition, _overlap(first, second))
     if there is False:
         return False
     if first.operator == second.operator == ":=":
         outer, inner = sorted((first, second), key=lambda w: len(w.path))
         return both(there, negated(_agree(outer, inner, frame)))
-    if len(first.path) != len(second.path):
-        return there
-    changes = first.operator != ":=" and second.operator != ":="
-    return False if changes and not isinstance(second.place.type, Seq) else there
+    return there
+
+
+def _commute(first: Write, second: Write) -> bool:
+    """Return true if two writes never conflict, because they only add to or remove from a place."""
+    changes = ":=" not in (first.operator, second.operator)
+    is_alike = len(first.path) == len(second.path)
+    return changes and is_alike and not isinstance(second.place.type, Seq)
 
 
 def _agree(outer: Write, inner: Write, frame: Frame) -> Expr:
@@ -456,6 +464,8 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
         table: dict[Any, Expr] = dict(old.table)
         changes = value.table if is_small(value.element) else _membership_table(old.element, value)
         for element, bit in changes.items():
+            if bit is False and element in table:
+                continue
             happens = both(condition, bit)
             if operator == "+=":
                 table[element] = either(table.get(element, False), happens)

@@ -110,7 +110,14 @@ class Members:
         """The membership formula of each possible element. Raises Unsupported if too many."""
         if self.known is not None:
             return self.known
-        return {v: self.has(lift(self.element, v)) for v in universe(self.element)}
+        values = universe(self.element)
+        items = [(there, _constant(self.element, each)) for there, each in self.items or ()]
+        if not items or any(value is None for _, value in items):
+            return {v: self.has(lift(self.element, v)) for v in values}
+        table: dict[Value, Expr] = dict.fromkeys(values, False)
+        for value in (value for _, value in items if value in table):
+            table[value] = some(there for there, other in items if other == value)
+        return table
 
 
 @define(eq=False)
@@ -242,6 +249,8 @@ def members_by(element: Type, table: Mapping[Value, Expr]) -> Members:
     """Build a symbolic set from a table of the membership formula of each value."""
 
     def has(value: Sym) -> Expr:
+        if (known := _constant(element, value)) is not None:
+            return table.get(known, False)
         return some(both(bit, is_value(element, value, v)) for v, bit in table.items())
 
     return Members(element, has, known=table)
@@ -251,6 +260,8 @@ def counts_of(element: Type, table: Mapping[Value, Expr]) -> Counts:
     """Build a symbolic bag from a table of the occurrence count of each value."""
 
     def count(value: Sym) -> Expr:
+        if (known := _constant(element, value)) is not None:
+            return table.get(known, 0)
         result: Expr = 0
         for v, n in table.items():
             result = choose(is_value(element, value, v), n, result)
@@ -263,6 +274,8 @@ def entries_of(key: Type, table: Mapping[Value, Sym]) -> Entries:
     """Build a symbolic map from a table of entries. A missing key gives an arbitrary entry."""
 
     def at(value: Sym) -> Sym:
+        if (known := _constant(key, value)) is not None and known in table:
+            return table[known]
         result: Sym | None = None
         for v, entry in table.items():
             hit = is_value(key, value, v)
@@ -275,6 +288,28 @@ def entries_of(key: Type, table: Mapping[Value, Sym]) -> Entries:
         return next(iter(table.values())) if result is None else result
 
     return Entries(key, at, table)
+
+
+def _constant(type_: Type, sym: Sym) -> Any:
+    """Return the concrete value of a symbolic one; None if it is open or contains a collection.
+
+    A table is then looked up instead of compared row by row, which matters under quantifiers.
+    """
+    if isinstance(sym, int):
+        return sym
+    if not isinstance(sym, Tagged) or not isinstance(sym.tag, int):
+        return None
+    form = int(sym.tag)
+    if (fields := sym.forms[form]) is None:
+        return None
+    if isinstance(type_, Union):
+        head, types = [form], [each.type for each in type_.forms[form].fields]
+    elif isinstance(type_, Option):
+        head, types = [], [type_.item] * form
+    else:  # the elements of an empty literal have no type
+        return None
+    values = [_constant(*pair) for pair in zip(types, fields, strict=True)]
+    return None if None in values else (*head, *values)
 
 
 def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
