@@ -26,7 +26,7 @@ from modelcheck.model.stopping import stopping_when
 from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
-from modelcheck.solver.formulas.finite_sets import is_costly
+from modelcheck.solver.formulas.finite_sets import is_about_a_change, is_costly, is_prolific
 from modelcheck.solver.order import ordered
 
 TIME_UP = "the time limit was reached"
@@ -142,6 +142,8 @@ class _Strategy(NamedTuple):
     costly   whether the costly facts about sizes are among the assertions
     bare     whether all background facts, such as those about sizes and sums, are left out. With
              them, Z3 finds no candidate model, and so misses a witness that no pattern matches
+    counting  whether the facts about sizes and sums that differ in one element replace the prolific
+             ones. Both together make too many instances. It is skipped if there are no such facts
     at_most  an absolute time limit in seconds
     simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
              up the whole `rlimit` on the guard of a large action before the search begins. The
@@ -155,6 +157,7 @@ class _Strategy(NamedTuple):
     order: bool = False
     costly: bool = False
     bare: bool = False
+    counting: bool = False
     at_most: float | None = None
     simple: bool = False
     long: bool = False
@@ -183,6 +186,7 @@ _DEPTHS = (
 _STRATEGIES = (
     _Strategy(0.1, {"rlimit": 100_000}),
     _Strategy(0.2, _shallow(5.0, 20.0, rlimit=200_000), simple=True),
+    _Strategy(0.2, {**_MATCHING, "rlimit": 600_000}, counting=True),
     *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in _DEPTHS),
     _Strategy(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
     _Strategy(0.1, {"rlimit": 300_000}, bare=True),
@@ -199,7 +203,7 @@ _STRATEGIES = (
 )
 
 
-_SHORT = 9
+_SHORT = 10
 """The number of leading strategies that have a small `rlimit`."""
 
 
@@ -279,8 +283,8 @@ def ask_briefly(query: Query, settings: ProofOptions) -> Answer:
 
 
 def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
-    """Try to solve a query in two short attempts, with and without Z3's preprocessing."""
-    return _ask(query, settings, _STRATEGIES[:2], None)
+    """Try to solve a query in two short attempts, and in a third if it counts elements."""
+    return _ask(query, settings, _STRATEGIES[:3], None)
 
 
 def ask_with_little_work(query: Query, settings: ProofOptions) -> Answer:
@@ -302,9 +306,11 @@ def _ask(
             strategy.order >= each.order and strategy.costly <= each.costly for each in too_weak
         ):
             continue
-        context = _shared(z3.Context())
         with _COPYING:
-            copies = [assertion.translate(context) for assertion in query.assertions]
+            if (assertions := _assertions_for(strategy, query)) is None:
+                continue
+            context = _shared(z3.Context())
+            copies = [assertion.translate(context) for assertion in assertions]
         kept = [each for each in copies if strategy.costly or not is_costly(each)]
         if strategy.bare:
             # Leaving out assertions is sound: if the others contradict each other, so do all.
@@ -325,7 +331,7 @@ def _ask(
         seconds = time.monotonic() - started
         if status == z3.unsat:
             return Answer("unsat", seconds)
-        if strategy.bare:
+        if strategy.bare or strategy.counting:
             continue  # any other answer is about a different query
         if status == z3.sat and (rewritten is not None or len(kept) < len(copies)):
             # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
@@ -335,6 +341,15 @@ def _ask(
             return Answer("sat", seconds)
         reason = solver.reason_unknown()
     return Answer("unknown", time.monotonic() - started, words(reason))
+
+
+def _assertions_for(strategy: _Strategy, query: Query) -> list[Any] | None:
+    """Choose between the facts about one change and the prolific ones; None to skip the attempt."""
+    if not strategy.counting:
+        return [each for each in query.assertions if not is_about_a_change(each)]
+    if not any(map(is_about_a_change, query.assertions)):
+        return None
+    return [each for each in query.assertions if not is_prolific(each)]
 
 
 def _is_background(assertion: Any) -> bool:

@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import cache
 from hashlib import sha256
-from itertools import combinations, permutations
+from itertools import combinations, islice, permutations, product
 from typing import Any, NamedTuple
 
 import z3
@@ -55,7 +55,11 @@ from modelcheck.solver.formulas.algebra import (
     total,
 )
 
-_COSTLY = "costly"
+_COSTLY, _CHANGE = "costly", "change"
+"""The names of the facts that only some strategies of the solver use."""
+
+_MOST_CHANGED = 4
+"""The number of choices of a set's arguments that are tried as the element that a step changes."""
 
 
 class Whole(NamedTuple):
@@ -154,6 +158,9 @@ class FiniteSets:
         members = self._used(schema, self._defined(schema), bound)
         sorts = tuple(each.sort() for each in variables)
         self._facts["size", members.sort().name()] = _of_sizes(sorts)
+        if (_CHANGE, schema.name) not in self._facts:
+            changes = _of_changes(schema, members.sort(), _one_if_in, _size)
+            self._facts[_CHANGE, schema.name] = list(changes)
         if whole is not None:
             self._take_from(variables, has, whole)
         return _size(members)
@@ -174,6 +181,8 @@ class FiniteSets:
             general = applied(schema.name, sort, schema.places)
             (formula,) = schema.formulas
             self._facts[schema.name] = sums.define(general, schema.elements, formula)
+            changes = _of_changes(schema, sort, sums.weight, sums.sum_of)
+            self._facts[_CHANGE, schema.name] = list(changes)
         self._facts["sum", sort.name()] = sums.facts(sorts)
         return sums.sum_of(self._used(schema, applied(schema.name, sort, schema.arguments), bound))
 
@@ -321,12 +330,26 @@ def is_costly(fact: Any) -> bool:
     return isinstance(fact, z3.QuantifierRef) and fact.qid() == _COSTLY
 
 
+def is_prolific(fact: Any) -> bool:
+    """Return true for the axioms with most instances: about two sums, or more than two sizes."""
+    return isinstance(fact, z3.QuantifierRef) and fact.qid() in (_COSTLY, sums.PROLIFIC)
+
+
+def is_about_a_change(fact: Any) -> bool:
+    """Return true for the axioms that give a size or a sum after one element has changed."""
+    return isinstance(fact, z3.QuantifierRef) and fact.qid() == _CHANGE
+
+
 def _sets_of(sorts: tuple[Any, ...]) -> Any:
     return z3.DeclareSort(f"set of {', '.join(each.name() for each in sorts)}")
 
 
 def _is_in(element: Sequence[Any], members: Any) -> Any:
     return applied(f"in {members.sort().name()}", TRUTH, [*element, members])
+
+
+def _one_if_in(element: Sequence[Any], members: Any) -> Any:
+    return choose(_is_in(element, members), 1, 0)
 
 
 def _size(members: Any) -> Any:
@@ -361,6 +384,31 @@ def _of_ascending(schema: _Schema, sort: Any) -> list[Any]:
         always([*schema.places, j, k], increases, at_j, at_k),
         always(schema.places, for_all([x], implied(inside, is_listed)), size),
     ]
+
+
+def _of_changes(
+    schema: _Schema,
+    sort: Any,
+    weight: Callable[[Sequence[Any], Any], Any],
+    whole: Callable[[Any], Any],
+) -> Iterator[Any]:
+    """State by how much two sizes, or two sums, differ if they agree on all but one element.
+
+    weight  builds what an element adds to the `whole` of a set, or of weights
+
+    That element is made of the schema's arguments, because a step usually changes what its
+    parameters name. The other facts imply this, but the solver does not think of that element, and
+    so fails on lines such as `free + size(granted) + size(released) <= PERMITS`.
+    """
+    one, other = applied(schema.name, sort, schema.places), z3.Const("t", sort)
+    x = schema.elements
+    fitting = ([each for each in schema.places if each.sort() == e.sort()] for e in x)
+    for changed in islice(product(*fitting), _MOST_CHANGED):
+        is_other = some(negated(equal(a, b)) for a, b in zip(x, changed, strict=True))
+        agree = for_all(x, implied(is_other, weight(x, one) == weight(x, other)))
+        gain = weight(changed, one) - weight(changed, other)
+        fact = implied(agree, whole(one) - whole(other) == gain)
+        yield always([*schema.places, other], fact, whole(one), whole(other), name=_CHANGE)
 
 
 def _alike(uses: Sequence[_Use]) -> Iterator[Any]:
@@ -421,8 +469,8 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
         always([s, t], implied(both(n(s) >= n(t), one_lost), one_gained), n(s), n(t)),
         always([s, t], implied(n(s) > n(t) + 1, two_gained), n(s), n(t)),
         # Quorums meet: two; two outside a third set, such as the faulty; three.
-        compared([s, t], [u]),
-        compared([s, t], [u, r]),
+        compared([s, t], [u], sums.PROLIFIC),
+        compared([s, t], [u, r], sums.PROLIFIC),
         compared([r, s, t], [u, u], _COSTLY),
         # A set and its parts.
         compared([s, t], [r], _COSTLY),

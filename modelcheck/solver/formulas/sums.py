@@ -32,6 +32,9 @@ from modelcheck.solver.formulas.algebra import (
     negated,
 )
 
+PROLIFIC = "prolific"
+"""The name of the facts that have too many instances if a query adds up several sums or sizes."""
+
 
 def weights_of(sorts: tuple[Any, ...]) -> Any:
     """Return the Z3 sort of the weights of elements that consist of scalars of these sorts."""
@@ -43,7 +46,8 @@ def sum_of(weights: Any) -> Any:
     return applied(f"sum of {weights.sort().name()}", NUMBER, [weights])
 
 
-def _weight(element: Sequence[Any], weights: Any) -> Any:
+def weight(element: Sequence[Any], weights: Any) -> Any:
+    """Build the term for the summand of one element."""
     return applied(f"one of {weights.sort().name()}", NUMBER, [*element, weights])
 
 
@@ -68,12 +72,12 @@ def define(weights: Any, x: Sequence[Any], summand: Any) -> list[Any]:
     )
     # A step usually changes the summands of its arguments, so the solver should look at those.
     named = (
-        _weight([each], weights) == z3.substitute(summand, (x[0], each))
+        weight([each], weights) == z3.substitute(summand, (x[0], each))
         for each in places
         if [each.sort()] == [e.sort() for e in x]
     )
     return [
-        always([*places, *x], _weight(x, weights) == summand, _weight(x, weights)),
+        always([*places, *x], weight(x, weights) == summand, weight(x, weights)),
         always(places, both(either(exists(x, less(summand, 0)), bounds), *named), whole),
     ]
 
@@ -85,13 +89,13 @@ def facts(sorts: tuple[Any, ...]) -> list[Any]:
     x, y, z = ([z3.Const(f"{name}{i}", sort) for i, sort in enumerate(sorts)] for name in "xyz")
 
     def gain(element: list[Any]) -> Any:
-        return _weight(element, f) - _weight(element, g)
+        return weight(element, f) - weight(element, g)
 
     gained = sum_of(f) - sum_of(g)
-    is_positive = implied(sum_of(f) > 0, exists(x, _weight(x, f) > 0))
+    is_positive = implied(sum_of(f) > 0, exists(x, weight(x, f) > 0))
     # The sum is one of the summands, unless two of them differ from 0.
-    two = both(_differ(x, y), _weight(x, f) != 0, _weight(y, f) != 0)
-    is_single = exists([*x, *y], either(sum_of(f) == _weight(x, f), two))
+    two = both(_differ(x, y), weight(x, f) != 0, weight(y, f) != 0)
+    is_single = exists([*x, *y], either(sum_of(f) == weight(x, f), two))
     # A sum that is no smaller than another makes up for each smaller summand with a larger one.
     makes_up = implied(
         either(gained > 0, both(gained >= 0, exists(y, gain(y) < 0))), exists(x, gain(x) > 0)
@@ -104,6 +108,6 @@ def facts(sorts: tuple[Any, ...]) -> list[Any]:
     is_near = exists([*x, *y, *z], either(by_two, three))
     return [
         always([f], both(is_positive, is_single), sum_of(f)),
-        always([f, g], makes_up, sum_of(f), sum_of(g)),
-        always([f, g], is_near, sum_of(f), sum_of(g)),
+        always([f, g], makes_up, sum_of(f), sum_of(g), name=PROLIFIC),
+        always([f, g], is_near, sum_of(f), sum_of(g), name=PROLIFIC),
     ]

@@ -56,6 +56,16 @@ CASES = {
         "(a in Node, b in Node); a.k -= 2; b.k += «2|3»",
         "(sum n in Node: n.k) == 0",
     ),
+    "a member moves between sets whose sizes are added": file(
+        "a: set of Node = {}; b: set of Node = {}; c: set of Node = {}; spent: int = 0",
+        "(n in Node); if n in v.a;   v.a -= n;   v.b += n; else;   v.a += n;   v.spent += «1|0»",
+        "size(v.a) + size(v.b) + size(v.c) <= v.spent",
+    ),
+    "an amount moves between sums that are added": file(
+        "a: map Node to int = 0; b: map Node to int = 0",
+        "(n in Node); n.k += 2; v.a[n] -= 1; v.b[n] -= «1|0»",
+        "(sum n in Node: n.k) + (sum n in Node: v.a[n]) + (sum n in Node: v.b[n]) <= 0",
+    ),
     "a sum with three changed summands": file(
         "x: bool = true",
         "(a in Node, b in Node, c in Node); when a != b and b != c and a != c"
