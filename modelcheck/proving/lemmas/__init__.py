@@ -36,6 +36,13 @@ SUGGESTION_SECONDS = 30.0
 _SALVAGE_SHARE, _SALVAGE_SECONDS = 0.15, 10.0
 """The part of the time of `by pdr` that is kept for the report of a failure, and its maximum."""
 
+_VIOLATED = "a run of a small instance violates a goal or a lemma"
+_NEEDS_BUDGET = (
+    "a goal or a lemma fails if each fault may happen once more than its budget allows, and no "
+    "lemma can read a budget; state the assumption as a guard of the fault, such as "
+    "`when forall n in Node: n.up`"
+)
+
 
 def prove_by_pdr(
     proof: Proof,
@@ -62,7 +69,7 @@ def prove_by_pdr(
         with limited.stopping():
             result = search.prove(name, certificate)
     except Violated as violated:
-        reason = "a run of a small instance violates a goal or a lemma"
+        reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
         return InductionResult(argument, (), unknown=reason, broken_in=(violated.sizes,))
     except (NoAnswer, OutOfTime):
         result, reason = None, "no lemmas were found in time; allow more with `--seconds`"

@@ -2,7 +2,7 @@
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A finite
 instance shows that at once. So each query gets a short try, then one size at a time is enlarged for
-its action alone, and only then does the solver get its full time.
+its action alone, and only then does the solver get much time.
 
 The attempt that succeeds is the proof. So the engine builds and asks the queries, and this file
 only tells it how long to try.
@@ -39,6 +39,9 @@ _BRIEF = 0.7
 
 _QUICK, _PROBE = 2.0, 5.0
 """Seconds to find or encode an unusual instance, and for a query about a larger one."""
+
+_SHARE = 0.2
+"""The part of the remaining time for a hard query. Another lemma often does as well."""
 
 _NEAR = 2
 """The number of larger instances that are tried before a query gets more time."""
@@ -117,7 +120,8 @@ class AnySize:
                 return
             failures.append(Failure(query, goal, self._with_example(induction, query)))
             if failures[-1].instance in (None, *solved):
-                yield self._settings
+                left = self._settings.deadline.remaining()
+                yield self._settings if left is None else self._hard(_SHARE * left)
 
         how = self._known, self._settings, self._certificate, ask_cheaply, retries
         result = try_induction(self._proof, whole, *how)
@@ -126,6 +130,10 @@ class AnySize:
         if not failures:
             deque(induction.queries(), maxlen=0)  # raises what has ended the attempt: Unsupported
         return failures[-1]
+
+    def _hard(self, seconds: float) -> ProofOptions:
+        """The solver's strategies divide the time of a query, so that limit is lowered as well."""
+        return self._settings.each_within(seconds).within(seconds)
 
     def _larger(self, solved: Sequence[Instance]) -> Iterator[Instance]:
         largest = max(reversed(solved), key=lambda each: sum(each.sizes.values()))

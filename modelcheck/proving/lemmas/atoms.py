@@ -28,6 +28,7 @@ from modelcheck.model.terms import (
     Compare,
     Equal,
     Function,
+    IsEmpty,
     IsForm,
     IsPresent,
     Item,
@@ -35,11 +36,12 @@ from modelcheck.model.terms import (
     Not,
     Number,
     Present,
+    Subset,
     Term,
 )
 from modelcheck.model.types import Bag, Int, Option, Range, Seq, Set, Sort, Type, Union
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import rebuilt
+from modelcheck.model.visit import rebuilt, walk
 from modelcheck.proving.lemmas.slices import variables_read
 
 HEAVIEST = 2
@@ -105,6 +107,13 @@ class Threshold:
     condition: Term
     is_majority: bool = False
 
+    @property
+    def is_quorum(self) -> bool:
+        """True if it asks for at least so many members, and not for at most."""
+        assert isinstance(self.condition, Compare)
+        is_left = any(isinstance(each, Name) for each in walk(self.condition.left))
+        return is_left == (self.condition.operator in (">", ">="))
+
     def of(self, count: Term) -> Term:
         """Build the condition for an expression that counts the members."""
         condition: Term = substituted(self.condition, {COUNT: count})
@@ -136,10 +145,11 @@ class Atom:
     test      a function of the values of the operands
     wanted    the result of `test` for which the atom holds, if all operands are defined
     body      for a quantified atom, which has neither operands nor a test
+    evident   whether it is likely to hold always, so that it is a candidate from the start
     """
 
     # Not an attrs class, because a vocabulary has up to 100,000 atoms.
-    __slots__ = ("body", "link", "operands", "parts", "test", "wanted", "weight")
+    __slots__ = ("body", "evident", "link", "operands", "parts", "test", "wanted", "weight")
 
     def __init__(
         self,
@@ -151,6 +161,7 @@ class Atom:
         test: Callable[..., bool] = bool,
         wanted: bool = True,
         body: Body | None = None,
+        evident: bool = False,
     ) -> None:
         self.parts = parts
         self.weight = weight
@@ -159,6 +170,7 @@ class Atom:
         self.test = test
         self.wanted = wanted
         self.body = body
+        self.evident = evident
 
     @property
     def term(self) -> Term:
@@ -274,15 +286,21 @@ class Family:
 
     @cached_property
     def existential(self) -> int:
-        """The atoms that say that some element exists, as bits.
+        """The atoms that hide one more element if they are a premise, as bits.
 
-        That a set has a record which is put together from several variables is one of them.
+        Such clauses are mostly true only because the sampled instances are small. The atoms are:
+        `exists` and quorums; that a set has a record which is put together from several variables;
+        and comparisons of sets, since `a subset b implies p` means "some element or p".
         """
 
         def is_existential(atom: Atom) -> bool:
             if isinstance(atom.test, Contains) and atom.test.form is not None and atom.wanted:
                 return any(each.far for each in atom.operands[1:])
-            return atom.body is not None and atom.body.threshold is None
+            if isinstance(atom.parts[-1], Subset | IsEmpty):
+                return len(atom.operands) == 2
+            if atom.body is None:
+                return False
+            return atom.body.threshold is None or atom.body.threshold.is_quorum
 
         return sum(1 << index for index, atom in enumerate(self.atoms) if is_existential(atom))
 
@@ -322,6 +340,11 @@ def guarded(
 def condition(operand: Operand, link: bool = False) -> Iterator[Atom]:
     """Yield the atoms for a Boolean operand."""
     return guarded(operand.term, bool, (operand,), link=link)
+
+
+def law(operand: Operand, *, evident: bool) -> Atom:
+    """Build the atom for a condition without guards that has held wherever it was observed."""
+    return Atom((operand.term,), operand.weight, operands=(operand,), evident=evident)
 
 
 def equal(left: Operand, right: Operand, weight: int = 0) -> Iterator[Atom]:

@@ -6,11 +6,11 @@ and a row for each sampled state (Nguyen, Kapur, Weimer and Forrest, 2012).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import reduce
 from math import gcd
 from operator import mul
-from typing import Any, TypeAlias
+from typing import Protocol, TypeAlias
 
 from modelcheck.model.terms import (
     Arithmetic,
@@ -26,32 +26,42 @@ from modelcheck.model.types import INT
 from modelcheck.proving.lemmas.atoms import Operand, Place, number
 from modelcheck.proving.lemmas.operands import bits
 
-Observer: TypeAlias = Callable[[tuple[Place, ...], Sequence[Operand]], Iterable[Sequence[Any]]]
-"""Gives the values of operands, or None, for some reachable states and choices of the elements."""
+Row: TypeAlias = tuple[int, ...]
+"""The values of some numbers in one state, for one choice of the elements."""
 
 _MOST_TERMS = 6
 _MOST_FACTOR = 3
 
 
+class Observer(Protocol):
+    """Evaluates numbers in finite instances. Rows in which one is undefined are left out."""
+
+    def in_states(self, places: tuple[Place, ...], numbers: Sequence[Operand]) -> Iterable[Row]:
+        """Give rows of some reachable states."""
+
+    def at_start(self, places: tuple[Place, ...], numbers: Sequence[Operand]) -> Iterable[Row]:
+        """Give rows of some initial states."""
+
+    def in_steps(
+        self, places: tuple[Place, ...], numbers: Sequence[Operand]
+    ) -> Iterable[tuple[Row, Row]]:
+        """Give the rows before and after some steps of each action."""
+
+
 def equations(
-    places: tuple[Place, ...], measures: Sequence[Operand], observe: Observer
+    places: tuple[Place, ...], measures: Sequence[Operand], observer: Observer
 ) -> Iterator[Operand]:
     """Yield equations that hold in the observed states, and mention exactly these elements.
 
     measures  numbers without guards. Later ones are expressed by earlier ones
     """
-    rows = dict.fromkeys((1, *row) for row in observe(places, measures) if None not in row)
+    rows = dict.fromkeys((1, *row) for row in observer.in_states(places, measures))
     for constant, *factors in null_space(rows, 1 + len(measures)) if rows else ():
         used = [(factor, each) for factor, each in zip(factors, measures, strict=True) if factor]
-        uses = reduce(int.__or__, (each.uses for _, each in used), 0)
-        if (
-            uses == bits(places)
-            and max(map(abs, factors)) <= _MOST_FACTOR
-            and _is_telling(used, constant)
-        ):
-            terms = _merged([(factor, each.term) for factor, each in used])
+        if max(map(abs, factors)) <= _MOST_FACTOR and is_telling(places, used, constant):
+            terms = merged(used)
             if len(terms) <= _MOST_TERMS:
-                yield Operand(_equation([*terms, (constant, number(1))]), uses=uses)
+                yield Operand(Equal(*sides(terms, constant)), uses=bits(places))
 
 
 def null_space(rows: Iterable[Sequence[int]], width: int) -> list[list[int]]:
@@ -74,40 +84,55 @@ def null_space(rows: Iterable[Sequence[int]], width: int) -> list[list[int]]:
     return basis
 
 
-def _is_telling(used: Sequence[tuple[int, Operand]], constant: int) -> bool:
-    """Return true if the equation is about a stored number, and is more than a plain comparison.
+def is_telling(
+    places: tuple[Place, ...], used: Sequence[tuple[int, Operand]], constant: int
+) -> bool:
+    """Return true if a law is about the places and a stored number, and is no plain comparison.
 
-    An equation between counts alone, or between sums over the same elements, usually follows from
-    clauses about single elements.
+    used  its terms, each with its factor
+
+    A law about counts alone, or about sums over the same elements, usually follows from clauses
+    about single elements.
     """
-    is_stored = any(each.reads and not each.far for _, each in used)
-    domains = {getattr(each.term, "binders", None) for _, each in used}
+    if reduce(int.__or__, (each.uses for _, each in used), 0) != bits(places):
+        return False
+    is_stored = any(is_stored_number(each) for _, each in used)
+    domains = {tuple(b.domain for b in getattr(each.term, "binders", ())) for _, each in used}
     is_sum = any(isinstance(e.term, Sum) for _, e in used) and (len(domains) > 1 or constant != 0)
     is_counted = any(each.reads and each.far for _, each in used)
     return is_sum or (is_stored and (is_counted or len(used) > 2))
 
 
-def _merged(terms: list[tuple[int, Term]]) -> list[tuple[int, Term]]:
+def is_stored_number(measure: Operand) -> bool:
+    """Return true for a number that the state has, as opposed to a size, a count or a sum."""
+    return bool(measure.reads) and not measure.far
+
+
+def merged(used: Sequence[tuple[int, Operand]]) -> list[tuple[int, Term]]:
     """Join the counts of the members that have different variants of one variable."""
-    merged: dict[object, tuple[int, Term]] = {}
-    for factor, term in terms:
+    terms: dict[object, tuple[int, Term]] = {}
+    for factor, each in used:
+        term = each.term
         key: object = term
         match term:
             case Count(binders, IsForm(subject) | Equal(subject) as body):
                 key = factor, binders, subject
-                if isinstance(before := merged.get(key, (0, None))[1], Count):
+                if isinstance(before := terms.get(key, (0, None))[1], Count):
                     others = before.body.operands if isinstance(before.body, Or) else (before.body,)
                     term = Count(binders, Or((*others, body)), type=INT)
-        merged[key] = factor, term
-    return list(merged.values())
+        terms[key] = factor, term
+    return list(terms.values())
 
 
-def _equation(terms: Sequence[tuple[int, Term]]) -> Term:
+def sides(terms: Sequence[tuple[int, Term]], constant: int) -> tuple[Term, Term]:
+    """Build the sum of the terms with a positive factor, and that of the others, negated."""
+    terms = [*terms, (constant, number(1))]
+
     def side(sign: int) -> Term:
         summands = [_times(sign * factor, term) for factor, term in terms if sign * factor > 0]
         return reduce(lambda a, b: Arithmetic("+", a, b, type=INT), summands or [number(0)])
 
-    return Equal(side(1), side(-1))
+    return side(1), side(-1)
 
 
 def _times(factor: int, term: Term) -> Term:

@@ -21,7 +21,7 @@ from modelcheck.model.terms import Number, Parameter, Truth
 from modelcheck.model.types import Bool, Int, Range, Sort
 from modelcheck.model.values import State
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import rebuilt
+from modelcheck.model.visit import rebuilt, walk
 from modelcheck.native.engine import NotCompiled, OrderMatters, Run
 from modelcheck.native.kernel.abi import Status
 from modelcheck.native.layout import Unsupported
@@ -29,6 +29,7 @@ from modelcheck.native.options import SearchOptions
 from modelcheck.native.simulation.walker import Walker
 from modelcheck.native.simulation.walks import compile_walks
 from modelcheck.proving.lemmas.atoms import COUNT, Operand, Threshold
+from modelcheck.reference.semantics import Semantics
 from modelcheck.solver.instances import searchable, with_capacities
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.steps import Encoding
@@ -37,20 +38,28 @@ _MOST_STATES = 2400
 _MOST_STEPS = 40_000
 _RUNS, _TESTING_RUNS = 2000, 2000
 _RUN_STEPS = 100
+_MOST_INITIAL, _MOST_SUCCESSORS = 100, 8
 
 _SEARCHED_SIZE, _MOST_SEARCHED = 2, 50_000
 """Random runs miss rare states, so the smallest instances are searched."""
 
-_SEARCHED_BOUNDS, _BOUNDS = {"capacity": 7, "range": 16}, {"capacity": 15, "range": 16}
+_USUAL_NODES = 700
+"""A larger model is searched less far, because each of its states costs more."""
+
+_SEARCHED_BOUNDS, _BOUNDS = {"capacity": 7, "range": 16}, {"capacity": 15, "range": 32}
 """For the types without bounds. With the least ones, runs end before anybody contends twice."""
 
 
 class Violated(Exception):
-    """Raised when a run of the finite instance with these sizes violates a goal of the proof."""
+    """Raised when a run of the finite instance with these sizes violates a goal of the proof.
 
-    def __init__(self, sizes: Mapping[str, int]) -> None:
+    beyond_budgets  whether only runs with more faults than the budgets allow were seen to do so
+    """
+
+    def __init__(self, sizes: Mapping[str, int], *, beyond_budgets: bool = False) -> None:
         super().__init__()
         self.sizes = sizes
+        self.beyond_budgets = beyond_budgets
 
 
 class Instance:
@@ -132,24 +141,62 @@ class Instance:
 
         claims  the names of properties. Raises Violated if one of them is seen to fail
 
+        Each fault may happen once more than its budget allows: see `_with_more_faults`.
         The result is empty if the model has no machine code, or hardly any initial state.
         Cost: to compile the model, and a fraction of a second.
         """
-        is_small = max(self.sizes.values(), default=0) <= _SEARCHED_SIZE
-        proof = searchable(with_capacities(self.proof, _SEARCHED_BOUNDS if is_small else _BOUNDS))
-        if proof is None:
+        if (proof := self._sampled) is None:
             return []
         wanted = tuple(each for each in proof.model.properties if each.name in claims)
-        model = evolve(proof.model, properties=wanted, history=None)
+        declared = evolve(proof, model=evolve(proof.model, properties=wanted, history=None))
+        generous = _with_more_faults(declared)
+        try:
+            return self._reachable(generous, settings)
+        except Violated:
+            if generous is declared:
+                raise
+        self._reachable(declared, settings)
+        raise Violated(self.sizes, beyond_budgets=True)
+
+    @property
+    def _is_searched(self) -> bool:
+        return max(self.sizes.values(), default=0) <= _SEARCHED_SIZE
+
+    @cached_property
+    def _sampled(self) -> Proof | None:
+        """The instance with the bounds that its samples have."""
+        bounds = _SEARCHED_BOUNDS if self._is_searched else _BOUNDS
+        return searchable(with_capacities(self.proof, bounds))
+
+    def _reachable(self, proof: Proof, settings: ProofOptions) -> list[State]:
+        model = proof.model
         states: list[State] = []
         with suppress(Unsupported, NotCompiled, OrderMatters):
-            if is_small:
+            if self._is_searched:
                 states, complete = _searched(model, self.sizes, not proof.sampled, settings)
                 if complete or self.sizes:  # larger instances have the long runs
                     return states
             if not settings.deadline.has_expired:
                 states += _walked(model, self.sizes, settings)
         return states
+
+    @cached_property
+    def _semantics(self) -> Semantics:
+        assert self._sampled is not None, "only for an instance that has a sample"
+        return Semantics(evolve(_with_more_faults(self._sampled).model, history=None))
+
+    def some_initial_states(self) -> list[State]:
+        """List the initial states among the first candidates. The instance must have a sample."""
+        found = []
+        for state in islice(self._semantics.combinations(), _MOST_INITIAL):
+            with suppress(Failed):
+                found += [state] if self._semantics.is_initial(state) else []
+        return found
+
+    def successors(self, action: str, state: State) -> list[State]:
+        """List the states to which an action leads from a sampled state."""
+        steps = islice(self._semantics.steps_of(action, state), _MOST_SUCCESSORS)
+        return [each.after for each in steps if each.after is not None]
 
     def violations(self, lemmas: Sequence[Invariant], settings: ProofOptions) -> list[State]:
         """Return reachable states that violate some of the lemmas, if random runs meet any.
@@ -159,6 +206,7 @@ class Instance:
         proof = searchable(with_capacities(self.proof, _BOUNDS))
         if proof is None:
             return []
+        proof = _with_more_faults(proof)
         closed = Instance(self.sizes, proof).closed
         named = tuple(evolve(closed(each), name=f"#{n}") for n, each in enumerate(lemmas))
         found: list[State] = []
@@ -178,19 +226,40 @@ class Instance:
         return found
 
 
+def size_of(model: Model) -> int:
+    """Count the nodes of the actions, as a measure of the cost of compiling and running them."""
+    return sum(1 for _ in walk(model.actions))
+
+
+def _with_more_faults(proof: Proof) -> Proof:
+    """Raise each fault budget by one; return the proof itself if that changes nothing.
+
+    A lemma cannot read a budget, so what is inductive holds after any number of faults. Within the
+    budgets, samples would support clauses such as "at most one node is down", which lead nowhere.
+    Only k-induction can rely on a budget, and later lines may assume what it has proved.
+    """
+    actions = proof.model.actions
+    if not any(each.at_most for each in actions) or any(each.k > 1 for each in proof.arguments):
+        return proof
+    raised = (evolve(each, at_most=each.at_most + 1) if each.at_most else each for each in actions)
+    return evolve(proof, model=evolve(proof.model, actions=tuple(raised)))
+
+
 def _searched(
     model: Model, sizes: Mapping[str, int], symmetry: bool, settings: ProofOptions
 ) -> tuple[list[State], bool]:
     """Return states near the initial ones, after symmetry reduction, and if the search finished."""
-    limits = Limits(states=_MOST_SEARCHED, seconds=settings.deadline.remaining())
+    share = min(1.0, _USUAL_NODES / max(1, size_of(model)))
+    most = int(share * _MOST_SEARCHED)
+    limits = Limits(states=most, seconds=settings.deadline.remaining())
     options = SearchOptions(limits=limits, symmetry=symmetry, keep_going=True)
     with closing(Run(Check("lemmas", model, ()), options)) as run:
         if any(run.is_seen(each.name) for each in model.properties):
             raise Violated(sizes)
         levels = range(len(run.explored.levels))
         every = (code for depth in levels for code in run.codes(depth))  # a level has no limit
-        codes = list(_in_time(islice(every, 3 * _MOST_SEARCHED), settings))
-        some = _in_time(_some(codes, 2 * _MOST_STATES), settings)
+        codes = list(_in_time(islice(every, 3 * most), settings))
+        some = _in_time(_some(codes, int(share * 2 * _MOST_STATES)), settings)
         return list(map(run.unpack, some)), run.explored.complete
 
 

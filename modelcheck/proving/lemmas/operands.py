@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from itertools import combinations, islice, product
 
 from attrs import evolve
 
 from modelcheck.model.proof import Proof
+from modelcheck.model.stopping import poll
 from modelcheck.model.terms import (
     At,
     Binder,
@@ -73,13 +74,11 @@ class Operands:
     with_limits  whether numbers are compared with the bounds in `limit` lines
     kinds        the numbers of the kinds of elements
     named        the values of small enums that serve as keys or set elements
-    check_time   called during all long work; it may raise
     """
 
     def __init__(self, proof: Proof, idle: int = 0, *, with_limits: bool = False) -> None:
         self.proof = proof
         self.model = proof.model
-        self.check_time: Callable[[], None] = lambda: None
         self.units = Units(proof, with_limits=with_limits)
         self.patterns = patterns(proof)
         self._constructed = [e.term.type for e in self.patterns if isinstance(e.term, Make)]
@@ -142,7 +141,7 @@ class Operands:
         """Return the operands that depend on exactly these quantified elements."""
         if places not in self._operands:
             below = [each for some in proper(places) for each in self.operands(some)]
-            found = [part for root in self._roots(places) for part in self._parts(root)]
+            found = [part for root in self._roots(places) for part in self._nameable_parts(root)]
             looked_up: set[tuple[Operand, Operand | None]] = set()
             for _ in range(2):
                 found += self._entries(places, [*self.named, *below, *found], looked_up)
@@ -220,7 +219,7 @@ class Operands:
         for key in pool:
             if key.idle or (constructed and not isinstance(key.term, Make)):
                 continue
-            self.check_time()
+            poll()
             own = key.uses == uses and (key, None) not in done
             kind = key.outline[0]
             new = [
@@ -233,10 +232,10 @@ class Operands:
             done.update((key, each) for each in (None, *new))
             for each in self._lookups(key, new, own):
                 if each.weight <= 1 - each.idle:
-                    found += self._parts(each)
+                    found += self._nameable_parts(each)
         return found
 
-    def _parts(self, operand: Operand) -> Iterator[Operand]:
+    def _nameable_parts(self, operand: Operand) -> Iterator[Operand]:
         """Yield the operand and its components, except locals that no expression can denote.
 
         `h.k` denotes a variable of `h` if there is one of that name. It can be ambiguous if several

@@ -121,12 +121,13 @@ def _another_breach(
     search: Search, proved: Sequence[Clause], old: Breach, settings: ProofOptions
 ) -> Breach | None:
     """Find a counterexample that the proved lemmas allow: to the same claim, or else to a goal."""
-    solver = Solver(old.instance, search.goals, search.known, settings)
     lemmas = [search.lemmas_of[each] for each in proved]
-    for goal in (old.goal, *search.goals):
-        own = [goal] if isinstance(goal, Invariant) else []
-        if solver.core(goal, [*lemmas, *own]) is None:
-            return solver.breach()
+    for instance in dict.fromkeys((old.instance, *(each.instance for each in search.solvers))):
+        solver = Solver(instance, search.goals, search.known, settings)
+        for goal in (old.goal, *search.goals):
+            own = [goal] if isinstance(goal, Invariant) else []
+            if solver.core(goal, [*lemmas, *own]) is None:
+                return solver.breach()
     return None
 
 

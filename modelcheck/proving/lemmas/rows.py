@@ -10,6 +10,7 @@ from typing import Any, TypeAlias
 
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.model.stopping import poll
 from modelcheck.model.values import State
 from modelcheck.proving.lemmas.atoms import (
     Atom,
@@ -73,7 +74,7 @@ class States(ABC):
                     return found
             return None
 
-        self._vocabulary.check_time()
+        poll()
         return extended((), self.every) if self.every else None
 
     def _quantified(self, group: Quantifier, body: Body, chosen: Chosen) -> int:
@@ -151,7 +152,7 @@ class Rows(States):
     def _bits(self, family: Family, chosen: Chosen) -> int:
         bits = self._families.get((family, chosen))
         if bits is None:
-            self._vocabulary.check_time()
+            poll()
             known = {each: self._value(family, each, chosen) for each in family.slots}
             bits = 0
             for group, start in family.groups:
@@ -277,7 +278,7 @@ class Sample(States):
     def _column(self, family: Family, operand: Operand, chosen: Chosen) -> Column:
         key = (operand, *[chosen[at] for at in family.slots[operand]])
         if key not in self._operands:
-            self._vocabulary.check_time()
+            poll()
             names = dict(zip(family.names, chain(*chosen), strict=True))
             guarded = self.every
             for each in operand.guards:

@@ -4,23 +4,29 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
-from itertools import chain
+from itertools import chain, islice
 from random import Random
 from typing import Any
 
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.proof import Instances, Proof
+from modelcheck.model.stopping import poll
 from modelcheck.model.types import Map, Type
 from modelcheck.model.values import State
 from modelcheck.proving.lemmas.atoms import Operand, Place
+from modelcheck.proving.lemmas.equations import Row
 from modelcheck.proving.lemmas.instance import Instance
 from modelcheck.proving.lemmas.rows import Rows, Sample
 from modelcheck.proving.lemmas.sizes import Roles, Sizes
+from modelcheck.proving.lemmas.slices import variables_read
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.solver.queries import ProofOptions
 
 _OBSERVED = 80
-"""The number of states of each instance from which linear equations are guessed."""
+"""The number of states of each instance from which linear laws are guessed."""
+
+_STEPS = 20
+"""The number of steps of each action from which inequalities are guessed."""
 
 
 class Samples:
@@ -68,7 +74,7 @@ class Samples:
     @cached_property
     def vocabulary(self) -> Vocabulary:
         """The vocabulary, for which the instances that are sampled by now have been looked at."""
-        return Vocabulary(self._proof, self._idle(), self._observe, with_limits=self._with_limits)
+        return Vocabulary(self._proof, self._idle(), self, with_limits=self._with_limits)
 
     def _idle(self) -> int:
         """Return the variables that have one value in all samples, for all members, as bits.
@@ -85,20 +91,73 @@ class Samples:
                 idle |= 1 << each.position
         return idle
 
-    def _observe(
-        self, places: tuple[Place, ...], operands: Sequence[Operand]
-    ) -> Iterator[Sequence[Any]]:
-        names = self.vocabulary.names(places)
+    # --- the `Observer` of the vocabulary ---
+
+    def in_states(self, places: tuple[Place, ...], numbers: Sequence[Operand]) -> Iterator[Row]:
+        """Evaluate the numbers in some sampled states, for one choice of the elements in each."""
         random = Random(0)
         for instance, states in self._states.items():
-            evaluators = [instance.evaluator(each) for each in operands]
             for state in random.sample(states, min(len(states), _OBSERVED)):
-                self.vocabulary.check_time()
-                rows = Rows(self.vocabulary, instance, state)
-                if choices := list(rows.choices([kind for _, kind in places])):
-                    values = chain(*random.choice(choices))
-                    frame = Frame(state, dict(zip(names, values, strict=True)))
-                    yield [each(frame) for each in evaluators]
+                if choices := self._choices(places, instance, state):
+                    row = _row(numbers, instance, state, random.choice(choices))
+                    yield from [] if row is None else [row]
+
+    def at_start(self, places: tuple[Place, ...], numbers: Sequence[Operand]) -> Iterator[Row]:
+        """Evaluate the numbers in some initial states of each sampled instance."""
+        for instance in (each for each, states in self._states.items() if states):
+            for state in instance.some_initial_states():
+                for names in self._choices(places, instance, state):
+                    row = _row(numbers, instance, state, names)
+                    yield from [] if row is None else [row]
+
+    def in_steps(
+        self, places: tuple[Place, ...], numbers: Sequence[Operand]
+    ) -> Iterator[tuple[Row, Row]]:
+        """Evaluate the numbers before and after some steps that write what they read."""
+        read = variables_read(tuple(each.term for each in numbers))
+        for instance, before, after in self._steps:
+            if any(old != after[at] for at, old in enumerate(before) if read >> at & 1):
+                for names in self._choices(places, instance, before):
+                    first, second = (_row(numbers, instance, e, names) for e in (before, after))
+                    if first is not None and second is not None:
+                        yield first, second
+
+    @cached_property
+    def _steps(self) -> list[tuple[Instance, State, State]]:
+        """Some steps from sampled states: equally many of each action, if it is often enabled."""
+        random = Random(0)
+        starts = [
+            (instance, state)
+            for instance, states in self._states.items()
+            for state in random.sample(states, min(len(states), _OBSERVED))
+        ]
+        random.shuffle(starts)
+        found: list[tuple[Instance, State, State]] = []
+        for action in self._proof.model.actions:
+            steps = (
+                (instance, state, random.choice(successors))
+                for instance, state in starts
+                if (successors := instance.successors(action.name, state))
+            )
+            found += islice(steps, _STEPS)
+        return found
+
+    def _choices(
+        self, places: tuple[Place, ...], instance: Instance, state: State
+    ) -> list[dict[str, Any]]:
+        """List the choices of the elements in a state, each as the values of their names."""
+        poll()
+        names = self.vocabulary.names(places)
+        choices = Rows(self.vocabulary, instance, state).choices([kind for _, kind in places])
+        return [dict(zip(names, chain(*each), strict=True)) for each in choices]
+
+
+def _row(
+    numbers: Sequence[Operand], instance: Instance, state: State, names: dict[str, Any]
+) -> Row | None:
+    frame = Frame(state, dict(names))
+    row = tuple(instance.evaluator(each)(frame) for each in numbers)
+    return None if None in row else row
 
 
 def _entries(type_: Type, value: Any) -> Iterator[Any]:

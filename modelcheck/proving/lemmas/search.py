@@ -17,7 +17,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Iterable, Sequence
-from functools import partial
+from functools import cached_property, partial
 from itertools import chain, islice, product
 from typing import TypeAlias
 
@@ -28,7 +28,7 @@ from modelcheck.model.values import State
 from modelcheck.proving.lemmas.any_size import AnySize
 from modelcheck.proving.lemmas.atoms import HEAVIEST
 from modelcheck.proving.lemmas.clauses import Clause
-from modelcheck.proving.lemmas.instance import Instance
+from modelcheck.proving.lemmas.instance import Instance, size_of
 from modelcheck.proving.lemmas.rows import Rows
 from modelcheck.proving.lemmas.samples import Samples
 from modelcheck.proving.lemmas.separate import ALL_VARIABLES, Separator
@@ -37,7 +37,7 @@ from modelcheck.proving.lemmas.slices import Slices
 from modelcheck.proving.lemmas.solver import Breach, Solver
 from modelcheck.proving.lemmas.text import term_of
 from modelcheck.solver.certificate import Certificate
-from modelcheck.solver.counterexample import SMALL, Example, scopes
+from modelcheck.solver.counterexample import Example, scopes
 from modelcheck.solver.engine import InductionResult
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import ProofOptions, Query
@@ -62,8 +62,12 @@ _CHEAP = 6
 _REMEMBERED = 20
 """The number of recent counterexamples to induction by which clauses are compared."""
 
-_EASY = 40
+_EASY = 15
 """The number of candidates after which, each time, it pays to sample one more instance."""
+
+_FEWEST_TESTED, _NODES = 6, 40
+"""Candidates are tested on random runs once there are so many new ones, and one more for every so
+many nodes of the actions. A test compiles the model, which takes longer for a larger one."""
 
 Claim: TypeAlias = int | Clause
 """A goal or a given lemma, by its number, or a candidate."""
@@ -72,7 +76,7 @@ Claim: TypeAlias = int | Clause
 class Search:
     """The search for lemmas that make the goals of one proof argument inductive.
 
-    Raises NoAnswer at the deadline of the settings.
+    Raises NoAnswer at the deadline of the settings, and OutOfTime inside their `stopping` block.
 
     known        invariants that were proved before
     on_progress  called with a short description of the current activity
@@ -116,6 +120,7 @@ class Search:
         self._slices = {each.name: Slices(each) for each in proof.model.actions}
         self._dropped: set[Clause] = set()
         self._tested: set[Clause] = set()
+        self._between_tests = _FEWEST_TESTED + size_of(proof.model) // _NODES
         self._needs: dict[Claim, list[Clause]] = {}
         """The candidates that keep steps from breaking a claim."""
         self._unwanted: deque[Rows] = deque(maxlen=_REMEMBERED)
@@ -134,7 +139,7 @@ class Search:
             return None
         self._solve_in(self.samples.instance(roles.even(1)))
         # Without these, each counterexample would be excluded for some value that never occurs.
-        self.alive = list(self._separator.simplest())
+        self.alive = sorted(self._separator.evident(), key=lambda each: each.cost)
         for each in self.alive:
             self._lemma(each)
         while (chosen := self._inductive()) is not None:
@@ -181,7 +186,7 @@ class Search:
 
     def rows(self, instance: Instance, state: State) -> Rows:
         """Prepare a state for the evaluation of candidates."""
-        return Rows(self._vocabulary, instance, state)
+        return Rows(self.samples.vocabulary, instance, state)
 
     def _check_time(self) -> None:
         if self._settings.deadline.has_expired:
@@ -192,9 +197,11 @@ class Search:
     def _start(self) -> None:
         for sizes in self.samples.roles.first():
             self._add_sample(sizes)
-        self._vocabulary = self.samples.vocabulary
-        self._vocabulary.check_time = self._check_time
-        self._separator = Separator(self._vocabulary, self.samples.all())
+
+    @cached_property
+    def _separator(self) -> Separator:
+        """Not before `_start`, because the first samples shape the vocabulary."""
+        return Separator(self.samples.vocabulary, self.samples.all())
 
     def _add_sample(self, sizes: Sizes) -> bool:
         self._check_time()
@@ -208,24 +215,27 @@ class Search:
                 sample = self.samples.all()[-1]
                 self._keep([each for each in self.alive if sample.allows(each)])
 
-    def _refuted_by_runs(self, instance: Instance) -> bool:
-        """Test the needed candidates on many random runs. Return true if one is false.
+    def _refuted_by_runs(self, sizes: Sizes) -> bool:
+        """Test the new candidates on many random runs. Return true if one is false.
 
         A sample misses rare states, and to support a false candidate is the most costly failure.
         """
-        untested = [e for e in self.wanted() if isinstance(e, Clause) and e not in self._tested]
+        untested = self._untested()
         if not untested:
             return False
         self._tested.update(untested)
-        if max(instance.sizes.values(), default=0) <= SMALL:  # it has been searched
-            instance = self.samples.instance(self.samples.roles.medium) or instance
         self._on_progress("looking for lemmas: testing them on random runs")
-        states = instance.violations([self._lemma(each) for each in untested], self._settings)
+        lemmas = [self._lemma(each) for each in untested]
         before = len(self.alive)
-        for rows in (self.rows(instance, each) for each in states):
-            self._separator.assumed.append(rows)
-            self._keep([each for each in self.alive if rows.allows(each)])
+        for instance in filter(None, map(self.samples.instance, self.samples.roles.tested(sizes))):
+            for state in instance.violations(lemmas, self._settings):
+                rows = self.rows(instance, state)
+                self._separator.assumed.append(rows)
+                self._keep([each for each in self.alive if rows.allows(each)])
         return len(self.alive) < before
+
+    def _untested(self) -> list[Clause]:
+        return [each for each in self.excluded if each in self.alive and each not in self._tested]
 
     def _refutes(self, chosen: Sequence[Clause]) -> bool:
         """Look at more reachable states until one of the clauses is refuted; false if none is."""
@@ -254,6 +264,8 @@ class Search:
         while True:
             if rounds := len(self.excluded) // _EASY:
                 self._sample(self.samples.roles.deeper[:rounds])
+            if len(self._untested()) >= self._between_tests:
+                self._refuted_by_runs(self.solvers[-1].instance.sizes)
             wanted = self.wanted()
             among = set(wanted)
             chosen = [each for each in self.alive if each in among]
@@ -318,7 +330,7 @@ class Search:
 
     def _lemma(self, clause: Clause) -> Invariant:
         if clause not in self.lemmas_of:
-            term = term_of(clause, self._vocabulary, self.proof.names)
+            term = term_of(clause, self.samples.vocabulary, self.proof.names)
             self.lemmas_of[clause] = Invariant("", (term,), lemma=True)
         return self.lemmas_of[clause]
 
@@ -333,7 +345,7 @@ class Search:
         slices = self._slices.get(breach.action or "")
         variables = slices.of(breach.goal) if slices else ALL_VARIABLES
         level, ranked = self._excluding(unwanted, variables, range(_CHEAP + 1))
-        if not ranked and self._refuted_by_runs(breach.instance):
+        if not ranked and self._refuted_by_runs(breach.instance.sizes):
             return True
         if not ranked:
             level, ranked = self._excluding(unwanted, variables, range(_CHEAP + 1, _HIGHEST + 1))
@@ -352,8 +364,7 @@ class Search:
     def _first_inductive(self, ranked: Sequence[Clause]) -> list[Clause]:
         """Return one of the first clauses that is inductive relative to the candidates, or none."""
         for each in ranked[:_TESTED]:
-            assumed = [self._lemma(clause) for clause in (*self.alive, each)]
-            if self.solvers[0].core(assumed[-1], assumed) is not None:
+            if not isinstance(self._prevented(each, [*self.alive, each]), Solver):
                 return [each]
         return []
 

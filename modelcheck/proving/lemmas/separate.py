@@ -14,7 +14,8 @@ from collections.abc import Iterator
 from heapq import nsmallest
 from itertools import combinations
 
-from modelcheck.model.terms import Lookup, Read
+from modelcheck.model.stopping import poll
+from modelcheck.model.terms import Compare, Lookup, Read
 from modelcheck.proving.lemmas.atoms import HEAVIEST, INNER, Atom
 from modelcheck.proving.lemmas.clauses import Clause, Shape, numbers
 from modelcheck.proving.lemmas.operands import is_number
@@ -67,7 +68,7 @@ class Separator:
             if not 1 <= literals - weight <= MOST_LITERALS or size + weight > INNER + 1:
                 continue
             for chosen in combinations(elements, size):
-                self.vocabulary.check_time()
+                poll()
                 shape = self._shape(tuple(kind for kind, _ in chosen), weight)
                 among = shape.within[HEAVIEST]
                 if variables != ALL_VARIABLES and not (among := shape.about(variables)):
@@ -82,17 +83,18 @@ class Separator:
                         self._too_few[key] = literals
                     yield from (Clause(shape, part, row & part) for part in parts or ())
 
-    def simplest(self) -> Iterator[Clause]:
-        """Yield the clauses that rule out one value of one variable and hold in all samples.
+    def evident(self) -> Iterator[Clause]:
+        """Yield the clauses of one literal that hold in all samples and are seldom a coincidence.
 
-        Numbers are left out unless they never change, because samples have only small ones.
+        They rule out one value of one variable, or a negative number, or they are linear laws.
         """
         vocabulary = self.vocabulary
         members = [e for e in vocabulary.kinds if not variables_read(vocabulary.binders((0, e)))]
         for kinds in ((), *((each,) for each in members)):
-            shape = self._shape(kinds, 0)
+            laws = vocabulary.laws(tuple(enumerate(kinds)))
+            shape = self._shape(kinds, max((e.weight for e in laws if e.evident), default=0))
             for number, (atom, block) in enumerate(shape.atoms):
-                if len(block.positions) == len(kinds) and _is_about_a_variable(atom):
+                if len(block.positions) == len(kinds) and (atom.evident or _is_simple(atom)):
                     both = (Clause(shape, 1 << number, truth << number) for truth in (0, 1))
                     yield from (e for e in both if all(s.allows(e) for s in self.samples))
 
@@ -138,7 +140,7 @@ class Separator:
                 barred |= bit
 
         while differences[0] and len(found) < _ALTERNATIVES:
-            self.vocabulary.check_time()
+            poll()
             parts = hitting(differences, literals, row & shape.no_premise)
             part = next((each for each in parts if each not in found), None)
             if part is None:
@@ -173,9 +175,11 @@ class Separator:
         return found
 
 
-def _is_about_a_variable(atom: Atom) -> bool:
-    if len(atom.operands) != 1 or len(atom.parts) != 1:
+def _is_simple(atom: Atom) -> bool:
+    """Return true for a test of one variable. Of a number that changes, only the sign counts."""
+    if atom.weight or len(atom.operands) != 1 or len(atom.parts) != 1:
         return False
     (operand,) = atom.operands
     is_entry = isinstance(operand.term, Read | Lookup) and operand.reads.bit_count() == 1
-    return is_entry and (operand.idle or not is_number(operand.type))
+    is_sign = isinstance(atom.term, Compare) and atom.term.operator == "<="
+    return is_entry and (operand.idle or is_sign or not is_number(operand.type))

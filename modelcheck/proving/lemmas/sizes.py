@@ -1,8 +1,10 @@
 """Chooses the finite instances of the lemma search, by the role of each open name.
 
 members    a sort, or a number that bounds the keys of a group. Two or three show most
-bound      a number that bounds a type or a `limit`. It has to be large for runs to be long
-quorum     a number that the size of a set is compared with. Its least value tells most
+bound      a number that bounds a type or a `limit`. It has to be large for runs to be long. If an
+           axiom ties the bound of a type to another number, it counts as "other"
+quorum     a number that is compared with the size of a set, and that an axiom ties to
+           another number. Its least value tells most
 other      any other number. These get different values, so that none is mistaken for another
 """
 
@@ -15,7 +17,7 @@ from typing import TypeAlias
 
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.model.statements import Guard
-from modelcheck.model.visit import dependencies, walk
+from modelcheck.model.visit import conjuncts, dependencies, walk
 from modelcheck.proving.lemmas.patterns import thresholds
 from modelcheck.solver.counterexample import sizable
 from modelcheck.solver.instances import sizes_for_axioms
@@ -35,17 +37,19 @@ class Roles:
         variables = proof.model.variables
         keys = dependencies(tuple(each.owner.key for each in variables))
         limits = (e for e in walk(proof.model.actions) if isinstance(e, Guard) and e.limit)
-        bounds = dependencies((*(each.type for each in variables), *limits))
+        axioms = [dependencies(e) for axiom in proof.axioms for e in conjuncts(*axiom.parts)]
+        tied = {name for names in axioms if len(names) > 1 for name in names}
+        bounds = dependencies(tuple(each.type for each in variables)) - tied
+        bounds |= dependencies(tuple(limits))
         found = thresholds(proof)
         compared = dependencies(tuple(each.condition for each in found))
-        described = dependencies(tuple(each.parts for each in proof.axioms))
         self._counted = dependencies(tuple(each.element for each in found))
         self._names = sizable(proof)
         numbers = [each for each in self._names if each not in (*proof.sorts, *proof.truths)]
         self._keys = [each for each in numbers if each in keys | self._counted]
         self._bounds = [each for each in numbers if each in bounds - keys - self._counted]
         self._others = [each for each in numbers if each not in (*self._keys, *self._bounds)]
-        self._quorums = [each for each in self._others if each in compared & described]
+        self._quorums = [each for each in self._others if each in compared & tied]
 
     def even(self, size: int) -> Sizes:
         """Give every name this size, as the axioms allow. A Boolean is true if it is even."""
@@ -61,19 +65,29 @@ class Roles:
         yield self.even(1)
         yield self.even(2)
         yield self.medium
+        yield self.deeper[0]
         if counted := self._counted.intersection(self._names):
             # Up to four members, at most one is outside a majority.
-            yield self._least_quorums(self._allowed({**self.even(2), **dict.fromkeys(counted, 5)}))
+            many = self._sized([2], 2, 2, [3, 2], True)
+            yield self._least_quorums(self._allowed({**many, **dict.fromkeys(counted, 5)}))
 
     @cached_property
     def deeper(self) -> list[Sizes]:
         """The instances that are added when the search turns out to be hard."""
         has_numbers = self._keys or self._bounds or self._others
-        wanted = [self._sized([2], 4, 7, [3, 4], True) if has_numbers else self.even(2)]
+        wanted = [self._sized([2], 4, 9, [3, 4], True) if has_numbers else self.even(2)]
         wanted.append(self._sized([4, 3], 3, 3, [4, 3], True))
         if len(self._proof.sorts) > 1:
             wanted.append(self._sized([2, 4], 2, 3, [3, 1], False))
         return list(map(self._least_quorums, wanted))
+
+    def tested(self, solved: Sizes) -> list[Sizes]:
+        """List the instances in which to look for a run that refutes a candidate.
+
+        solved  the sizes in which the solver is working
+        """
+        many = solved if sum(solved.values()) > sum(self.medium.values()) else self.medium
+        return [many] if self.deeper[0] == self.even(2) else [many, self.deeper[0]]
 
     def larger(self, sizes: Sizes) -> Iterator[Sizes]:
         """Yield instances that are a little larger: in one name, and then in all."""

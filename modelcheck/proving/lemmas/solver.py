@@ -61,6 +61,8 @@ class Solver:
             only=only,
             encoding=instance.encoding,
         )
+        self._goal: Goal = NO_RUNTIME_ERRORS
+        """What the solver was last asked about."""
         self._cores = defaultdict[int, list[list[int]]](list)
         """For each goal, the sets of assumptions that are known to suffice, all by `id`."""
 

@@ -24,6 +24,7 @@ class Units:
 
     with_limits     whether the comparisons in `limit` lines count
     has_arithmetic  whether the model adds or subtracts any numbers
+    has_decrement   whether a step subtracts from a number
     compared        the parameters that are one side of a comparison
     """
 
@@ -32,6 +33,7 @@ class Units:
         self._elements: dict[int, tuple[core.Name, Hashable]] = {}
         self._offsets: list[tuple[Hashable, core.Term]] = []
         self.has_arithmetic = False
+        self.has_decrement = any(map(_is_decrement, walk(proof.model.actions)))
         self.compared: set[core.Parameter] = set()
         model = proof.model
         nodes = list(walk((model.actions, model.properties, model.init, proof.lets)))
@@ -156,6 +158,14 @@ class Units:
         roots = list({self._root(each): 0 for each in units if each is not None})
         self._parents.update((each, roots[0]) for each in roots[1:])
         return roots[0] if roots else None
+
+
+def _is_decrement(node: object) -> bool:
+    match node:
+        case stmt.Change(place, "-=") | stmt.Assign(place, core.Arithmetic("-")):
+            return isinstance(place.type, Int | Range)
+        case _:
+            return False
 
 
 def _of_type(type_: Type | None, key: bool = False) -> Hashable:

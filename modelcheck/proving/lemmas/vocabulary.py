@@ -5,12 +5,13 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
-from itertools import islice, permutations
+from itertools import islice, permutations, product
 from typing import Any
 
 from attrs import evolve
 
 from modelcheck.model.proof import Proof
+from modelcheck.model.stopping import poll
 from modelcheck.model.subtypes import agree
 from modelcheck.model.terms import (
     Absent,
@@ -45,7 +46,7 @@ from modelcheck.model.terms import (
 )
 from modelcheck.model.types import INT, Bag, Bool, Int, Option, Range, Seq, Set, Sort, Union
 from modelcheck.model.values import NONE
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import parameter_in, walk
 from modelcheck.proving.lemmas.atoms import (
     HEAVIEST,
     INNER,
@@ -64,10 +65,12 @@ from modelcheck.proving.lemmas.atoms import (
     guarded,
     guards_of,
     has_value,
+    law,
     negation,
     number,
 )
-from modelcheck.proving.lemmas.equations import Observer, equations
+from modelcheck.proving.lemmas.equations import Observer, equations, is_stored_number
+from modelcheck.proving.lemmas.inequalities import inequalities
 from modelcheck.proving.lemmas.operands import (
     Operands,
     bits,
@@ -86,13 +89,13 @@ _MOST_SUMS = 60
 """The most atoms `x == y + len(s)` per choice of elements."""
 
 _MOST_MEASURES = 60
-"""The most numbers, counts and sums among which linear equations are sought."""
+"""The most numbers, counts and sums among which linear laws are sought."""
 
 
 class Vocabulary(Operands):
     """Generates, on demand, the atomic conditions from which candidate lemmas are built.
 
-    observe  the source of linear equations; there are none without it
+    observer  the source of linear equations and inequalities; there are none without it
 
     See `Operands` for the other arguments.
     """
@@ -101,14 +104,14 @@ class Vocabulary(Operands):
         self,
         proof: Proof,
         idle: int = 0,
-        observe: Observer | None = None,
+        observer: Observer | None = None,
         *,
         with_limits: bool = False,
     ) -> None:
         super().__init__(proof, idle, with_limits=with_limits)
-        self._observe = observe
+        self._observer = observer
         self._thresholds = thresholds(proof)
-        self._equations_of: dict[tuple[Place, ...], list[Atom]] = {}
+        self._laws_of: dict[tuple[Place, ...], list[Atom]] = {}
         self._offsets: dict[Term, Operand] = {}
         self._plain: dict[tuple[Place, ...], list[Atom]] = {}
         self._families: dict[tuple[tuple[Place, ...], int], Family] = {}
@@ -118,7 +121,7 @@ class Vocabulary(Operands):
         if (places, weight) not in self._families:
             plain = [each for each in self._unquantified(places) if each.weight == weight]
             if len(places) <= min(weight, 1):
-                plain += (each for each in self._equations(places) if each.weight == weight)
+                plain += (each for each in self.laws(places) if each.weight == weight)
             kinds = self.kinds if weight and len(places) < INNER else ()
             quantifiers = [self._quantified(places, kind, weight) for kind in kinds]
             wanted = (each for each in quantifiers if each.atoms)
@@ -159,10 +162,10 @@ class Vocabulary(Operands):
                         yield from guarded(IsForm(term, form), _is_form(form), of)
             case Option():
                 yield from guarded(Equal(term, Absent(type=operand.type)), NONE.__eq__, of)
-            case Int() | Range() if (operand.reads or operand.uses) and not _is_size_of_set(term):
+            case Int() | Range() if (operand.reads or operand.uses) and not _is_count(term):
                 for value in _constants(operand.type):
                     yield from has_value(operand, number(value), value)
-                if operand.type == INT and not isinstance(term, Name | Size | Count | Multiplicity):
+                if operand.type == INT and not isinstance(term, Name | Size | Multiplicity):
                     yield from guarded(Compare("<=", (number(0),), (term,)), (0).__le__, of)
                     yield from guarded(Compare("<", (number(0),), (term,)), (0).__lt__, of)
             case Set(element) | Bag(element):
@@ -182,7 +185,7 @@ class Vocabulary(Operands):
     def _pairs(self, pool: list[Operand], uses: int) -> Iterator[tuple[Operand, Operand]]:
         """Yield the pairs that mention exactly `uses`, and whose types may have an atom."""
         for index, left in enumerate(pool):
-            self.check_time()
+            poll()
             own, inner = left.outline
             for right in pool[index + 1 :]:
                 is_alike = own in right.outline or inner == right.outline[0]
@@ -204,7 +207,7 @@ class Vocabulary(Operands):
                 yield from guarded(Subset(left.term, right.term), _is_subset, of)
                 yield from guarded(Subset(right.term, left.term), _is_superset, of)
                 common = Combine("intersect", left.term, right.term, type=left.type)
-                yield from guarded(IsEmpty(common), _are_disjoint, of, 1)
+                yield from guarded(IsEmpty(common), _are_disjoint, of, is_record(member))
             case Seq():
                 yield from equal(left, right)
                 for start, whole in (of, (right, left)):
@@ -323,7 +326,7 @@ class Vocabulary(Operands):
                 pairs += ((*each, True) for each in _bodies(literals, every, len(places), 2))
                 pairs += ((*each, False) for each in _bodies(literals, free, len(places), 2))
             bodies += (Body(*pair, each) for pair in pairs for each in quorums)
-        self.check_time()
+        poll()
         atoms = [Atom((_said(each, literals, binders),), weight, body=each) for each in bodies]
         return Quantifier(kind, variables_read(binders), literals, atoms)
 
@@ -344,24 +347,43 @@ class Vocabulary(Operands):
 
         return sorted(literals, key=rank)
 
-    # --- linear equations ---
+    # --- linear laws ---
 
-    def _equations(self, places: tuple[Place, ...]) -> list[Atom]:
-        if self._observe is None or not self.units.has_arithmetic:
-            return []
-        if places not in self._equations_of:
-            measures = list(islice(self._measures(places), _MOST_MEASURES))
-            found = self._equations_of[places] = []
-            for each in equations(places, measures, self._observe):
-                # Counting is hard for the solver. It is a last resort unless a goal counts too.
-                is_foreign = _counts(each.term) and not _counts(self.model.properties)
-                found += condition(evolve(each, weight=HEAVIEST if is_foreign else len(places)))
-        return self._equations_of[places]
+    def laws(self, places: tuple[Place, ...]) -> list[Atom]:
+        """Return the linear equations and inequalities that mention exactly these elements."""
+        if places not in self._laws_of:
+            self._laws_of[places] = [self._law(each) for each in self._guessed(places)]
+        return self._laws_of[places]
+
+    def _guessed(self, places: tuple[Place, ...]) -> Iterator[Operand]:
+        if self._observer is None or not self.units.has_arithmetic:
+            return
+        measures = list(islice(self._measures(places), _MOST_MEASURES))
+        if any(is_stored_number(each) or isinstance(each.term, Sum) for each in measures):
+            yield from equations(places, measures, self._observer)
+            # A message is not there both before and after every step.
+            if not variables_read(tuple(map(self.binders, places))):
+                yield from inequalities(places, self._accounts(measures), self._observer)
+
+    def _accounts(self, measures: list[Operand]) -> list[Operand]:
+        """Leave out counts, unless a goal counts or a number is spent, as credits are."""
+        if self.units.has_decrement or _counts(self.model.properties):
+            return measures
+        return [each for each in measures if not (each.reads and _counts(each.term))]
+
+    def _law(self, operand: Operand) -> Atom:
+        # Counting is hard for the solver. It is a last resort unless a goal counts too, or the law
+        # bounds what a goal reads by a parameter.
+        goals = self.model.properties
+        is_bound = parameter_in(operand.term) and operand.reads & variables_read(goals)
+        is_foreign = _counts(operand.term) and not (_counts(goals) or is_bound)
+        weight = HEAVIEST if is_foreign else operand.uses.bit_count()
+        return law(evolve(operand, weight=weight), evident=not is_foreign)
 
     def _measures(self, places: tuple[Place, ...]) -> Iterator[Operand]:
-        """Yield the terms of equations: constants, stored numbers (not `far`), sizes and sums."""
+        """Yield the terms of laws: constants, stored numbers (not `far`), sizes and sums."""
         pool = [each for each in self.pool(places) if not (each.guards or each.idle)]
-        numbers = [each for each in pool if is_number(each.type)]
+        numbers = [e for e in pool if is_number(e.type) and not isinstance(e.term, Arithmetic)]
         stored = [each for each in numbers if each.reads and not each.weight]
         for each in (each for each in numbers if not (each.reads or each.uses)):
             if any(self.units.related(each.term, other.term) for other in numbers if other.reads):
@@ -374,6 +396,10 @@ class Vocabulary(Operands):
         for each in pool:
             if isinstance(each.type, Set | Bag) and not each.weight:
                 yield evolve(each, term=Size(each.term, type=INT), far=True)
+        for bag, element in product(pool, pool):
+            is_held = isinstance(bag.type, Bag) and bag.type.element == element.type
+            if is_held and isinstance(element.term, Name) and not bag.weight:
+                yield Operand(Multiplicity(bag.term, element.term, type=INT), uses=bits(places))
         for kind in self.kinds:
             yield from self._totals(places, kind)
         yield from (each for each in numbers if isinstance(each.term, Count | Sum))
@@ -400,7 +426,8 @@ class Vocabulary(Operands):
             first, *others = atom.operands
             is_about_one = not (others or places or first.idle or is_number(first.type))
             is_about_one &= not (first.far and variables_read(binders))
-            if len(atom.parts) == 1 and (is_about_one or (places and atom.link)):
+            is_link = places and atom.link and not is_number(first.type)
+            if len(atom.parts) == 1 and (is_about_one or is_link):
                 # All members begin in the first variant, so it is the others that are counted.
                 is_start = _is_first_value(atom.term)
                 if not is_start or _is_one_of_two(first):
@@ -412,12 +439,13 @@ _DERIVED = Size | Count | Sum | Multiplicity
 
 
 def _counts(part: object) -> bool:
-    nodes = (each for each in walk(part) if isinstance(each, Count | Sum | Size))
-    return any(not isinstance(each, Size) or _is_size_of_set(each) for each in nodes)
+    return any(isinstance(each, Sum) or _is_count(each) for each in walk(part))
 
 
-def _is_size_of_set(term: Term) -> bool:
-    return isinstance(term, Size) and not isinstance(term.collection.type, Seq)
+def _is_count(term: object) -> bool:
+    """Return true for a number of elements. That it is 0 is better said with a quantifier."""
+    is_size = isinstance(term, Size) and not isinstance(term.collection.type, Seq)
+    return is_size or isinstance(term, Count)
 
 
 def _is_first_value(test: Term) -> bool:

@@ -84,3 +84,28 @@ def test_the_block_of_a_default_proof_keeps_the_lemmas() -> None:
 
 def test_a_hint_completes_the_proof() -> None:
     assert line(f"{THIRDS}let on_beat = s.time mod 3 == 0\n{BLOCK}").verdict is ProofVerdict.PROVED
+
+
+ONE_CRASH = """\
+protocol OneCrash
+type Replica = Primary | Backup
+state
+  each Replica
+    up: bool = true
+fault crash(r in Replica) at most 1
+  r.up := false
+invariant Available
+  exists r in Replica: r.up
+proof Always
+  Available by pdr
+"""
+
+
+def test_a_goal_that_relies_on_a_fault_budget_gets_advice_that_works() -> None:
+    assert "no lemma can read a budget" in (failed(ONE_CRASH).goal_results[0].reason or "")
+    guarded = ONE_CRASH.replace("  r.up :=", "  when forall n in Replica: n.up\n  r.up :=")
+    assert line(guarded).verdict is ProofVerdict.PROVED
+
+
+def test_a_goal_that_fails_within_the_budget_is_violated() -> None:
+    assert line(ONE_CRASH.replace("at most 1", "at most 2")).verdict is ProofVerdict.VIOLATED

@@ -11,6 +11,7 @@ import pytest
 from modelcheck.model.model import Invariant
 from modelcheck.model.terms import Read
 from modelcheck.proving.lemmas.equations import null_space
+from modelcheck.proving.lemmas.inequalities import decreasing_sums
 from modelcheck.proving.lemmas.patterns import patterns, thresholds
 from modelcheck.proving.lemmas.sizes import Roles
 from modelcheck.proving.lemmas.slices import Slices
@@ -18,10 +19,11 @@ from modelcheck.proving.lemmas.text import declaration
 from modelcheck.proving.lemmas.units import Units
 from modelcheck.resolve.proof import instances
 
-from .files import PATTERNS, loaded, small, text_of
+from .files import PATTERNS, ROOT, loaded, small, text_of
 from .test_found import is_found, line
 from .test_unusual import alarm
 
+INFERENCE = ROOT / "benchmarks/inference"
 QUORUMS = text_of("benchmarks/inference/quorum_register")
 
 
@@ -52,8 +54,14 @@ def test_a_comparison_of_a_size_with_a_parameter_is_a_threshold() -> None:
 def test_quorums_are_sampled_at_the_least_sizes_that_the_axioms_allow() -> None:
     roles = Roles(small(QUORUMS, False)[0], instances(loaded(QUORUMS).resolved, "AnySize"))
     found = [(e["Replica"], e["READ_QUORUM"], e["WRITE_QUORUM"]) for e in roles.first()]
-    assert found[2:] == [(3, 2, 2), (5, 3, 3)]
+    assert (found[2], found[-1]) == ((3, 2, 2), (5, 3, 3))
     assert roles.deeper[0]["VERSIONS"] > 2 * roles.deeper[0]["Replica"]
+
+
+def test_a_number_that_only_bounds_a_count_is_no_quorum() -> None:
+    pool = text_of("benchmarks/inference/semaphore")
+    roles = Roles(small(pool, False)[0], instances(loaded(pool).resolved, "AnySize"))
+    assert any(2 < each["PERMITS"] < each["Client"] for each in roles.first())
 
 
 def test_a_slice_has_what_the_guards_read_and_what_flows_into_the_lemma() -> None:
@@ -108,6 +116,27 @@ def test_a_conserved_sum_is_found() -> None:
     assert "s.free + s.held + s.sold" in (line(SHELF).lemma_text or "")
 
 
+@pytest.mark.slow
+def test_a_sum_that_can_leak_is_bounded() -> None:
+    leaky = SHELF.replace("invariant", "fault spoil\n  when s.held > 0\n  s.held -= 1\ninvariant")
+    is_found(leaky)
+    assert "s.free + s.held + s.sold <= STOCK" in (line(leaky).lemma_text or "")
+
+
+def test_the_sum_of_a_leaking_cycle_has_every_station() -> None:
+    changes = [(-1, 1, 0, 0), (0, -1, 1, 0), (2, 0, -2, 0), (0, -1, 0, 0), (0, 0, 0, 1)]
+    assert decreasing_sums(changes) == [{(0, 1), (1, 1), (2, 1)}]
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_no_change_increases_a_decreasing_sum(seed: int) -> None:
+    random = Random(seed)
+    changes = [tuple(random.randint(-1, 1) for _ in range(6)) for _ in range(4)]
+    for total in decreasing_sums(changes):
+        values = [sum(factor * each[column] for column, factor in total) for each in changes]
+        assert max(values) <= 0 and min(values) < 0
+
+
 def test_a_let_that_nothing_calls_is_a_hint() -> None:
     state = "    time: int = 0"
     more = "action wait\n  s.time += 3\nlet on_beat = s.time mod 3 == 0"
@@ -121,8 +150,6 @@ def test_a_let_that_no_proof_can_use_is_no_error() -> None:
 
 @pytest.mark.slow
 @pytest.mark.nightly
-@pytest.mark.parametrize(
-    "name", ["cache_leases", "primary_backup", "quorum_register", "send_window", "timed_lease"]
-)
+@pytest.mark.parametrize("name", [each.stem for each in sorted(INFERENCE.glob("*.model"))])
 def test_each_kind_of_lemma_is_found(name: str) -> None:
     is_found(text_of(f"benchmarks/inference/{name}"))

@@ -6,6 +6,7 @@ import pytest
 
 from modelcheck.model.capacities import AMPLE
 from modelcheck.model.model import Invariant
+from modelcheck.model.stopping import OutOfTime, StopCondition
 from modelcheck.model.terms import Majority, Truth
 from modelcheck.proving.lemmas.any_size import with_lemmas
 from modelcheck.proving.lemmas.clauses import Clause, Shape
@@ -201,16 +202,14 @@ def test_all_long_work_ends_at_the_deadline() -> None:
     vocabulary = Vocabulary(proof)
     shape = Shape(vocabulary, (0, 0), 0)
 
-    def late() -> None:
-        raise TimeoutError
-
-    vocabulary.check_time = late
+    late = StopCondition(lambda: True)
+    late.next_check = 0
     for work in (
         lambda: Shape(vocabulary, (1, 1), 0),
         lambda: Rows(vocabulary, instance, states[0]).row(shape, ((0,), (1,))),
         lambda: Sample(vocabulary, instance, states).allows(Clause(shape, 0, 0)),
     ):
-        with pytest.raises(TimeoutError):
+        with late.applied(), pytest.raises(OutOfTime):
             work()
     assert instance.reachable((), ProofOptions().within(0)) == []
     with pytest.raises(NoAnswer):
