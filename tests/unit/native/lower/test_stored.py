@@ -58,6 +58,7 @@ def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Path]:
     monkeypatch.setattr("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf"))
     with cached():
         yield tmp_path / "modelcheck"
+        monkeypatch.undo()  # first, or a patch of the same names would switch the cache on again
 
 
 @pytest.fixture
