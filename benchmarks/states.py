@@ -18,7 +18,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple, TypeAlias
@@ -157,6 +157,17 @@ def speed(compare: Compare) -> Iterator[Row]:
 TABLES = {table.__name__: table for table in (symmetry, memory, liveness, speed)}
 
 
+def print_tables(tables: Iterable[Iterable[Row]]) -> int:
+    """Print each row as soon as it is measured; return 1 if some target is missed, else 0."""
+    missed = False
+    for table in tables:
+        for row in table:
+            print(row.text if row.met else f"{row.text} MISSED", flush=True)
+            missed |= not row.met
+        print()
+    return int(missed)
+
+
 def _compare(
     scratch: Path, repeats: int, known: dict[str, tuple[Cost, Cost]], check: str
 ) -> tuple[Cost, Cost]:
@@ -175,19 +186,14 @@ def main() -> int:
     parser.add_argument("--against", help="the earlier commit")
     parser.add_argument("-n", "--repeats", type=int, default=3)
     options = parser.parse_args()
-    missed = False
     with tempfile.TemporaryDirectory() as scratch:
         earlier = options.against or (COMPRESSING if options.table == "speed" else BEFORE)
         extract(earlier, Path(scratch, "earlier"))
         # Each version finds imports among its own templates.
         shutil.copytree(ROOT / "specs", Path(scratch, "earlier/specs"), dirs_exist_ok=True)
         compare = partial(_compare, Path(scratch), options.repeats, {})
-        for name in [options.table] if options.table else ["symmetry", "memory", "liveness"]:
-            for row in TABLES[name](compare):
-                print(row.text if row.met else f"{row.text} MISSED", flush=True)
-                missed |= not row.met
-            print()
-    return int(missed)
+        names = [options.table] if options.table else ["symmetry", "memory", "liveness"]
+        return print_tables(TABLES[name](compare) for name in names)
 
 
 if __name__ == "__main__":

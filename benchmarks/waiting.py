@@ -26,7 +26,7 @@ from typing import NamedTuple
 
 import psutil
 
-from benchmarks.states import Row
+from benchmarks.states import Row, print_tables
 from benchmarks.warm import ROOT, extract
 from benchmarks.watch import answer, save
 
@@ -200,18 +200,13 @@ def main() -> int:
     parser.add_argument("--against", default=BEFORE, help="the earlier commit")
     parser.add_argument("-n", "--repeats", type=int, default=3)
     options = parser.parse_args()
-    missed = False
     with tempfile.TemporaryDirectory() as folder:
         scratch = Path(folder)
         extract(options.against, scratch / "earlier")
         before, now = (warmed(each, scratch) for each in (scratch / "earlier", ROOT))
         versions = Versions(before, now, scratch, options.repeats)
-        for name in [options.table] if options.table else TABLES:
-            for row in TABLES[name](versions):
-                print(row.text if row.met else f"{row.text} MISSED", flush=True)
-                missed |= not row.met
-            print()
-    return int(missed)
+        names = [options.table] if options.table else TABLES
+        return print_tables(TABLES[name](versions) for name in names)
 
 
 if __name__ == "__main__":

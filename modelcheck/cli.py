@@ -54,9 +54,14 @@ _OUT = Output(dir_okay=False, path_type=Path)
 def main(arguments: list[str] | None = None) -> None:
     """Run the command line and exit."""
     ensure_streams()
-    gc.set_threshold(50_000, 20, 100)  # syntax trees and expressions have no reference cycles
+    collect_garbage_rarely()
     atexit.register(gc.freeze)  # skips the useless garbage collection at exit
     sys.exit(_run(arguments))
+
+
+def collect_garbage_rarely() -> None:
+    """Look for reference cycles less often: syntax trees and expressions have none."""
+    gc.set_threshold(50_000, 20, 100)
 
 
 def _run(arguments: list[str] | None) -> int:
