@@ -19,7 +19,7 @@ from pathlib import Path
 from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, SpecError, listing, near
-from modelcheck.source import NotAModelFile
+from modelcheck.source import NotAModelFile, Source
 
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
@@ -228,6 +228,11 @@ def find_import(importing: str, path: str) -> Path | None:
     if chosen is not None and not leads_to_model(chosen):
         raise NotAModelFile
     return chosen
+
+
+def is_library(source: Source) -> bool:
+    """Return true for one of the shipped library files, which the test suite has type-checked."""
+    return Path(os.path.abspath(source.path)).is_relative_to(specs_directory())
 
 
 def leads_to_model(path: Path) -> bool:

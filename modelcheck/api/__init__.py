@@ -418,7 +418,9 @@ def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None =
     from modelcheck.resolve.symbols.uses import UNWANTED
 
     try:
-        resolved = resolve(source, parsed, read, shipped.importable, uses or UNWANTED)
+        resolved = resolve(
+            source, parsed, read, shipped.importable, uses or UNWANTED, shipped.is_library
+        )
     except SpecError as error:
         imports = (each for each in parsed.declarations if isinstance(each, Import))
         origins = {name.name: each.path for each in imports for name in each.names}

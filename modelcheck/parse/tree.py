@@ -8,7 +8,7 @@ language: `Name` is a lower-case word, `Upper` an upper-case one.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import cache
+from functools import cache, cached_property
 from typing import Any, Literal, TypeAlias
 
 from attrs import field, fields
@@ -721,6 +721,11 @@ class Declaration(Node):
     """The base class of declarations. `doc` is the doc comment without its `##`, or None."""
 
     doc: str | None = field(default=None, kw_only=True)
+
+    @cached_property
+    def descendants(self) -> tuple[Node, ...]:
+        """All nodes inside the declaration, in pre-order. The resolver goes through them often."""
+        return tuple(nodes(tuple(children(self))))
 
 
 @frozen
@@ -1447,6 +1452,9 @@ def nodes(part: Node | tuple[object, ...]) -> Iterator[Node]:
         each = stack.pop()
         if isinstance(each, tuple):
             stack.extend(reversed(each))
+        elif isinstance(each, Declaration):
+            yield each
+            yield from each.descendants
         elif isinstance(each, Node):
             yield each
             kind: Any = type(each)

@@ -68,6 +68,10 @@ Names: TypeAlias = Callable[[str, str], Sequence[str]]
 """A callback that lists importable paths, to suggest one in place of a missing import."""
 
 
+IsVerified: TypeAlias = Callable[[Source], bool]
+"""A callback that returns true for an imported file that is known to have no errors of its own."""
+
+
 @frozen
 class CheckInfo:
     """The summary of a `check` block: its name, doc comment, expectations and settings.
@@ -130,14 +134,19 @@ class ResolvedFile:
 
 
 def resolve(
-    source: Source, file: tree.File, read: Read, names: Names | None = None, uses: Uses = UNWANTED
+    source: Source,
+    file: tree.File,
+    read: Read,
+    names: Names | None = None,
+    uses: Uses = UNWANTED,
+    is_verified: IsVerified = lambda _: False,
 ) -> ResolvedFile:
     """Resolve and type-check a parsed file and its imports. Raises SpecError with all errors.
 
     uses  output: the declaration that each name refers to, even if the file is rejected
     """
     collector = Collector()
-    loader = _Loader(collector, read, names, uses)
+    loader = _Loader(collector, read, names, uses, is_verified)
     module = loader.module(source, file)
     _validate_shape(file, collector)
     collector.raise_if_errors()
@@ -333,6 +342,7 @@ class _Loader:
     read: Read
     names: Names | None
     uses: Uses
+    is_verified: IsVerified
     done: dict[str, Module] = Factory(dict)
     open: list[str] = Factory(list)
     broken: set[str] = Factory(set)
@@ -406,7 +416,12 @@ class _Loader:
         if imported is None:
             imported = self.module(source, file)
             _validate_shape(file, self.collector)
-            if not self.collector.errors:
+            # What a file uses of a library is type-checked again with that file. To check all of
+            # the library first only finds its own errors, and takes as long as the rest.
+            is_needless = (
+                file.protocol is None and not self.uses.wanted and self.is_verified(source)
+            )
+            if not self.collector.errors and not is_needless:
                 elaborate_open(imported, self.collector, self.uses)
         for name in declared.names:
             self._name(name, declared, imported, module)

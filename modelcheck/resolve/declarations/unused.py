@@ -191,6 +191,8 @@ def _read(protocol: Protocol) -> set[Variable]:
     while stack:
         part, updated = stack.pop()
         match part:
+            case None | str() | int():  # half of all parts, so they come first
+                pass
             case core.Read(variable, index):
                 if variable != updated:
                     found.add(variable)

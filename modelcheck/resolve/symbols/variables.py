@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import chain
 
 from modelcheck.diagnostics import Collector, Label, listing
 from modelcheck.model.subtypes import keys_agree
@@ -22,9 +23,10 @@ def member_variables(module: Module, type_: Type, name: str | None) -> list[Vari
     A number whose type keys no group may be a member of any group over a range. `name` is a
     variable's short name, which several modules may declare, or a qualified one: `s3.reply`.
     """
-    keyed = [(v, v.owner.key) for v in all_variables(module) if v.owner.key is not None]
+    variables = all_variables(module)
     if name is not None and "." not in name and not is_number(type_):
-        keyed = [pair for pair in keyed if pair[0].short_name == name]  # spares comparing types
+        variables = [each for each in variables if each.name.endswith(name)]  # spares the rest
+    keyed = [(v, v.owner.key) for v in variables if v.owner.key is not None]
     own = [variable for variable, key in keyed if is_member(type_, key)]
     if not own and is_number(type_):
         own = [variable for variable, key in keyed if is_number(key)]
@@ -75,13 +77,13 @@ def is_member(type_: Type, key: Type) -> bool:
 
 def all_variables(module: Module) -> list[Variable]:
     """Return the state variables of a symbol table and its parents, each once."""
-    found: list[Variable] = []
+    # A module instance shares the variable list of its protocol.
+    lists: dict[int, list[Variable]] = {}
     each: Module | None = module
     while each is not None:
-        found += each.variables
+        lists[id(each.variables)] = each.variables
         each = each.parent
-    # A module instance shares the variable list of its protocol, so remove duplicates.
-    return list({id(variable): variable for variable in found}.values())
+    return list(chain.from_iterable(lists.values()))
 
 
 def written(variable: Variable) -> str:

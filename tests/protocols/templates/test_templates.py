@@ -51,6 +51,12 @@ def shipped() -> dict[str, tree.Template]:
     }
 
 
+@pytest.mark.parametrize("path", sorted(SPECS.glob("*.model")), ids=lambda path: path.stem)
+def test_a_shipped_library_has_no_error_and_no_warning(path: Path) -> None:
+    """A file that imports one does not look for them again."""
+    assert modelcheck.load(path).warnings == ()
+
+
 def templates() -> dict[str, tree.Template]:
     """Those that have only properties. The others are in `test_parts.py`."""
     return {name: each for name, each in shipped().items() if not each.members}
