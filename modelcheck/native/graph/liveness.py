@@ -138,11 +138,13 @@ class FairRuns:
 
         names  the properties that the predicates belong to, in their order
         """
-        shape, threads = run.shape, run.options.threads
+        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
 
         def compile_predicates(whole: Model) -> Predicates:
             model = evolve(whole, properties=(), stops=None)
-            program = lower_claims(model, predicates, level, shape.symmetry, fair=True)
+            program = lower_claims(
+                model, predicates, level, shape.symmetry, fair=True, lender=lender
+            )
             strong = any(each.fairness and each.fairness.strong for each in model.actions)
             constants = {
                 "KEY_WORDS": key_words(model),
@@ -156,7 +158,7 @@ class FairRuns:
         back = partial(
             run.compiled,
             ("backwards", level, shape, threads),
-            lambda model: PossibilityChecker(model, (), shape, threads, level),
+            lambda model: PossibilityChecker(model, (), shape, threads, level, lender),
         )
         return cls(run, code, cache(back), LoopBuilder(monitor), monitor)
 

@@ -70,7 +70,7 @@ def shortest_pending(
         targets.address,
     )
     prepared = prepare_code(
-        lambda level: lower_pending(run.model, known, level, symmetry),
+        lambda level: lower_pending(run.model, known, level, symmetry, lender=run.prepared.lender),
         options.tuning,
         arrives=True,
     )

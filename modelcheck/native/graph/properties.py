@@ -254,12 +254,14 @@ class GraphChecker:
 
     def _possible(self, properties: list[AlwaysPossible]) -> None:
         run, name = self.run, properties[0].name
-        shape, threads = run.shape, run.options.threads
+        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
 
         def run_check() -> None:
             code = run.compiled(
                 ("always possible", self._level, shape, threads),
-                lambda model: PossibilityChecker(model, properties, shape, threads, self._level),
+                lambda model: PossibilityChecker(
+                    model, properties, shape, threads, self._level, lender
+                ),
             )
             self._unseen[name] = code.may_meet
             self._in_passes(code.places, partial(check_in, code))
@@ -300,12 +302,12 @@ class GraphChecker:
 
     def _refined(self, each: Refinement) -> None:
         run = self.run
-        shape, threads = run.shape, run.options.threads
+        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
 
         def run_check() -> None:
             code = run.compiled(
                 ("refines", each.name, self._level, shape, threads),
-                lambda model: RefinementChecker(model, each, shape, threads, self._level),
+                lambda model: RefinementChecker(model, each, shape, threads, self._level, lender),
             )
             self._unseen[each.name] = code.may_meet
             self._in_passes(code.places, partial(check_in, code))

@@ -15,14 +15,13 @@ from attrs import evolve, field
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import values as core
 from modelcheck.model.model import Invariant, Model, Reachable, Refinement
-from modelcheck.model.statements import Guard
-from modelcheck.model.terms import And, Truth
+from modelcheck.model.terms import And
 from modelcheck.model.types import Bag, Int, Map, Option, Range, Seq, Set, Type
 from modelcheck.native.ir import Function
 from modelcheck.native.kernel.abi import C
 from modelcheck.native.layout import WORD, Layout, layout_of, width
 from modelcheck.native.lower.bits import constant_value
-from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.mapping import abstract_of, map_function
 from modelcheck.native.lower.program import (
     Program,
@@ -75,16 +74,6 @@ def field_bytes(model: Model) -> int:
     return -(-min(bits, WORD) // 8)
 
 
-def without_faults(model: Model) -> Model:
-    """Return a copy of the model whose faults are never enabled, with the same state layout."""
-    never = (Guard(Truth(False)),)
-    actions = tuple(
-        evolve(action, binders=(), body=never, process=None) if action.fault else action
-        for action in model.actions
-    )
-    return evolve(model, actions=actions)
-
-
 def lower_claims(
     model: Model,
     predicates: Sequence[Predicate],
@@ -93,10 +82,12 @@ def lower_claims(
     *,
     fair: bool = False,
     detailed: bool = False,
+    lender: Lender | None = None,
 ) -> Program:
     """Lower a model to LLVM IR, with the predicates appended to its properties as invariants.
 
-    fair  make each step call `@fair`; see `kernel/components.c`
+    fair    make each step call `@fair`; see `kernel/components.c`
+    lender  as for `context_of`
 
     Raises Unsupported.
     """
@@ -104,7 +95,7 @@ def lower_claims(
     model = evolve(model, properties=(*model.properties, *invariants))
 
     def start() -> Context:
-        c = context_of(model, level, symmetry, detailed=detailed)
+        c = context_of(model, level, symmetry, detailed=detailed, lender=lender)
         c.fair = fair
         return c
 

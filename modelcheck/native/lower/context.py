@@ -17,7 +17,7 @@ from modelcheck.native.ir import Function, Module
 from modelcheck.native.layout import Layout
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.events import Events
-from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.lower.scope import Scope, Site, Value, Word
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 
@@ -53,6 +53,38 @@ class Shared:
     memo_words: int = 1
 
 
+@frozen(eq=False)
+class Outlined:
+    """The LLVM function of a `let` in unoptimised code: see `outlining.py`.
+
+    result  what its body has returned: a constant, or an example of the values of all calls
+    """
+
+    name: str
+    result: Word
+
+
+LENT_ADDRESS = "LENT_STEP"
+"""The name of the constant through which a module calls `Lender.address`."""
+
+
+@frozen(eq=False)
+class Lender:
+    """The loaded successor function of a search, which passes may call: see `lending.py`.
+
+    code       keeps the function loaded
+    words      the length of the states that it copies
+    hit_words  the length of the array in which it reports events
+    polls      as in `Module`
+    """
+
+    code: object
+    address: int
+    words: int
+    hit_words: int
+    polls: bool
+
+
 @define(eq=False)
 class Context:
     """The code generator's state for one model, passed to nearly every lowering function.
@@ -63,11 +95,15 @@ class Context:
     branch_on       `terms.branch_on`, likewise
     f               the function that is being generated
     fair            steps report their fairness instances
+    faults          faults take steps too
+    lends           other modules may call the steps: see `lending.py`
+    lender          the search whose steps this module calls, instead of having its own
     walks           steps report their actions, for random runs
     symmetry        the sorts whose members are permuted
     histories       None if the model has no consistency claim about its calls
     depth           the nesting depth of the `let`s that are being inlined
     shared          the `let`s that are called instead of inlined
+    outlined        the functions of `let`s so far, or None for those that must be inlined
     property_names  the names of the functions generated so far for step properties
 
     The remaining fields are collected for `Program`.
@@ -85,11 +121,15 @@ class Context:
     weights: Weights = Factory(Weights)
     sizes: CollectionSizes = Factory(CollectionSizes)
     fair: bool = False
+    faults: bool = True
+    lends: bool = False
+    lender: Lender | None = None
     walks: bool = False
     symmetry: Symmetry = NO_SYMMETRY
     histories: Histories | None = None
     depth: int = 0
     shared: Shared = Factory(Shared)
+    outlined: dict[tuple[object, ...], Outlined | None] = Factory(dict)
     property_names: dict[tuple[object, ...], str] = Factory(dict)
     sites: list[Site] = Factory(list)
     result_types: dict[int, Type] = Factory(dict)

@@ -10,6 +10,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from attrs import evolve
 
@@ -18,7 +19,7 @@ from modelcheck.model.terms import Binder, Forall, Let, Term, Truth, Universe, V
 from modelcheck.native.ir import Function
 from modelcheck.native.layout import Entry, Layout, layout_of
 from modelcheck.native.lower.bits import offset_of, write_value, zero_words
-from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.program import Program, cached_program, context_of, write_program
@@ -56,7 +57,9 @@ def evaluated(each: Refinement) -> Invariant:
     return Invariant(each.name, tuple(parts))
 
 
-def lower_mapped(model: Model, each: Refinement, level: int) -> tuple[Program, Layout]:
+def lower_mapped(
+    model: Model, each: Refinement, level: int, lender: Lender | None = None
+) -> tuple[Program, Layout]:
     """Lower a model with its `@map`; also return the abstract layout. Raises Unsupported."""
     abstract = layout_of(abstract_of(each))
     bare = evolve(model, properties=())
@@ -65,9 +68,8 @@ def lower_mapped(model: Model, each: Refinement, level: int) -> tuple[Program, L
         map_function(c, each, abstract)
         return write_program(c)
 
-    return cached_program(
-        lambda: context_of(bare, level), write, ("mapped", digest_of(each))
-    ), abstract
+    start = partial(context_of, bare, level, lender=lender)
+    return cached_program(start, write, ("mapped", digest_of(each))), abstract
 
 
 def map_function(c: Context, each: Refinement, abstract: Layout, function: str = "@map") -> None:

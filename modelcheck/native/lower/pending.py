@@ -18,7 +18,7 @@ from modelcheck.model.types import Range
 from modelcheck.native.ir import Function, Operand
 from modelcheck.native.layout import WORD, Entry, Layout
 from modelcheck.native.lower.bits import read_bits, write_bits
-from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.program import Program, cached_program, context_of, write_program
 from modelcheck.native.lower.reporting import report_event
 from modelcheck.native.lower.steps import copy_state
@@ -53,7 +53,13 @@ def pending_layout(layout: Layout) -> Layout:
 
 
 def lower_pending(
-    model: Model, known: SearchAddresses, level: int, symmetry: Symmetry, *, detailed: bool = False
+    model: Model,
+    known: SearchAddresses,
+    level: int,
+    symmetry: Symmetry,
+    *,
+    detailed: bool = False,
+    lender: Lender | None = None,
 ) -> Program:
     """Lower the product of a model with the pending bit. Raises Unsupported.
 
@@ -62,8 +68,11 @@ def lower_pending(
     target = Invariant("pending", (Truth(True),))
 
     def start() -> Context:
-        c = context_of(evolve(model, properties=(target,)), level, symmetry, detailed=detailed)
+        product = evolve(model, properties=(target,))
+        c = context_of(product, level, symmetry, detailed=detailed, lender=lender)
         c.layout = pending_layout(c.layout)
+        if c.lender is not None and c.lender.words != c.layout.words:
+            c.lender = None  # its steps would not copy the word of the pending bit
         return c
 
     addresses = {f"known.{name}": at for name, at in asdict(known).items()}

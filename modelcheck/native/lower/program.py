@@ -27,13 +27,16 @@ from modelcheck.model.effort import charged_to
 from modelcheck.model.model import (
     ERROR_KINDS,
     Action,
+    AlwaysPossible,
     Claim,
     Equation,
     ErrorKind,
     Invariant,
     Linearizable,
+    Liveness,
     Model,
     Reachable,
+    Refinement,
     SequentiallyConsistent,
     StepProperty,
 )
@@ -46,7 +49,7 @@ from modelcheck.native.ir import Function, Module, Operand
 from modelcheck.native.layout import Layout, Unsupported, layout_of, placed
 from modelcheck.native.lower.bits import constant_value, offset_of, read_bits, write_value
 from modelcheck.native.lower.code_size import Weights
-from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.member_keys import symmetry_functions
@@ -81,6 +84,7 @@ class Program:
 
     sites     returns the places of runtime errors, by number. For cached code, the first call
               lowers the model, and may raise OutOfTime
+    lends     true if passes can call the code of the steps: see `lending.py`
     choices   the positions of the variables that have a choice of initial values
     may_meet  the kinds of runtime error that can occur while a state is checked or mapped
     """
@@ -97,6 +101,7 @@ class Program:
     choices: tuple[int, ...]
     may_meet: frozenset[ErrorKind]
     symmetry: Symmetry
+    lends: bool
 
     @property
     def record_words(self) -> int:
@@ -108,9 +113,25 @@ def lower(
     model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
 ) -> Program:
     """Lower a model to LLVM IR, to be compiled at optimisation `level`. Raises Unsupported."""
-    return cached_program(
-        lambda: context_of(model, level, symmetry, detailed=detailed), write_program
-    )
+
+    def start() -> Context:
+        c = context_of(model, level, symmetry, detailed=detailed)
+        late = (isinstance(e, AlwaysPossible | Liveness | Refinement) for e in model.properties)
+        c.lends = level == 0 and not detailed and any(late)
+        return c
+
+    return cached_program(start, write_program)
+
+
+def lower_without_faults(model: Model, level: int, lender: Lender | None = None) -> Program:
+    """Lower a model whose faults are never enabled, with the same layout. Raises Unsupported."""
+
+    def start() -> Context:
+        c = context_of(model, level, lender=lender)
+        c.faults = False
+        return c
+
+    return cached_program(start, write_program)
 
 
 @charged_to("compiling")
@@ -154,13 +175,22 @@ def cached_program(
 
 
 def context_of(
-    model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
+    model: Model,
+    level: int,
+    symmetry: Symmetry = NO_SYMMETRY,
+    *,
+    detailed: bool = False,
+    lender: Lender | None = None,
 ) -> Context:
-    """Create the lowering context for a model, with an empty LLVM module. Raises Unsupported."""
+    """Create the lowering context for a model, with an empty LLVM module. Raises Unsupported.
+
+    lender  a search of the same actions and variables, whose steps unoptimised code will call
+    """
     # A probe tells overflows from the errors of the protocol by their traces.
     events = Events(model.properties, () if model.probed else model.inferred)
     c = Context(model, level, detailed, layout_of(model), events, evaluate, branch_on)
     c.symmetry = symmetry
+    c.lender = lender if level == 0 and not detailed else None
     c.histories = None if model.history is None else histories_of(model.history)
     c.argument_words = max(map(_argument_words, model.actions), default=0)
     return c
@@ -208,6 +238,7 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
         choices,
         frozenset(c.may_meet),
         c.symmetry,
+        c.lends,
     )
 
 
@@ -220,7 +251,7 @@ def _reject_oversized_code(c: Context) -> None:
     model = c.model
     weights = Weights(unrolled=False, shared=False)
     parts: list[object] = [*model.init, model.stops, model.constraint]
-    for action in model.actions:
+    for action in model.actions if c.lender is None else ():
         parts += [*action.binders, *action.body]
     for each in model.properties:
         if isinstance(each, Invariant | Reachable | StepProperty):

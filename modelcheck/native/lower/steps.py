@@ -28,6 +28,7 @@ from modelcheck.model.visit import walk
 from modelcheck.native import record
 from modelcheck.native.ir import Flag, Function, Operand, signed
 from modelcheck.native.layout import WORD, placed
+from modelcheck.native.lower import lending
 from modelcheck.native.lower.bits import Cells, code_of, read_bits, read_value, write_bits
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import apply_where, each_value
@@ -64,10 +65,18 @@ _WHOLE_WORD = -1
 def step_function(c: Context) -> None:
     """Generate the successor function `@step`, and the functions of the step properties."""
     extra = ", ptr noalias %rec" if c.detailed else ""
-    heading = (
-        "ptr @step(ptr noalias readonly %s, ptr %ctx, ptr %cur, "
-        f"{hits_operand(c)}, ptr noalias %counts{extra})"
-    )
+    reports = f"{hits_operand(c)}, ptr noalias %counts{extra}"
+    operands = f"ptr noalias readonly %s, ptr %ctx, ptr %cur, {reports}"
+    heading = f"ptr @step({operands})"
+    if c.lends:
+        _steps(c, f"ptr @{lending.NAME}({operands}, {lending.OPERANDS})")
+    if c.lends or c.lender is not None:
+        lending.forwarding_step(c, heading)
+    else:
+        _steps(c, heading)
+
+
+def _steps(c: Context, heading: str) -> None:
     f = c.f = Function(c.module, heading)
     f.line("%at = alloca ptr, align 8")
     f.store_pointer("%cur", "%at")
@@ -89,7 +98,7 @@ def _rest(c: Context, rests: str) -> None:
     """Emit the deadlock check, for a state in which no action changes a non-ghost variable."""
     f = c.f
     yes, end, deadlock = f.label("rests"), f.label("moves"), f.label("deadlock")
-    f.branch(f.icmp("ne", f.load(rests), 0), yes, end)
+    f.branch(f.both(f.icmp("ne", f.load(rests), 0), lending.is_on(c, "checks")), yes, end)
     f.begin(yes)
     if c.model.stops is not None:
 
@@ -113,13 +122,18 @@ def _action(c: Context, number: int, action: Action, rests: str) -> None:
     end = f.label(f"after.{number}")
     enabled = f.alloca(hint="enabled")
     f.store(0, enabled)
+    if action.fault:
+        go = f.label("fault")
+        f.branch(lending.is_on(c, "faults"), go, end)
+        f.begin(go)
     if action.at_most is not None:
         taken = _counter(c, action)
         go = f.label("budget")
         f.branch(f.icmp("slt", taken, action.at_most), go, end)
         f.begin(go)
-    with placed(action.span):
-        _Writer(c, number, action, rests, enabled).write()
+    if f.reachable:
+        with placed(action.span):
+            _Writer(c, number, action, rests, enabled).write()
     f.jump(end)
     f.begin(end)
     counter = f.word("%counts", number)
@@ -189,7 +203,7 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
     """Emit a call that tells the kernel which fairness instance takes a non-stuttering step."""
     fairness = action.fairness
     f = c.f
-    if not c.fair or fairness is None:
+    if not (c.fair or c.lends) or fairness is None:
         return
     key = f.alloca(max(1, instance_words(action)), "key")
 
@@ -200,9 +214,10 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
             at = put_words(c, key, at, retype(c, arguments[position], type_), type_)
         number = fair_number(c.model.actions, action)
         strong = int(fairness.strong)
-        f.line(f"call void @fair(ptr %ctx, i64 {number}, i64 {strong}, ptr {key}, i64 {at})")
+        fair = lending.kernel_function(c, "fair")
+        f.line(f"call void {fair}(ptr %ctx, i64 {number}, i64 {strong}, ptr {key}, i64 {at})")
 
-    f.when(f.icmp("eq", same, 0), call)
+    f.when(f.both(f.icmp("eq", same, 0), lending.is_on(c, "fair")), call)
 
 
 def _report_action(c: Context, number: int, arguments: Sequence[Value]) -> None:
@@ -290,7 +305,11 @@ class _Writer:
         self.times = 1
         if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
             first = len(c.model.actions) + len(c.at_limits) + c.symmetry.numbers(value.type).start
-            self.times = f.fetch("%counts", f.add(code_of(c, value), first))
+            self.times = f.choose(
+                lending.is_on(c, "twins"),
+                lambda: f.fetch("%counts", f.add(code_of(c, value), first)),
+                lambda: 1,
+            )
             f.when(f.icmp("eq", self.times, 0), lambda: f.jump(skip))
 
     def _guard_fails(self, arguments: Sequence[Value], then: str) -> Fail:
@@ -459,13 +478,16 @@ class _Writer:
             result = (kept.get(), f.icmp("eq", f.load(times), 2))
         self._put_process(arguments, step)
         self._put_result(step)
-        self._check_properties(scope, arguments, out, result)
+        if any(isinstance(each, StepProperty) for each in c.model.properties):
+            checks = lending.is_on(c, "checks")
+            f.when(checks, lambda: self._check_properties(scope, arguments, out, result))
         if c.detailed:
             emit_record(c, record.TAKEN, self.number, -1)
         else:
             _report_action(c, self.number, arguments)
             _report_fairness(c, self.action, arguments, same)
-            f.store_pointer(f.value(f"call ptr @emit(ptr %ctx, ptr {out})", "cur"), "%at")
+            emit = lending.kernel_function(c, "emit")
+            f.store_pointer(f.value(f"call ptr {emit}(ptr %ctx, ptr {out})", "cur"), "%at")
 
     def _put_result(self, step: Step) -> None:
         c, f = self.c, self.c.f

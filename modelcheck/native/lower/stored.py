@@ -22,12 +22,12 @@ from modelcheck.cache import code_digest, is_code_current, read_entry, write_ent
 from modelcheck.model.model import Model
 from modelcheck.native.cancellation import poll_address
 from modelcheck.native.ir import Module
-from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.context import LENT_ADDRESS, Context
 
 _NOT_OPTIONS = frozenset(
-    {"model", "layout", "histories"}  # these three are described separately
+    {"model", "layout", "histories", "lender"}  # these four are described separately
     | {"events", "evaluate", "branch_on", "module", "f", "weights", "sizes", "shared"}
-    | {"property_names", "sites", "result_types", "may_meet"}
+    | {"outlined", "property_names", "sites", "result_types", "may_meet"}
 )
 """The fields of a `Context` that follow from the others or are outputs. Every other field is part
 of the key, so that a new option cannot be forgotten."""
@@ -74,7 +74,11 @@ class StoredCode:
 
     def __init__(self, c: Context, inputs: object, addresses: Mapping[str, int]) -> None:
         self._histories = c.histories
-        self._addresses = addresses
+        self._addresses = dict(addresses)
+        borrowed = None
+        if c.lender is not None:
+            self._addresses[LENT_ADDRESS] = c.lender.address
+            borrowed = c.lender.hit_words, c.lender.polls
         # The code contains the numbers of markers, which depend on those that exist already.
         markers = () if c.histories is None else c.histories.requests()
         self._known_markers = len(markers)
@@ -82,7 +86,7 @@ class StoredCode:
         if is_code_current():
             names = (each.name for each in fields(Context) if each.name not in _NOT_OPTIONS)
             options = tuple(getattr(c, name) for name in names)
-            content = Content((c.layout.entries, options, markers, inputs))
+            content = Content((c.layout.entries, options, borrowed, markers, inputs))
             self._key = ["lowered", code_digest(), sys.version, content.text, *_digests(c.model)]
 
     def load(self) -> tuple[Module, dict[str, Any]] | None:

@@ -110,6 +110,7 @@ from modelcheck.native.lower.domains import (
 )
 from modelcheck.native.lower.failures import fail_here, passed_value, slot_of, undefined_if
 from modelcheck.native.lower.folds import fold
+from modelcheck.native.lower.outlining import call_outlined
 from modelcheck.native.lower.parts import (
     is_present,
     make_none,
@@ -245,6 +246,8 @@ def _by_jumps(c: Context, term: Term, scope: Scope) -> Flag:
 def branch_on(c: Context, term: Term, scope: Scope, yes: str, no: str) -> None:
     """Emit code that jumps to `yes` if a boolean expression is true, and to `no` if it is false."""
     f = c.f
+    if not f.reachable:  # as behind a parameter that is false
+        return
     match term:
         case Not(operand):
             branch_on(c, operand, scope, no, yes)
@@ -357,7 +360,9 @@ def _call(c: Context, term: Call, scope: Scope) -> Value:
         names[name] = passed_value(c, value, type_, scope, what, "would be", argument.span)
     if is_shared(function):
         return call_shared(c, function, names, scope, partial(_body, c, function))
-    return _body(c, function, Scope(scope.state, names, scope.fail, scope.after, scope.result))
+    inner = Scope(scope.state, names, scope.fail, scope.after, scope.result)
+    outlined = call_outlined(c, function, inner, partial(_body, c, function))
+    return _body(c, function, inner) if outlined is None else outlined
 
 
 def _body(c: Context, function: Function, scope: Scope) -> Value:

@@ -54,7 +54,7 @@ from modelcheck.native.lower.writes.apply import apply_group, apply_update
 from modelcheck.native.lower.writes.conflicts import check_conflict, overlap
 from modelcheck.native.lower.writes.deferred import Deferred, Field, Update
 from modelcheck.native.lower.writes.places import MISFITS, PASSES, Step, Target, resolve_place
-from modelcheck.native.lower.writes.plan import Chain
+from modelcheck.native.lower.writes.plan import Chain, contains_lose
 from modelcheck.native.lower.writes.tables import enter_in_table, write_tables
 from modelcheck.native.record import first_processes
 
@@ -150,13 +150,16 @@ def lose_all(
 ) -> Scope:
     """Emit only the `lose` statements of a block, so that they take effect before any update.
 
-    A failed evaluation ends this pass early.
+    A failed evaluation ends this pass early. The step then fails too, and has no successor.
     """
-    for index, statement in enumerate(statements):
+    losing = [index for index, each in enumerate(statements) if contains_lose(each)]
+    for index, statement in enumerate(statements[: losing[-1] + 1] if losing else ()):
         here = (*chain, index)
         match statement:
             case Bind(name, value):
                 scope = scope.bind(name, evaluate(c, value, scope))
+            case _ if index not in losing:
+                pass
             case Choice():
                 _choice(c, statement, here, scope, step, lose_all)
             case Repeat():

@@ -14,8 +14,8 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, struct
 from modelcheck.native.link import with_kernel
-from modelcheck.native.lower.claims import without_faults
-from modelcheck.native.lower.program import Program, lower
+from modelcheck.native.lower.context import Lender
+from modelcheck.native.lower.program import Program, lower_without_faults
 from modelcheck.native.memory import Region
 from modelcheck.native.passes.passes import Bitmap, Pass, Passes
 from modelcheck.native.passes.predicates import Predicates, Truths
@@ -61,10 +61,12 @@ class PossibilityChecker:
         shape: Shape,
         threads: int,
         level: int,
+        lender: Lender | None = None,
     ) -> None:
         self.count = len(properties)
         invariants = tuple(as_invariant(each) for each in properties)
-        program = lower(evolve(without_faults(model), properties=invariants, stops=None), level)
+        bare = evolve(model, properties=invariants, stops=None)
+        program = lower_without_faults(bare, level, lender)
         self.native = with_kernel("possible", program.module, shape, level)
         self.places = places_of(program, threads)
         self._predicates = Predicates(self.native, program, self.places)

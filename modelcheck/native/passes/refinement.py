@@ -14,6 +14,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import ERROR_KINDS, ErrorKind, Model, Refinement
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.link import with_kernel
+from modelcheck.native.lower.context import Lender
 from modelcheck.native.lower.mapping import abstract_of, lower_mapped
 from modelcheck.native.lower.program import lower
 from modelcheck.native.memory import state_words
@@ -73,9 +74,15 @@ class RefinementChecker:
     """
 
     def __init__(
-        self, model: Model, each: Refinement, shape: Shape, threads: int, level: int
+        self,
+        model: Model,
+        each: Refinement,
+        shape: Shape,
+        threads: int,
+        level: int,
+        lender: Lender | None = None,
     ) -> None:
-        program, layout = lower_mapped(model, each, level)
+        program, layout = lower_mapped(model, each, level, lender)
         self.name = each.name
         self.words = layout.words
         self.may_meet = program.may_meet

@@ -23,6 +23,8 @@ from modelcheck.native.handover import Handover
 from modelcheck.native.jit import Native, cache_key, linked_text
 from modelcheck.native.layout import WORD, unpack
 from modelcheck.native.link import text_for_kernel, with_kernel
+from modelcheck.native.lower import lending
+from modelcheck.native.lower.context import Lender
 from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
@@ -44,11 +46,13 @@ class Prepared:
     lowered  the model's LLVM IR, with the tables needed to decode its output
     program  the machine code, linked with the search kernel
     seconds  the time that compiling took
+    lender   the code of the steps, for the passes after the search; None if they need their own
     """
 
     lowered: Lowered
     program: SearchCode
     seconds: float
+    lender: Lender | None = None
 
     @property
     def digest(self) -> str:
@@ -126,11 +130,16 @@ def prepare_code(
         cached(was_long, bytes)  # before compiling, which may outlast this process
         return optimise_ir(*code, memory, handover)
 
+    lender = None
     if is_cached(was_long) and is_cached(cache_key(*(code := optimised())[:3])):
         program = SearchCode(compile_ir(*code), shape)
     else:
-        program = SearchCode(with_kernel("search", lowered.module, shape, AT_ONCE), shape, better)
-    return Prepared(lowered, program, time.perf_counter() - began)
+        native = with_kernel("search", lowered.module, shape, AT_ONCE)
+        program = SearchCode(native, shape, better)
+        if lowered.lends:
+            address = native.address(lending.NAME)
+            lender = Lender(native, address, shape.words, shape.hit_words, lowered.module.polls)
+    return Prepared(lowered, program, time.perf_counter() - began, lender)
 
 
 def combinations(lowered: Lowered, native: Native) -> Combinations:

@@ -15,6 +15,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native import background_compile, budget
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
+from modelcheck.native.lower import outlining
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.outcome import Verdict
 
@@ -33,8 +34,9 @@ def doubling(claim: str) -> Check:
 
 @pytest.fixture(autouse=True)
 def all_inlined(monkeypatch: pytest.MonkeyPatch) -> None:
-    """No `let` is shared, so that a few lines give much code."""
+    """No `let` is shared or outlined, so that a few lines give much code."""
     monkeypatch.setattr(shared_calls, "LARGEST_INLINED", inf)
+    monkeypatch.setattr(outlining, "LEAST_WEIGHT", inf)
 
 
 @pytest.fixture

@@ -207,6 +207,11 @@ def _loses_first(body: Sequence[Statement]) -> bool:
     )
 
 
+def contains_lose(statement: Statement) -> bool:
+    """Return true if a statement is a `lose`, or has one in a block or an effect."""
+    return "lose" in _kinds([statement])
+
+
 def _kinds(body: Sequence[Statement]) -> Iterator[str]:
     for statement in body:
         match statement:

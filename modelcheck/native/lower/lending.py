@@ -1,0 +1,62 @@
+"""Lets the passes after a search call the search's own machine code for the steps.
+
+The steps are nearly all of a model's code, and liveness alone needs them in up to three more
+variants. Without optimisation a variant gains nothing from being specialised. So the search *lends*
+a successor function that takes the differences as arguments:
+
+    ptr @lent_step(ptr s, ptr ctx, ptr cur, ptr hits, ptr counts,
+                   ptr emit, ptr fair, i64 faults, i64 twins, i64 checks)
+
+    emit, fair  the functions of the caller's kernel; `fair` may be null
+    faults      1 if faults take steps too
+    twins       1 if one of several interchangeable members takes the steps for all
+    checks      1 if step properties and deadlock are checked
+
+The `@step` of the search and of each borrower only calls this function. Optimised code neither
+lends nor borrows.
+"""
+
+from __future__ import annotations
+
+from typing import Literal
+
+from modelcheck.native.ir import Flag, Function
+from modelcheck.native.lower.context import LENT_ADDRESS, Context
+
+NAME = "lent_step"
+OPERANDS = "ptr %emit, ptr %fair, i64 %faults, i64 %twins, i64 %checks"
+
+
+def is_on(c: Context, switch: Literal["fair", "faults", "twins", "checks"]) -> Flag:
+    """Emit a test that the steps have a feature. It is constant unless they are lent."""
+    if not c.lends:
+        return _switches(c)[switch]
+    if switch == "fair":
+        return c.f.value("icmp ne ptr %fair, null", "c")
+    return c.f.truth(f"%{switch}")
+
+
+def kernel_function(c: Context, name: Literal["emit", "fair"]) -> str:
+    """Return the operand through which the steps call a function of the kernel."""
+    return f"%{name}" if c.lends else f"@{name}"
+
+
+def _switches(c: Context) -> dict[str, bool]:
+    return {"fair": c.fair, "faults": c.faults, "twins": c.reduces, "checks": c.lender is None}
+
+
+def forwarding_step(c: Context, heading: str) -> None:
+    """Generate a `@step` that calls the lent function: the module's own, or else `c.lender`."""
+    f = c.f = Function(c.module, heading)
+    function, hits = f"@{NAME}", "%hits"
+    if c.lender is not None:
+        function = f.value(f"load ptr, ptr {c.module.address(LENT_ADDRESS, c.lender.address)}")
+        # The steps report runtime errors by the lender's numbers. The search has seen them all.
+        hits = f.alloca(c.lender.hit_words, "unread")
+        c.module.polls |= c.lender.polls
+    on = _switches(c)
+    operands = f"ptr %s, ptr %ctx, ptr %cur, ptr {hits}, ptr %counts"
+    callbacks = f"ptr @emit, ptr {'@fair' if on['fair'] else 'null'}"
+    switches = ", ".join(f"i64 {on[each]:d}" for each in ("faults", "twins", "checks"))
+    f.ret(f"ptr {f.value(f'call ptr {function}({operands}, {callbacks}, {switches})')}")
+    c.module.add(f)
