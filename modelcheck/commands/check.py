@@ -282,12 +282,19 @@ class Checking:
             self.out.say(result_line(Status.FAIL, called, text, width=line_width()))
 
     def run(
-        self, file: api.File, name: str, *, unexpected_only: bool = False, until: Sequence[str] = ()
+        self,
+        file: api.File,
+        name: str,
+        *,
+        unexpected_only: bool = False,
+        until: Sequence[str] = (),
+        traced: Sequence[str] | None = None,
     ) -> Outcome | None:
         """Run one check and return its outcome; None after reporting an error.
 
         unexpected_only  whether the traces of expected violations may be left out
         until            properties and errors; the search may stop once all of them are violated
+        traced           if given, only these properties need a trace
         """
         if (check := instance(self.options, self.out, file, name)) is None:
             return None
@@ -304,6 +311,7 @@ class Checking:
                 keep_going=keep_going,
                 until=until,
                 unexpected_only=unexpected_only,
+                traced=traced,
             )
             self.out.count(outcome)
             return outcome
@@ -403,6 +411,7 @@ def search(
     keep_going: bool = False,
     until: Sequence[str] = (),
     unexpected_only: bool = False,
+    traced: Sequence[str] | None = None,
 ) -> Outcome:
     """Search a check with the options of the command, and show a progress line. Raises SpecError.
 
@@ -410,7 +419,11 @@ def search(
     search. So `--keep-going` does not reach the extra searches that a command makes on its own.
     """
     chosen = evolve(
-        options.search, keep_going=keep_going, until=tuple(until), unexpected_only=unexpected_only
+        options.search,
+        keep_going=keep_going,
+        until=tuple(until),
+        unexpected_only=unexpected_only,
+        traced=None if traced is None else tuple(traced),
     )
     interruption.start_item(chosen.limits.seconds)
     with progress(label) as advance:

@@ -18,6 +18,7 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.lazy_attrs import define
+from modelcheck.model.model import Check
 from modelcheck.report import markup, violation
 from modelcheck.report import matrix as tables
 from modelcheck.report.caveats import caveat_lines
@@ -69,7 +70,7 @@ class MatrixSearch:
                     interruption.leave()
                     self.out.start_item()
                     with self.out.guarded(f"search of {other} of {file.path}"):
-                        others.append(search(options, file[other], other))
+                        others.append(self._search(file[other], other))
                         self.out.count(others[-1])
             finally:
                 if cells:
@@ -81,8 +82,13 @@ class MatrixSearch:
         unchanged = file.unchanged_checks(self.options.settings)
         return [name for name in unchanged if name not in done]
 
+    def _search(self, check: Check, label: str) -> Outcome:
+        """Search a check, and build its traces only if some output has them."""
+        shows_traces = self.traces or self.html or self.out.as_json or self.out.wants_ci
+        return search(self.options, check, label, traced=None if shows_traces else ())
+
     def _searched(self, cell: Cell) -> Outcome:
-        outcome = search(self.options, cell.check, ", ".join(cell.place))
+        outcome = self._search(cell.check, ", ".join(cell.place))
         if cell.named or outcome.as_expected is None:  # elsewhere the file expects nothing
             self.out.count(outcome)
         return outcome

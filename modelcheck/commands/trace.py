@@ -48,7 +48,8 @@ class Tracing:
 
     def trace(self, file: api.File, name: str, wanted: Sequence[str]) -> None:
         """Run a check and show the traces of the `wanted` properties, or else the most relevant."""
-        outcome = Checking(self.options, self.out).run(file, name, until=wanted)
+        shown = wanted if wanted and not self.out.as_json else None  # JSON has all traces
+        outcome = Checking(self.options, self.out).run(file, name, until=wanted, traced=shown)
         if outcome is None:
             return
         if self.out.as_json:

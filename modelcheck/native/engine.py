@@ -10,6 +10,7 @@ import itertools
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from contextlib import ExitStack, closing
 from copy import copy
+from functools import cached_property
 from pathlib import Path
 from typing import TypeAlias, TypeVar
 
@@ -187,8 +188,7 @@ class Run:
                 self.why_open = Undecided.DECIDED_BY_RUNS
             if symmetry and self.explored.initial and self.explored.initial.c.limited:
                 raise OrderMatters
-            kinds = enumerate(ERROR_KINDS, self.events.initial)
-            errors = [kind for event, kind in kinds if self._was_hit(event) or self.is_seen(kind)]
+            errors = self._errors_in(self.explored.first_hit)
             self.exceeded = self._exceeded(errors)
             if not self.exceeded:
                 self.check_order(errors)
@@ -262,7 +262,11 @@ class Run:
             disk = None if options.disk is True else options.disk
             search = DiskSearch(disk, prepared.program, *arguments)
         self._opened.callback(search.close)
-        return search.run(initial)
+        explored = search.run(initial)
+        # Nothing is left to resume if random runs have ended the search.
+        if checkpoint is not None and search.cut and not self.watch.is_decided_by_runs:
+            checkpoint.say_what_is_kept()
+        return explored
 
     def close(self) -> None:
         """Release the cluster or the file that holds states. No trace can be built afterwards."""
@@ -296,10 +300,27 @@ class Run:
 
     def check_order(self, kinds: Collection[ErrorKind]) -> None:
         """Raise OrderMatters if symmetry reduction may have hidden other errors behind `kinds`."""
-        if kinds and self.shape.symmetry.in_history:  # operations take effect caller by caller
+        if self._order_matters(kinds):
             raise OrderMatters
-        if kinds and self.shape.symmetry and errors_that_hide_each_other(self.model) & set(kinds):
-            raise OrderMatters
+
+    def _order_matters(self, kinds: Collection[ErrorKind]) -> bool:
+        symmetry = self.shape.symmetry
+        if not (kinds and symmetry):
+            return False
+        # In a history, operations take effect caller by caller.
+        return bool(symmetry.in_history) or not self._hiding_errors.isdisjoint(kinds)
+
+    @cached_property
+    def _hiding_errors(self) -> set[ErrorKind]:
+        return errors_that_hide_each_other(self.model)
+
+    def _errors_in(self, first_hit: Sequence[int]) -> list[ErrorKind]:
+        """Return the kinds of runtime error that the search has seen, also in `init`."""
+        return [
+            kind
+            for event, kind in enumerate(ERROR_KINDS, self.events.initial)
+            if first_hit[event] != NEVER or self._steps(kind, first_hit) is not None
+        ]
 
     # --- counts ---
 
@@ -343,7 +364,9 @@ class Run:
         return 0 if history is None else histories_of(history).tracker.bytes
 
     def _decided(self, first_hit: Sequence[int]) -> bool:
-        return self.watch.is_over(lambda name: self._steps(name, first_hit))
+        is_over = self.watch.is_over(lambda name: self._steps(name, first_hit))
+        # A search that must be repeated without symmetry reduction is of no further use.
+        return is_over or self._order_matters(self._errors_in(first_hit))
 
     def is_seen(self, name: str) -> bool:
         """Return true if the search saw a violation or witness of the named property.
@@ -420,7 +443,9 @@ class Run:
 
     def _of_reachable(self, number: int, each: Reachable) -> PropertyResult:
         steps = self._steps(each.name, self.explored.first_hit)
-        if steps is not None and self.options.unexpected_only:
+        traced = self.options.traced
+        is_unseen = self.options.unexpected_only if traced is None else each.name not in traced
+        if steps is not None and is_unseen:
             return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
             path = self.path_or_reason(Goal(steps, checking=number))
@@ -432,7 +457,9 @@ class Run:
         return PropertyResult(each.name, "reachable", verdict, reason=reason)
 
     def is_foreseen(self, name: str, steps: int | None, verdict: Verdict = Verdict.FAILS) -> bool:
-        """Return true if the trace of a violation is skipped because the check expects it."""
+        """Return true if the trace of a violation is skipped: it is expected, or not wanted."""
+        if self.options.traced is not None:
+            return name not in self.options.traced
         if not self.options.unexpected_only:
             return False
         if name in ERROR_KINDS and not matters(self.check, name):

@@ -53,6 +53,7 @@ class SearchOptions:
     least            of all shortest traces, show the first in file order
     unexpected_only  build only the traces of violations that the check does not expect. An expected
                      livelock still gets a loop that confirms it, but perhaps not the shortest
+    traced           if given, it replaces `unexpected_only`: only these properties need a trace
     liveness_traces  if false, a violated liveness property has a verdict, but no trace or length
     error_traces     if false, a runtime error in a step has a length, but no trace or description.
                      Inferred bounds cannot be raised without these
@@ -80,6 +81,7 @@ class SearchOptions:
     until: tuple[str, ...] = field(default=(), converter=as_names)
     least: bool = False
     unexpected_only: bool = False
+    traced: tuple[str, ...] | None = None
     liveness_traces: bool = True
     error_traces: bool = True
     symmetry: bool = True

@@ -11,6 +11,7 @@ each cell has a row of its own; where even that is too wide, the cells are a lis
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 from typing import Any
 
 from modelcheck.model.settings import Settings
@@ -96,19 +97,26 @@ def at(matrix: Matrix, cell: Cell) -> Settings:
 
 
 def nearest(outcome: Outcome) -> PropertyResult | None:
-    """Return the violation with the shortest trace, preferring those that matter to the check."""
+    """Return the violation with the shortest trace, preferring those that matter to the check.
+
+    Livelocks come last, because their length is known only if their traces are built.
+    """
     violations = [each for each in relevant_results(outcome) if each.verdict in VIOLATED] or beside(
         outcome
     )
-    return min(violations, key=lambda each: (each.steps is None, each.steps or 0), default=None)
+    return min(violations, key=_shown_steps, default=None)
 
 
 def _violation_text(result: PropertyResult) -> str:
     name = result.name.rpartition(".")[2]
     text = name if result.kind == result.name else f"{name} {result.verdict.value}"
-    if result.steps is None or result.verdict is Verdict.LIVELOCKS:
-        return text
-    return f"{text}, {result.steps}"
+    steps = _shown_steps(result)
+    return text if steps == inf else f"{text}, {steps}"
+
+
+def _shown_steps(result: PropertyResult) -> float:
+    """Return the number of steps that a cell shows for a violation; `inf` if it shows none."""
+    return inf if result.steps is None or result.verdict is Verdict.LIVELOCKS else result.steps
 
 
 # --- layout --------------------------------------------------------------------------

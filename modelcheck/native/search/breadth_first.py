@@ -239,8 +239,6 @@ class Search(Searcher):
         except OutOfMemory:
             self._out_of_memory()
         self._written()
-        if self.cut and self.checkpoint is not None:
-            self.checkpoint.say_what_is_kept()
         return self._explored()
 
     @property

@@ -12,7 +12,9 @@ from attrs import evolve
 from modelcheck import api
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.native.graph import loop_search
-from modelcheck.report import summary, words
+from modelcheck.native.options import SearchOptions
+from modelcheck.report import matrix, summary, words
+from modelcheck.results.matrix import Cell
 from modelcheck.results.outcome import Outcome
 from tests import command
 from tests.seeds import NewSeeds
@@ -29,6 +31,10 @@ def brief_and_same(check: Check) -> Outcome:
     assert summary.remarks(brief) == summary.remarks(full)
     assert words.unexpected_violations(brief) == words.unexpected_violations(full)
     assert [each.verdict for each in brief.results] == [each.verdict for each in full.results]
+    bare = api.check_with(check, SearchOptions(traced=()))  # as `matrix --no-traces` searches
+    assert [each.verdict for each in bare.results] == [each.verdict for each in full.results]
+    cell = Cell((), check, named=True)
+    assert matrix.result_text(cell, bare) == matrix.result_text(cell, full)
     return brief
 
 
@@ -142,3 +148,10 @@ def test_the_command_builds_one_loop_for_an_expected_livelock_of_many_claims(
     ran = command.run("check", str(CASES / "loop_with_many_fairness_instances.model"))
     assert (ran.code, "EveryCell livelocks, as expected" in ran.out) == (0, True)
     assert loop_in.call_count == 1
+
+
+def test_only_the_named_properties_get_a_trace(tmp_path: Path) -> None:
+    check = check_of(WALK.format(expect="Returns blocks, Home fails", limit=""), tmp_path)
+    outcome, full = api.check_with(check, SearchOptions(traced=("Home",))), api.check(check)
+    assert traced(outcome) == {"Home"}
+    assert (outcome["Home"], outcome["Returns"].steps) == (full["Home"], full["Returns"].steps)

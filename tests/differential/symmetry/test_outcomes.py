@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Any
 
 import pytest
 
 from modelcheck import api
 from modelcheck.model.limits import Limits
+from modelcheck.model.model import ErrorKind
+from modelcheck.native.engine import Run
 from modelcheck.native.lower import claims
 from tests.outcomes import NEVER, compare
 from tests.seeds import NewSeeds
@@ -112,6 +115,24 @@ def test_errors_that_hide_each_other_are_all_found(burst: str) -> None:
     check = check_of(f"{ERRORS}  {burst}", 2)
     assert sum(each.failure is not None for each in api.check(check, keep_going=True).results) == 2
     compare(check, NEVER, threads=(1,))
+
+
+def test_a_search_that_must_be_repeated_without_symmetry_ends_at_the_error(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    depths, check_order = list[int](), Run.check_order
+
+    def noting(run: Run, kinds: Collection[ErrorKind]) -> None:
+        depths.append(run.stats.depth)
+        check_order(run, kinds)
+
+    monkeypatch.setattr(Run, "check_order", noting)
+    text = ERRORS.replace("    logs: Logs = []", "    logs: Logs = []\n    ticks: 0..20 = 0")
+    burst = "for k in Node\n    k.many += 1\n    k.log += true"
+    tick = "action tick\n  when s.ticks < 20\n  s.ticks += 1"
+    api.check(check_of(f"{text}  {burst}\n{tick}", 2), keep_going=True)
+    reduced, plain = depths
+    assert reduced <= 3 and plain > 20
 
 
 def test_other_errors_are_found_among_representatives() -> None:

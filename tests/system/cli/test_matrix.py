@@ -219,3 +219,12 @@ def test_violations_that_no_check_speaks_of_are_undecided(lamp: Path, form: str)
 def test_the_missing_expectations_can_be_waived(lamp: Path) -> None:
     result = matrix("lamp", "-D", "STEP=2", "--waive", "expectations")
     assert result.return_value == 0 and "waived: expectations" in result.stdout
+
+
+def test_a_table_without_traces_builds_none(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (tmp_path / "lamp.model").write_text(LAMP, "utf-8")
+    monkeypatch.delattr("modelcheck.native.engine.Run.path_to")
+    result = CliRunner().invoke(program, ["matrix", str(tmp_path / "lamp.model"), "--no-traces"])
+    assert result.exit_code == 0 and "Dim fails, 4" in result.output

@@ -288,6 +288,19 @@ def test_a_cross_check_allows_for_the_level_that_runs_have_cut_short() -> None:
     assert isinstance(api.cross_check(ended), Agreement)
 
 
+@pytest.mark.parametrize(("expect", "resumes"), [("Low fails", False), ("Steady holds", True)])
+def test_only_an_undecided_search_offers_to_resume_from_its_checkpoint(
+    expect: str, resumes: bool, tmp_path: Path, caplog: pytest.LogCaptureFixture
+) -> None:
+    check = texts.check_of(deep(expect, more=STIR))
+    limits = Limits(states=1000) if resumes else Limits(memory=1 << 28)
+    api.check(check, Limits(depth=2), checkpoint=tmp_path)
+    with caplog.at_level("INFO"):
+        caplog.clear()
+        api.check_with(check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path))
+    assert ("again to resume" in caplog.text) == resumes
+
+
 def test_a_search_that_runs_have_ended_is_not_cached(tmp_path: Path) -> None:
     check = texts.check_of(deep("Low fails"))
     assert not api.check_with(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))["Low"].shortest
