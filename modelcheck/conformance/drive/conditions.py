@@ -7,12 +7,13 @@ system that ignores the condition from one that does not, wherever the model has
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Hashable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from attrs import evolve
 
 from modelcheck.analysis.shared_calls import is_shared
+from modelcheck.conformance.drive.footprints import Footprint
 from modelcheck.conformance.drive.parameters import is_computed, widened
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.interpreter.next_state import Written
@@ -40,6 +41,9 @@ _WITH_CONDITIONS = (
 # These have no value of their own to replace: it is constant, or follows from that of one operand.
 _TRANSPARENT = terms.Truth | terms.Not | terms.Let | terms.Call
 
+_MOST_CASES = 20_000
+"""The outcomes of an action are remembered for this many arguments and values of its footprint."""
+
 
 class Mutant(NamedTuple):
     """An action in which a condition always has one value.
@@ -62,6 +66,14 @@ class Outcome(NamedTuple):
     after: State | None
     replies: tuple[Reply, ...] = ()
     enabled: bool = True
+
+
+class _Case(NamedTuple):
+    """An action's outcome in one state, and its mutants with their outcomes as far as known."""
+
+    outcome: Outcome
+    mutants: list[Mutant]
+    mutated: dict[Mutant, Outcome]
 
 
 class _Probes(Evaluators):
@@ -114,6 +126,8 @@ class Mutator:
         self._guards = [guard_evaluator(each, self._probes) for each in guards]
         self._updates = Statements(self._probes, semantics.tracker).block(updates)
         self._name = action.name
+        self._footprint = Footprint(semantics.model, [action])
+        self._cases: dict[Hashable, _Case] = {}
         self._update_statements = updates
         copies: dict[tuple[Span | int, type], set[int]] = {}
         for place, each in enumerate(self._conditions):
@@ -137,6 +151,26 @@ class Mutator:
 
     def original(self, state: State, names: Mapping[str, Value]) -> tuple[Outcome, list[Mutant]]:
         """Execute the action. Also return the mutants that may have another outcome."""
+        case = self._case(state, names)
+        return self._in_state(case.outcome, state), case.mutants
+
+    def mutated(self, mutant: Mutant, state: State, names: Mapping[str, Value]) -> Outcome:
+        """Execute a mutant."""
+        known = self._case(state, names).mutated
+        if mutant not in known:
+            self._probes.replaced = dict.fromkeys(mutant.places, mutant.value)
+            known[mutant] = self._execute(state, names)
+        return self._in_state(known[mutant], state)
+
+    def _case(self, state: State, names: Mapping[str, Value]) -> _Case:
+        key = self._footprint.of(state), *names.items()
+        if (case := self._cases.get(key)) is None:
+            if len(self._cases) >= _MOST_CASES:
+                self._cases.clear()
+            case = self._cases[key] = self._new_case(state, names)
+        return case
+
+    def _new_case(self, state: State, names: Mapping[str, Value]) -> _Case:
         self._probes.seen = {}
         self._probes.replaced = {}
         outcome = self._execute(state, names)
@@ -145,12 +179,14 @@ class Mutator:
             for place, value in self._probes.seen
             for places in (frozenset([place]), self._copies[place])
         )
-        return outcome, list(dict.fromkeys(mutants))
+        return _Case(outcome, list(dict.fromkeys(mutants)), {})
 
-    def mutated(self, mutant: Mutant, state: State, names: Mapping[str, Value]) -> Outcome:
-        """Execute a mutant."""
-        self._probes.replaced = dict.fromkeys(mutant.places, mutant.value)
-        return self._execute(state, names)
+    def _in_state(self, outcome: Outcome, state: State) -> Outcome:
+        """Move an outcome to a state that agrees with its own on the action's footprint."""
+        if outcome.after is None:
+            return outcome
+        after = self._footprint.copied(outcome.after, state) if outcome.enabled else state
+        return Outcome(after, outcome.replies, outcome.enabled)
 
     def _execute(self, state: State, names: Mapping[str, Value]) -> Outcome:
         frame, written = Frame(state, dict(names)), Written()

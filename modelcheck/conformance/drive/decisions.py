@@ -15,7 +15,7 @@ from modelcheck.conformance.drive.conditions import Mutant, Mutator, Outcome
 from modelcheck.conformance.drive.criteria import Criterion
 from modelcheck.conformance.drive.evidence import shows_difference
 from modelcheck.conformance.drive.footprints import Footprint
-from modelcheck.conformance.drive.graph import Edge, Graph, Input
+from modelcheck.conformance.drive.graph import Edge, Graph
 from modelcheck.conformance.patterns import Fact, is_known
 from modelcheck.conformance.steps import matching
 from modelcheck.diagnose.blame import quoted
@@ -69,14 +69,13 @@ class Decisions(Criterion):
             self._actions.setdefault(first, []).append(name)
         self._best: dict[Mutant, Sign] = {}
         self._goals_of: dict[str, dict[Mutant, Goal]] = {}
-        self._studied: set[tuple[Input, Hashable]] = set()
+        self._studied: set[Hashable] = set()
         self._footprint = cache(self._compute_footprint)
 
     def study(self, edges: Iterable[Edge]) -> None:
         """Find the best evidence that there is against each mutant."""
         for edge in edges:
-            case = edge.input, self._footprint(edge.input.action).of(self.graph.states[edge.source])
-            if case not in self._studied:
+            if (case := self._case(edge)) not in self._studied:
                 self._studied.add(case)
                 for mutant, sign in self._signs(edge, lambda m: self._best.get(m) != Sign.OBSERVED):
                     self._best[mutant] = max(sign, self._best.get(mutant, sign))
@@ -120,15 +119,15 @@ class Decisions(Criterion):
         span = self._mutators[goal.mutant.action].span(goal.mutant)
         return f"{self.graph.describe(edge)}, decided by {quoted(span) if span else 'a condition'}"
 
-    def _compute_footprint(self, first: str) -> Footprint:
-        """Return all that the signs of an input depend on; `first` is `Input.action`."""
-        graph = self.graph
-        names = (*self._actions[first], *self._following_actions())
-        return Footprint(graph.model, (graph.stepper.actions[name] for name in names))
+    def _case(self, edge: Edge) -> Hashable:
+        """Return a key that is equal only for steps in which all mutants have the same signs."""
+        return edge.input, self._footprint(edge.input.action).of(self.graph.states[edge.source])
 
-    def _following_actions(self) -> Iterable[str]:
-        """Return the own actions that are executed to judge an input."""
-        return self.graph.fair_actions
+    def _compute_footprint(self, first: str) -> Footprint:
+        """Return the footprint of an input and the fair steps after it; `first` names the input."""
+        graph = self.graph
+        names = (*self._actions[first], *graph.fair_actions)
+        return Footprint(graph.model, (graph.stepper.actions[name] for name in names))
 
     def _group(self, edge: Edge) -> str:
         """Return a key that is equal for all steps in which the same mutants can show."""

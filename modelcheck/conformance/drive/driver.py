@@ -40,7 +40,7 @@ from modelcheck.report.reports import ReportOptions
 from modelcheck.results.caveats import Caveats, Gap
 
 MOST_EDGES = 60_000
-"""The inputs that planning explores: five to twenty seconds of work for the interpreter."""
+"""The inputs that planning explores: about five seconds of work, or minutes with large modules."""
 
 MOST_EDGES_FOR_TRANSITIONS = 1_000_000
 

@@ -6,11 +6,12 @@ The system must then take the step if it is fair and enabled, and must not if it
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Hashable, Iterator
 from functools import cache
 
 from modelcheck.conformance.drive.conditions import Mutant, Mutator, Outcome
 from modelcheck.conformance.drive.decisions import Attempt, Decisions, Sign
+from modelcheck.conformance.drive.footprints import Footprint
 from modelcheck.conformance.drive.graph import Edge, Graph, Node
 from modelcheck.diagnose.blame import quoted
 from modelcheck.model.model import Action
@@ -26,11 +27,13 @@ class OwnDecisions(Decisions):
             action.name: Mutator(action, graph.stepper.semantics, with_conjuncts=True)
             for action in _unrequested(graph)
         }
+        self._own_footprint = Footprint(graph.model, _unrequested(graph))
         self._attempts_in = cache(self._compute_attempts_in)
         self._wrong_in = cache(self._compute_wrong_in)
 
-    def _following_actions(self) -> Iterable[str]:
-        return self._mutators
+    def _case(self, edge: Edge) -> Hashable:
+        after = edge.moves[0].after
+        return None if after is None else (self._own_footprint.of(after),)
 
     def _group(self, edge: Edge) -> str:
         return ""  # any input may lead to any own step
