@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from modelcheck import Record
 from modelcheck.api.readable import plain
 from modelcheck.conformance.drive.python_adapter import _without_records
 from modelcheck.conformance.drive.python_names import method_names
@@ -32,6 +33,16 @@ def filled_in(skeleton: type, model: Model, logs: list[list[dict[str, Any]]]) ->
             logs.append(self._log)
             self._settle()
 
+        def start_in(self, initial: dict[str, object]) -> None:
+            states = (state for state, _ in semantics.initial_states())
+            self._state = next(
+                state
+                for state in states
+                if initial.items() <= dict(_public_values(model, state)).items()
+            )
+            self._log.clear()
+            self._settle()
+
         def observe(self) -> dict[str, object]:
             return dict(_public_values(model, self._state))
 
@@ -40,7 +51,8 @@ def filled_in(skeleton: type, model: Model, logs: list[list[dict[str, Any]]]) ->
 
         def _take(self, step: Instance) -> None:
             self._state = step.after
-            event = {"step": step.action.name, "args": _arguments(step), "after": self.observe()}
+            after = {name: value for name, value in self.observe().items() if _fits_a_log(value)}
+            event = {"step": step.action.name, "args": _arguments(step), "after": after}
             self._log.append(_without_records(event))
 
         def _settle(self) -> None:
@@ -60,10 +72,17 @@ def filled_in(skeleton: type, model: Model, logs: list[list[dict[str, Any]]]) ->
 
         return request
 
+    if not hasattr(skeleton, "start_in"):
+        del System.start_in
     for action, name in method_names(model).items():
         if callable(getattr(skeleton, name, None)):
             setattr(System, name, method(action))
     return System
+
+
+def _fits_a_log(value: object) -> bool:
+    """Return false for a map with records as keys, which a log does not support."""
+    return not (isinstance(value, Mapping) and any(isinstance(key, Record) for key in value))
 
 
 def _arguments(step: Instance) -> dict[str, object]:

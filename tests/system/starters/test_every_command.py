@@ -20,6 +20,7 @@ import modelcheck
 from modelcheck import api, shipped
 from modelcheck.browse.site import Site
 from modelcheck.commands.new import STARTERS
+from modelcheck.conformance.drive import driver
 from tests.command import run
 from tests.markers import nightly_if
 
@@ -110,7 +111,11 @@ def test_a_broken_design_is_not_proved(starter: Starter) -> None:
         assert "violated" in starter.run("prove", "--without", rule, codes=(1,))
 
 
-def test_new_adapter_then_drive_then_conform(starter: Starter) -> None:
+def test_new_adapter_then_drive_then_conform(
+    starter: Starter, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    if starter.name == "migration":  # its full plan takes minutes: most steps run SQL statements
+        monkeypatch.setattr(driver, "MOST_EDGES", 3_000)
     starter.run("new adapter")
     skeleton = starter.path.with_name(f"test_{starter.name}.py")
     model = starter.file["correct"].model
