@@ -103,12 +103,8 @@ def _can_start_over(model: Model) -> bool:
 
 
 def _deadlock(bench: Bench, declarations: Sequence[tree.AnyDeclaration], name: str) -> Trace | None:
-    """A shortest run into a deadlock without faults, unless a `limit` ends that run."""
+    """A shortest run into a deadlock without faults. A state at a `limit` is never a deadlock."""
     parsed = evolve(bench.separated.file, declarations=tuple(declarations))
     file = api.load_parsed(bench.file.resolved.source, parsed)
     check = evolve(file.instance(name, Settings(other_faults=False)), expectations=(ExpectHolds(),))
-    outcome = bench.search(check, SearchOptions(until=("deadlock",)))
-    trace = outcome["deadlock"].trace
-    if trace is None or Semantics(outcome.check.model).limits_at(trace.states[-1]):
-        return None
-    return trace
+    return bench.search(check, SearchOptions(until=("deadlock",)))["deadlock"].trace

@@ -354,10 +354,10 @@ class Audit(Result):
     def verdict(self) -> Verdicts:
         """The overall result. The first two pass.
 
-        clean            no finding is open, and every search that could make one was finished
-        sizes undecided  the same, except for the finding that a check is too small. No bounded
-                         audit could otherwise pass a model whose next size is beyond its bound. In
-                         a thorough audit this is `undecided`
+        clean            no finding is open, and every search that was made for one was finished
+        sizes undecided  the same, but it is undecided whether a check is too small. This passes,
+                         because the next size of many models is beyond the bound of the audit. In
+                         a thorough audit it is `undecided`
         undecided        another search that could make a finding was not finished
 
         Fault budgets and fairness do not affect it: they cannot lead to a finding.

@@ -214,7 +214,7 @@ def _consequences(induction: Induction, settings: ProofOptions) -> Iterator[tupl
     """Ask whether each line of the goals and lemmas follows from the invariants proved earlier.
 
     A lemma after `using` seldom does, and the solver can seldom show that it does not. Trying every
-    strategy would cost seconds for each of its lines, so it gets only two short attempts.
+    strategy would cost seconds for each of its lines, so it gets only a few short attempts.
     Giving up early is sound: a line that is not derived here must be proved by the induction.
     """
     lemmas = [each for each in induction.invariants if each in induction.argument.lemmas]

@@ -142,8 +142,9 @@ class _Strategy(NamedTuple):
     costly   whether the costly facts about sizes are among the assertions
     bare     whether all background facts, such as those about sizes and sums, are left out. With
              them, Z3 finds no candidate model, and so misses a witness that no pattern matches
-    counting  whether the facts about sizes and sums that differ in one element replace the prolific
-             ones. Both together make too many instances. It is skipped if there are no such facts
+    counting whether the facts about sizes and sums that differ in one element replace the prolific
+             ones, since both together have too many instances. Such an attempt is skipped if the
+             query has no such facts, and only its answer "unsat" counts
     at_most  an absolute time limit in seconds
     simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
              up the whole `rlimit` on the guard of a large action before the search begins. The

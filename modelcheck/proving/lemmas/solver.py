@@ -1,4 +1,4 @@
-"""Asks whether a claim is inductive relative to others in one finite instance, with a memory."""
+"""Asks whether a claim is inductive relative to others in a finite instance; caches unsat cores."""
 
 from __future__ import annotations
 
