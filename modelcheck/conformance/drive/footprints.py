@@ -34,7 +34,9 @@ class Footprint:
             elif isinstance(node, Lose):
                 positions.update(each.position for each in model.variables if node.resets(each))
         self._positions = sorted(positions)
-        self.of: Callable[[State], Hashable] = itemgetter(*self._positions or [slice(0)])
+        self.of: Callable[[State], Hashable] = (
+            itemgetter(*self._positions) if positions else lambda _: ()
+        )
 
     def copied(self, source: State, target: State) -> State:
         """Return `target` with the values that `source` has in this footprint."""
