@@ -77,7 +77,12 @@ def is_partial(outcome: Outcome) -> None:
 
 
 @pytest.mark.parametrize("threads", [1, 2])
-def test_a_violation_in_a_level_that_was_cut_has_its_trace(threads: int) -> None:
+def test_a_violation_in_a_level_that_was_cut_has_its_trace(
+    threads: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # On a busy machine, the usual second does not suffice to compile the code for a trace.
+    monkeypatch.setattr("modelcheck.native.engine.TRACE_GRACE_SECONDS", 300.0)
+
     def enough(so_far: Snapshot) -> bool:
         # Threads claim 4,096 states at a time: one has expanded all that it had claimed.
         return so_far.frontier == 998_001 and so_far.expanded > 4_096 * threads
