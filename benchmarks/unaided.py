@@ -4,7 +4,8 @@
     python -m benchmarks.unaided starters            the files that `modelcheck new` writes
     python -m benchmarks.unaided literature          `proofs/`
     python -m benchmarks.unaided patterns            `inference/`: one file for each kind of lemma
-    python -m benchmarks.unaided outside             `outside/`: ten protocols of a blind trial
+    python -m benchmarks.unaided outside             `outside/`: the first blind trial
+    python -m benchmarks.unaided blind               `blind/`: the second blind trial
     python -m benchmarks.unaided hbase_region payment path/to/yours.model
 
 Each command is `modelcheck prove` with one thread, and a cache that is empty before the first one.
@@ -91,6 +92,7 @@ def cases() -> dict[str, dict[str, Callable[[], str]]]:
         "literature": {name: partial(bare, path) for name, path in proofs.FILES.items()},
         "patterns": folder("benchmarks/inference"),
         "outside": folder("benchmarks/outside"),
+        "blind": folder("benchmarks/blind"),
     }
 
 
