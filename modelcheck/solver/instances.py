@@ -165,7 +165,11 @@ def with_capacities(instance: Proof, least: Mapping[str, int]) -> Proof:
     for position in instance.fixed:
         initial[position] = instance.model.initial[position]
     model = evolve(larger.model, initial=tuple(initial))
-    return evolve(larger, model=model, sampled=instance.sampled)
+    # With wider ranges, a set may have too many possible elements to be a bit set. It then has a
+    # capacity that the smaller instance lacked, and that must be enlarged too.
+    enlarged = evolve(larger, model=model, sampled=instance.sampled)
+    has_new_bounds = not sizes.keys() >= dict(larger.capacities).keys()
+    return with_capacities(enlarged, least) if has_new_bounds else enlarged
 
 
 def _samples(instance: Proof) -> list[tuple[Value, ...]]:

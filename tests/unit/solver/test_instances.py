@@ -13,6 +13,7 @@ from modelcheck.report.proof import run_of
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.proof import Counterexample, ProofResult, ProofVerdict, Reach
 from modelcheck.solver.counterexample import scopes
+from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
@@ -179,3 +180,36 @@ def test_larger_instances_are_left_alone_if_no_advice_is_wanted() -> None:
     (concluded,) = proved.goal_results
     assert concluded.verdict is ProofVerdict.NOT_INDUCTIVE and not concluded.searched_larger
     assert [each.instance for each in concluded.searched] == [(("MAX", "1"),), (("MAX", "2"),)]
+
+
+REPORTS = """protocol Reports
+
+sort Node
+type Report(from: Node, first: int, second: int)
+
+state
+  network
+    reports: set of Report = {}
+
+action send(n in Node)
+  network.reports += Report(n, 1, 2)
+
+stops when true
+
+invariant Ordered
+  forall r in network.reports: r.first < r.second
+
+proof Any
+  for any Node
+  Ordered by induction
+"""
+
+
+def test_a_set_that_wider_ranges_turn_into_a_bounded_one_gets_the_wanted_capacity() -> None:
+    """It once got the smallest, so that samples ended after three messages."""
+    instance = instances(opened(REPORTS).resolved, "Any")({"Node": 2})
+    assert instance is not None
+    assert [bound.kind for bound, _ in instance.capacities] == ["range", "range"]
+    larger = with_capacities(instance, {"capacity": 15, "range": 64})
+    sizes = {(bound.kind, size) for bound, size in larger.capacities}
+    assert sizes == {("range", 64), ("capacity", 15)}
