@@ -281,7 +281,7 @@ def verdict_text(audit: Audit) -> str:
     if audit.verdict == "check failed":
         return "not audited, because a check has failed"
     accepted = len(audit.findings) - len(audit.open_findings)
-    text = "no findings" if audit.verdict == "sizes undecided" else audit.verdict
+    text: str = "no findings" if audit.verdict == "sizes undecided" else audit.verdict
     if audit.open_findings:
         text = plural(len(audit.open_findings), "finding")
     if accepted:
