@@ -219,7 +219,10 @@ class FiniteSets:
         members = self._used(schema, self._defined(schema), bound)
         everything, fact = self._everything(variable, whole)
         name = f"majority of {everything.decl().name()}"
-        self._facts[name] = _of_majorities(name, variable.sort())
+        self._facts[name] = [
+            *_of_majorities(name, variable.sort()),
+            _all_are_a_majority(name, variable.sort(), whole),
+        ]
         part = applied(schema.name, members.sort(), schema.places)
         counted = applied(name, TRUTH, [part]) == (2 * _size(part) > _size(everything))
         key = _IfSized(members.sort().name(), name, schema.name)
@@ -326,7 +329,7 @@ def _arguments(variables: Sequence[Any], formulas: Sequence[Any]) -> list[Any]:
 
 
 def is_costly(fact: Any) -> bool:
-    """Return true for the expensive cardinality axioms about three sets, which few proofs need."""
+    """Return true for the axioms that few proofs need, such as those about three sizes."""
     return isinstance(fact, z3.QuantifierRef) and fact.qid() == _COSTLY
 
 
@@ -437,6 +440,20 @@ def _of_majorities(name: str, sort: Any) -> list[Any]:
         always([s, t], implied(both(one, other), meet), one, other),
         always([s, t], implied(both(one, negated(other)), sticks_out), one, other),
     ]
+
+
+def _all_are_a_majority(name: str, sort: Any, whole: Whole) -> Any:
+    """State that a set which is no majority lacks a member of the universe, unless that is empty.
+
+    Few queries need this, such as a base case in which all replicas have the newest version.
+    """
+    s = z3.Const("s", _sets_of((sort,)))
+    x = z3.Const("x", sort)
+    is_majority = applied(name, TRUTH, [s])
+    is_inhabited = True if whole.first is None else whole.has(whole.first)
+    lacks_one = exists([x], both(whole.has(x), negated(_is_in([x], s))))
+    fact = implied(both(is_inhabited, negated(is_majority)), lacks_one)
+    return always([s], fact, is_majority, name=_COSTLY)
 
 
 @cache

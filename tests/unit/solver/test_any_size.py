@@ -93,6 +93,8 @@ SIZES = [
     "size(v.s minus v.f) «>=|>» size(v.s) - size(v.f)",
     "size(v.s) + size(Node minus «v.s|v.t») == size(Node)",
     "majority(v.s) == (2 * size(v.s) «>|>=» size(Node))",
+    "majority({m | m in Node where v.of[m] «>=|>» 0})",
+    "majority({x | x in Number where x «>= 0|> 1» and x <= v.k + MAX})",
     "(count m in Node: v.of[m] > v.k) «<=|<» (count m in Node: v.of[m] >= v.k)",
     "(count m in Node, x in Number: v.of[m] == x and m == v.n) == «1|2»",
     "size({v.k, MAX}) == 2 or v.k «==|<» MAX",
