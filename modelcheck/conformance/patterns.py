@@ -346,9 +346,13 @@ class ValuePatterns:
             if not key.low <= int(data) <= key.high:
                 raise KeyOutOfRange(key, int(data))
             return int(data) - key.low
+        if self._has_system_names(key):
+            # The position depends on the size of the sort, which grows with each new name.
+            message = "a key of a type that contains a member of a sort is not supported"
+            raise BadValue(message, "leave this variable out", data)
         if isinstance(data, str):
             for position, value in enumerate(values_of(key)):
-                if show(key, value) == data and not self._has_system_names(key):
+                if show(key, value) == data:
                     return position
             if data == "null" or data.startswith("{"):
                 try:
@@ -356,9 +360,6 @@ class ValuePatterns:
                 except (ValueError, RecursionError):
                     raise _mismatch(data, "a key written as JSON") from None
         value = _complete(self.pattern(key, data), data)
-        if isinstance(self._names, SystemNames) and self._has_system_names(key):
-            # The position depends on the size of the sort, which grows with each new name.
-            raise BadValue("a key that contains a member is not supported", "leave it out", data)
         if value not in key_positions(key):
             raise _mismatch(data, "one of the keys")
         return key_positions(key)[value]

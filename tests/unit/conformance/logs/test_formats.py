@@ -437,3 +437,27 @@ def test_the_guide_shows_its_example_files() -> None:
     page = (docs / "how-to" / "check-logs.md").read_text("utf-8")
     assert (docs / "examples/logs/service.py").read_text("utf-8") in page
     assert (docs / "examples/logs/service.jsonl").read_text("utf-8").splitlines()[1] in page
+
+
+ROWS = """\
+protocol Rows
+sort Node
+type Key = Total | Row(id: Node)
+state
+  db
+    rows: map Key to bool = false
+action put(n in Node)
+  db.rows[Row(n)] := true
+check correct
+  Node = 2
+  expect holds
+"""
+
+
+@pytest.mark.parametrize("key", ["Row(n1)", "Total"])
+def test_a_key_type_with_a_member_is_reported_as_unsupported(tmp_path: Path, key: str) -> None:
+    (tmp_path / "rows.model").write_text(ROWS, "utf-8")
+    event = {"step": "put", "args": {"n": "n1"}, "after": {"db.rows": {key: True}}}
+    (tmp_path / "log.jsonl").write_text(json.dumps(event), "utf-8")
+    with pytest.raises(modelcheck.SpecError, match="contains a member of a sort is not supported"):
+        modelcheck.conform(tmp_path / "rows.model", "correct", tmp_path / "log.jsonl")
