@@ -17,6 +17,9 @@ RUNS = 2
 STEPS = 30
 FILES = 3
 
+ENUMERATED = {"flink_2pc_kafka": "CHECKPOINTS"}
+"""A guard enumerates the type that this parameter bounds, so `conform` needs its real value."""
+
 
 def thinned(line: Line, random: Random) -> Line:
     """Leave out about half of the arguments and variables."""
@@ -62,6 +65,12 @@ def test_a_run_beyond_the_bounds_of_the_check_is_explained(path: Path, tmp_path:
     large = Instance(small.request, {bound: small.values[bound] + 5 for bound in liftable})
     lines = random_run(Semantics(large.check.model), Random(0), 3 * STEPS)
 
-    result = modelcheck.conform(file, check, write_log(tmp_path / "log.jsonl", lines))
+    log = write_log(tmp_path / "log.jsonl", lines)
 
+    result = modelcheck.conform(file, check, log)
+
+    if (name := ENUMERATED.get(path.stem)) is not None:
+        assert not result and f"`--waive {name}`" in modelcheck.describe(result)
+        real = {name: value for bound, value in large.values.items() if bound.name == name}
+        result = modelcheck.conform(file, check, log, settings=real)
     assert result, modelcheck.describe(result)
