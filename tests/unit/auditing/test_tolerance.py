@@ -69,13 +69,16 @@ def by_reference_engine(check: Check) -> Outcome:
     return modelcheck.check(check, engine="reference", keep_going=True)
 
 
-def compare_with_brute_force(file, found: Tolerance, search=by_reference_engine) -> None:
-    """Search every combination of budgets, and compare the verdicts that both sides have."""
+def compare_with_brute_force(file, found: Tolerance, search=by_reference_engine, most=None) -> None:
+    """Search combinations of budgets, and compare the verdicts that both sides have."""
 
     def numbers(budgets):
         return [float("inf") if each is None else each for each in budgets]
 
-    for budgets in product(*found.levels):
+    combinations = list(product(*found.levels))
+    if most is not None and len(combinations) > most:
+        combinations = Random(0).sample(combinations, most)
+    for budgets in combinations:
         outcome = search(file.instance(found.check, budget_settings(found.faults, budgets)))
         for each in found.frontiers if outcome is not None else ():
             unviolated = (*each.holds, *each.within_limits)
@@ -350,8 +353,8 @@ def test_the_frontier_of_a_random_model_is_that_of_brute_force(seed):
 
 
 @pytest.mark.nightly
-def test_the_frontiers_of_300_random_models_are_those_of_brute_force():
-    for seed in range(300):
+def test_the_frontiers_of_new_random_models_are_those_of_brute_force(new_seeds):
+    for seed in new_seeds:
         tolerance_by_brute_force(loaded(random_model(seed)), "small")
 
 
@@ -380,7 +383,8 @@ def test_the_frontier_of_a_shipped_protocol_is_that_of_brute_force(path):
     if (check := next(small, None)) is None:
         pytest.skip("none of the first checks is small")
     found = first_stage(file, check, max_faults=1, states=FEW_STATES)
-    compare_with_brute_force(file, found, search)
+    # Each combination is compiled, and a stream model has over a hundred.
+    compare_with_brute_force(file, found, search, most=16)
 
 
 @pytest.mark.slow

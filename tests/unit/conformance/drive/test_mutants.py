@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import islice
 from pathlib import Path
 
 import pytest
@@ -98,7 +99,8 @@ def test_all_transitions_find_exactly_the_mutants_that_can_be_told_apart(name: s
     path, check, settings = SMALL[name]
     model = modelcheck.load(path).instance(check, settings).model
     verdicts = set()
-    for label, mutant in mutants(model):
+    # A mutant of `fencing` that cannot be told apart takes half a minute.
+    for label, mutant in islice(mutants(model), 0, None, 3 if name == "fencing" else 1):
         try:
             modelcheck.drive(
                 path,
