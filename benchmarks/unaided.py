@@ -60,6 +60,8 @@ def without_hints(name: str) -> str:
     text = lemmas.without(text, lemmas.lemmas(text), "pdr")
     for lemma in re.finditer(_DECLARATION.format("lemma"), text):
         text = text.replace(lemma[0], "").replace(f", {lemma[1]} by", " by")
+    # A later line may have relied on the lemmas of an earlier one.
+    text = re.sub(r"(?m) by induction$", " by pdr", text)
     while unused := next(filter(partial(_is_unused, text), _lets(text)), None):
         text = text.replace(unused[0], "")
     return text
