@@ -234,6 +234,9 @@ def leaves(state: Sequence[Sym]) -> Iterator[Any]:
                 yield from leaves([tag])
                 for fields in forms:
                     yield from leaves(fields or ())
+            case Members(items=items, is_listed=True) | Counts(items=items, is_listed=True):
+                for item in items or ():
+                    yield from leaves(item)
             case Members() | Counts() | Entries():
                 yield from leaves(list(sym.table.values()))
             case Slots(_, length, slots):

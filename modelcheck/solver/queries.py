@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import time
 from collections import deque
-from collections.abc import Generator, Iterable, Sequence
+from collections.abc import Generator, Iterable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import AbstractContextManager
 from math import ceil
@@ -223,6 +223,11 @@ class Incremental:
         self._assumed: dict[int, Any] = {}
         self._settings = settings
         self._timeout: float | None = None
+
+    def configure(self, options: Mapping[str, Any]) -> None:
+        """Set options of Z3, by their names."""
+        for name, value in options.items():
+            self._solver.set(name, value)
 
     def limit(self, seconds: float | None) -> None:
         """Set the time limit in seconds for each later `check`."""

@@ -11,12 +11,24 @@ from typing import Any
 
 import z3
 
-from modelcheck.model.model import Action, Invariant, StepProperty
+from modelcheck.model.model import Action, Invariant, Model, StepProperty
 from modelcheck.model.proof import Goal, NoRuntimeErrors, Proof
+from modelcheck.model.terms import Arithmetic, Number
 from modelcheck.model.types import Union
 from modelcheck.model.values import State
-from modelcheck.solver.formulas.algebra import Expr, both, formula, implied, negated, some
+from modelcheck.model.visit import walk
+from modelcheck.solver.formulas.algebra import (
+    Expr,
+    both,
+    formula,
+    implied,
+    negated,
+    some,
+)
 from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.listing import listing_for
+from modelcheck.solver.formulas.ranges import ranges_in
+from modelcheck.solver.formulas.storing import stored
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
@@ -25,14 +37,21 @@ from modelcheck.solver.formulas.symbols import (
     Sym,
     Tagged,
     is_small,
-    same,
 )
 from modelcheck.solver.formulas.system import System, Transition, runtime_error
 from modelcheck.solver.instances import leaves
 from modelcheck.solver.queries import Incremental, ProofOptions
 
+SLOTS = 3
+"""The usual number of elements of a listed set or bag: see `formulas/listing.py`."""
+
 _FEW = (2, 4, 6, 9, 13)
 """Limits, tried in turn, on the records in a state's sets. Small states give simpler lemmas."""
+
+_FINITE: dict[str, Any] = {"auto_config": False, "relevancy": 0, "phase_selection": 3}
+_LINEAR: dict[str, Any] = {"arith.solver": 2, "arith.propagate_eqs": False}
+"""Z3 options for many small queries. Its older simplex solver is 2 to 4 times as fast on them as
+the default one, but gives up on a product of two variables."""
 
 
 class NoAnswer(Exception):
@@ -42,15 +61,21 @@ class NoAnswer(Exception):
 class Encoding:
     """The formulas of a finite instance, which take longer to build than to solve.
 
+    slots     the most elements of a set or bag that has many possible ones. States with more are
+              left out, like those beyond an inferred capacity
     formulas  for each invariant, by `id`: the invariant, and that it holds before the step
     """
 
-    def __init__(self, proof: Proof) -> None:
-        self.system = System(proof.model)
-        self.system.space.inferred_apart = True
+    def __init__(self, model: Model, slots: int = SLOTS) -> None:
+        self.system = System(model)
+        space = self.system.space
+        space.inferred_apart = True
+        space.listing = listing_for(model, slots)
         self.before, self.after = self.system.state("s"), self.system.state("t")
+        space.ranges = ranges_in(model, self.before) | ranges_in(model, self.after)
+        self.is_nonlinear = any(map(_is_nonlinear, walk((model.actions, model.properties))))
         self.formulas: dict[int, tuple[Invariant, Expr]] = {}
-        self._kept = [same(a, b) for a, b in zip(self.before, self.after, strict=True)]
+        self._kept = list(map(stored, self.before, self.after))
         self._steps: dict[str, list[tuple[Transition, Expr]]] = {}
 
     def steps_of(self, action: Action, settings: ProofOptions) -> list[tuple[Transition, Expr]]:
@@ -64,7 +89,7 @@ class Encoding:
                 if settings.deadline.has_expired:
                     raise NoAnswer
                 values = zip(self._kept, self.before, step.after, self.after, strict=True)
-                leads = (keeps if new is old else same(new, to) for keeps, old, new, to in values)
+                leads = (keeps if new is old else stored(new, to) for keeps, old, new, to in values)
                 steps.append((step, both(step.taken, *leads)))
             self._steps[action.name] = steps
         return self._steps[action.name]
@@ -95,10 +120,11 @@ class Steps:
     ) -> None:
         self._model = proof.model
         self._settings = settings
-        encoding = encoding or Encoding(proof)
+        encoding = encoding or Encoding(proof.model)
         system = self._system = encoding.system
         before, after = self._before, self._after = encoding.before, encoding.after
         self._solver = Incremental(settings, simple=True)
+        self._solver.configure(_FINITE | ({} if encoding.is_nonlinear else _LINEAR))
         self._switches: dict[tuple[int, bool], tuple[Goal, Any]] = {}
         self._formulas = encoding.formulas
         self._renaming = _renaming(before, after)
@@ -197,6 +223,16 @@ class Steps:
         self._solver.add(*(formula(each) for each in truths))
 
 
+def _is_nonlinear(part: object) -> bool:
+    match part:
+        case Arithmetic("*", left, right):
+            return not isinstance(left, Number) and not isinstance(right, Number)
+        case Arithmetic("div" | "mod", _, right):
+            return not isinstance(right, Number)
+        case _:
+            return False
+
+
 def _renaming(before: Sequence[Sym], after: Sequence[Sym]) -> tuple[int, Any, Any] | None:
     """Return the arguments of `Z3_substitute` that turn one state into the other.
 
@@ -213,6 +249,8 @@ def _is_tabulated(value: Sym) -> bool:
     match value:
         case Tagged(_, forms):
             return all(_is_tabulated(each) for fields in forms for each in fields or ())
+        case Members(items=items, is_listed=True) | Counts(items=items, is_listed=True):
+            return all(_is_tabulated(each) for _, each in items or ())
         case Members() | Counts():
             return is_small(value.element)
         case Entries():
@@ -228,5 +266,7 @@ def _members(values: Iterable[Sym]) -> Iterator[Any]:
     for each in values:
         if isinstance(each, Entries):
             yield from _members(each.table.values())
+        elif isinstance(each, Members | Counts) and each.is_listed:
+            yield from (used for used, _ in each.items or ())
         elif isinstance(each, Members) and isinstance(each.element, Union):
             yield from each.table.values()

@@ -28,6 +28,7 @@ from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import LARGER_CAPACITIES, LARGEST, example
 from modelcheck.solver.engine import InductionResult, try_induction
+from modelcheck.solver.formulas.listing import listing_for
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.instances import with_capacities
@@ -42,6 +43,9 @@ _QUICK, _PROBE = 2.0, 5.0
 
 _SHARE = 0.2
 """The part of the remaining time for a hard query. Another lemma often does as well."""
+
+_MORE_SLOTS = 6
+"""The size of listed sets and bags in an instance with more room: see `solver/steps.py`."""
 
 _NEAR = 2
 """The number of larger instances that are tried before a query gets more time."""
@@ -88,7 +92,7 @@ class AnySize:
         self._samples = samples
         self._settings = settings
         self._probes: dict[tuple[Instance, str], Solver | None] = {}
-        self._roomier: dict[Instance, Instance] = {}
+        self._roomy: dict[frozenset[tuple[str, int]], Instance] = {}
 
     def attempt(
         self, lemmas: Sequence[Invariant], solved: Sequence[Instance], refute: Callable[[], bool]
@@ -139,11 +143,21 @@ class AnySize:
         largest = max(reversed(solved), key=lambda each: sum(each.sizes.values()))
         instances = map(self._samples.instance, self._samples.roles.larger(largest.sizes))
         yield from (each for each in instances if each is not None and each not in solved)
-        if largest.proof.capacities and largest not in self._roomier.values():
-            if largest not in self._roomier:
-                proof = with_capacities(largest.proof, LARGER_CAPACITIES[0])
-                self._roomier[largest] = Instance(largest.sizes, proof)
-            yield self._roomier[largest]
+        for instance in (
+            largest,
+            self._samples.instance(self._samples.roles.longer(largest.sizes)),
+        ):
+            if instance is not None and (roomier := self._roomier(instance)) not in solved:
+                yield roomier
+
+    def _roomier(self, instance: Instance) -> Instance:
+        """Return an instance of the same sizes whose numbers and collections may be larger."""
+        key = frozenset(instance.sizes.items())
+        if key not in self._roomy:
+            proof = with_capacities(instance.proof, LARGER_CAPACITIES[0])
+            is_same = proof is instance.proof and listing_for(proof.model, _MORE_SLOTS) is None
+            self._roomy[key] = instance if is_same else Instance(instance.sizes, proof, _MORE_SLOTS)
+        return self._roomy[key]
 
     def _breaks(
         self, instance: Instance, query: Query, goal: Goal, lemmas: Sequence[Invariant]

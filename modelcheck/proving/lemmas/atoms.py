@@ -25,6 +25,7 @@ from attrs import evolve
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.terms import (
     And,
+    Binder,
     Compare,
     Equal,
     Function,
@@ -243,7 +244,8 @@ class Quantifier:
 class Family:
     """The atoms of one weight that mention exactly the same quantified elements.
 
-    names    those of the binders of the elements, in order
+    binders  those of each element
+    names    those of all the binders, in order
     groups   the atoms again, each group with the number of its first atom
     where    for each atom its group, and its number there
     slots    for each operand, which of the elements it is read from
@@ -252,11 +254,12 @@ class Family:
     def __init__(
         self,
         places: tuple[Place, ...],
-        names: tuple[str, ...],
+        binders: Sequence[tuple[Binder, ...]],
         plain: Iterable[Atom],
         quantifiers: Iterable[Quantifier] = (),
     ) -> None:
-        self.names = names
+        self.names = tuple(binder.name for each in binders for binder in each)
+        self._innermost = [each[-1].name for each in binders]
         self.atoms: list[Atom] = []
         self.groups: list[tuple[Relation | Quantifier, int]] = []
         self.where: dict[Atom, tuple[Relation | Quantifier, int]] = {}
@@ -278,6 +281,11 @@ class Family:
             return atom.operands
         first, second = group.literals[atom.body.first], group.literals[atom.body.second]
         return first.atom.operands + second.atom.operands
+
+    def elements_read(self, atom: Atom) -> list[int]:
+        """Return the indices of the elements that an atom reads, and not only their holders."""
+        read = {each.name for each in walk(atom.parts, called=False) if isinstance(each, Name)}
+        return [index for index, name in enumerate(self._innermost) if name in read]
 
     @cached_property
     def numbers(self) -> dict[Atom, int]:

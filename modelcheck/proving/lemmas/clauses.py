@@ -95,6 +95,19 @@ class Clause:
         """The forbidden combination, as (atom, block, truth value) for each atom in the clause."""
         return [(*self.shape.atoms[i], bool(self.row >> i & 1)) for i in numbers(self.part)]
 
+    @property
+    def has_idle_element(self) -> bool:
+        """True if no literal reads one of the elements.
+
+        Such a clause says no more than a shorter one, or only adds that a collection is not empty.
+        """
+        read = {
+            block.positions[index]
+            for atom, block, _ in self.literals
+            for index in block.family.elements_read(atom)
+        }
+        return len(read) < len(self.shape.kinds)
+
     @cached_property
     def narrowness(self) -> int:
         """An estimate of how few states the clause excludes, to choose among those of equal cost.

@@ -32,7 +32,7 @@ from modelcheck.proving.lemmas.atoms import COUNT, Operand, Threshold
 from modelcheck.reference.semantics import Semantics
 from modelcheck.solver.instances import searchable, with_capacities
 from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.steps import Encoding
+from modelcheck.solver.steps import SLOTS, Encoding
 
 _MOST_STATES = 2400
 _MOST_STEPS = 40_000
@@ -67,11 +67,13 @@ class Instance:
 
     sizes  the sizes and values of the generalised sorts and parameters
     proof  the proof with these sizes set
+    slots  for its `Encoding`
     """
 
-    def __init__(self, sizes: Mapping[str, int], proof: Proof) -> None:
+    def __init__(self, sizes: Mapping[str, int], proof: Proof, slots: int = SLOTS) -> None:
         self.sizes = dict(sizes)
         self.proof = proof
+        self._slots = slots
         self.evaluators = Evaluators()
         self._closed: dict[int, tuple[Any, Any]] = {}
         self._operands: dict[Operand, Evaluator] = {}
@@ -107,7 +109,7 @@ class Instance:
     @cached_property
     def encoding(self) -> Encoding:
         """The formulas that all solvers for this instance share. Raises Unsupported."""
-        return Encoding(self.proof)
+        return Encoding(self.proof.model, self._slots)
 
     def evaluator(self, operand: Operand) -> Evaluator:
         """Return the evaluator of an operand. It gives None where the operand is undefined."""

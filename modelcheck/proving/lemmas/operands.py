@@ -99,7 +99,7 @@ class Operands:
     def binders(self, place: Place) -> tuple[Binder, ...]:
         """Return the binders that quantify over one element of a clause.
 
-        There is one binder, or one for a member and a second for an item that the member holds.
+        There is one binder, or one for a member or a message and a second for an item of it.
         """
         return self._elements[place[0]][place[1]]
 
@@ -119,17 +119,27 @@ class Operands:
             owner = Operand(Name(binder.name, type=type_), far=False)
             holders.append(((binder,), self._lookups(owner, self._basic[()])))
         for outer, operands in holders:
-            name = f"#{position}{'+' * len(outer)}"
-            for each in operands:
-                match each.type:
-                    case _ if each.guards or each.weight or each.idle:
-                        pass
-                    case Set(element) | Bag(element) if self._has_no_universe(element):
-                        found.append((*outer, Binder(name, Values(each.term), type=element)))
-                    case Seq():
-                        positions = Interval(number(1), Size(each.term, type=INT))
-                        found.append((*outer, Binder(name, positions, type=INT)))
+            found += self._held(position, outer, operands)
+        # A message may carry a set or a log of its own.
+        for (binder,) in [each for each in found if len(each) == 1 and variables_read(each)]:
+            message = Operand(Name(binder.name, type=binder.type), far=False)
+            found += self._held(position, (binder,), _parts(message))
         return found
+
+    def _held(
+        self, position: int, outer: tuple[Binder, ...], operands: Iterable[Operand]
+    ) -> Iterator[tuple[Binder, ...]]:
+        """Yield the elements of those operands that are collections, each after `outer`."""
+        name = f"#{position}{'+' * len(outer)}"
+        for each in operands:
+            match each.type:
+                case _ if each.guards or each.weight or each.idle:
+                    pass
+                case Set(element) | Bag(element) if self._has_no_universe(element):
+                    yield *outer, Binder(name, Values(each.term), type=element)
+                case Seq():
+                    positions = Interval(number(1), Size(each.term, type=INT))
+                    yield *outer, Binder(name, positions, type=INT)
 
     def _has_no_universe(self, type_: Type) -> bool:
         """Return true if a lemma reaches the type's values only through sets that hold them."""
@@ -196,6 +206,8 @@ class Operands:
         return is_small and bool(self._values(type_))
 
     def _fits(self, operand: Operand, hole: Term) -> bool:
+        if isinstance(operand.term, Parameter):
+            return False  # a hole is something that varies, and `log[LENGTH]` is seldom defined
         if is_number(operand.type) and is_number(hole.type):
             return self.units.related(operand.term, hole)
         return is_key(operand.type, hole.type) and not is_process(operand.type)

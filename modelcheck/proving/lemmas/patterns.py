@@ -60,7 +60,13 @@ class Pattern:
     def filled(self, values: Sequence[Term]) -> tuple[Term, tuple[Term, ...]]:
         """Return the expression and its guards with these values in the holes."""
         names = {f"?{index}": value for index, value in enumerate(values)}
-        return substituted(self.term, names), substituted(self.guards, names)
+        guards = substituted(self.guards, names)
+        return substituted(self.term, names), tuple(e for e in guards if not _is_trivial(e))
+
+
+def _is_trivial(guard: Term) -> bool:
+    """Return true for `x <= x`, which the guards of `log[1]` and of `log[len(log)]` include."""
+    return isinstance(guard, core.Compare) and guard.operator == "<=" and guard.left == guard.right
 
 
 class _Unusable(Exception):

@@ -206,6 +206,7 @@ class Sample(States):
         self._elements: dict[int, list[tuple[int, Any]]] = {}
         self._operands: dict[tuple[Any, ...], Column] = {}
         self._tables: dict[tuple[Relation, Chosen], Column] = {}
+        self._of_columns: dict[tuple[object, ...], Column] = {}
         self._true: dict[tuple[Atom, Chosen], int] = {}
         self._rows: dict[int, Rows] = {}
 
@@ -261,6 +262,14 @@ class Sample(States):
     def _table(self, family: Family, group: Relation, chosen: Chosen) -> Column:
         """Map each combination of the atoms' truth values, as bits, to the states that have it."""
         operands = [self._column(family, each, chosen) for each in group.operands]
+        # Elements share columns: each position in a member's log has the same member.
+        key = (group, *map(id, operands))
+        if key not in self._of_columns:
+            self._of_columns[key] = self._tabulated(group, operands)
+        table = self._tables[group, chosen] = self._of_columns[key]
+        return table
+
+    def _tabulated(self, group: Relation, operands: list[Column]) -> Column:
         test = group.atoms[0].test
         if isinstance(test, Contains):
             # A set of messages may differ in every state, so its values are not gone through.
@@ -272,7 +281,6 @@ class Sample(States):
         else:
             table = self.columns.applied(group.bits, operands)
         table[0] = table.get(0, 0) | self.every ^ sum(table.values())
-        self._tables[group, chosen] = table
         return table
 
     def _column(self, family: Family, operand: Operand, chosen: Chosen) -> Column:

@@ -118,6 +118,8 @@ class Search:
         self._on_progress = on_progress
         self._argument = argument
         self._slices = {each.name: Slices(each) for each in proof.model.actions}
+        self._unsupported: Unsupported | None = None
+        """Why the last instance that could not be encoded was left out."""
         self._dropped: set[Clause] = set()
         self._tested: set[Clause] = set()
         self._between_tests = _FEWEST_TESTED + size_of(proof.model) // _NODES
@@ -136,6 +138,8 @@ class Search:
         roles = self.samples.roles
         first = chain([roles.even(2)], (each for each, _ in scopes(self.proof, self._instances)))
         if not any(self._solve_in(self.samples.instance(each)) for each in first):
+            if self._unsupported is not None:
+                raise self._unsupported
             return None
         self._solve_in(self.samples.instance(roles.even(1)))
         # Without these, each counterexample would be excluded for some value that never occurs.
@@ -249,11 +253,12 @@ class Search:
         """Add a solver for this instance's steps. Return false if it exists or is impossible."""
         if instance is None or any(instance is each.instance for each in self.solvers):
             return False
-        self._sample([instance.sizes])
         try:
             self.solvers.append(Solver(instance, self.goals, self.known, self._settings))
-        except Unsupported:
+        except Unsupported as unsupported:
+            self._unsupported = unsupported
             return False
+        self._sample([instance.sizes])
         self._needs.clear()
         return True
 
@@ -385,7 +390,7 @@ class Search:
                 cost = level - weight - outside[among]
                 if cost <= MOST_COST:
                     clauses = self._separator.clauses(unwanted, cost, weight, among)
-                    new = (each for each in clauses if each not in old)
+                    new = (e for e in clauses if e not in old and not e.has_idle_element)
                     if found := dict.fromkeys(islice(new, _COMPARED)):
                         return level, sorted(found, key=self._rank)
         return _HIGHEST, []

@@ -97,6 +97,10 @@ class Roles:
             yield self._allowed({**sizes, name: sizes[name] + 1})
         yield from (self.even(size) for size in range(3, _LARGEST + 1))
 
+    def longer(self, sizes: Sizes) -> Sizes:
+        """Raise the bounds, so that logs and counters can be longer than in any other instance."""
+        return self._allowed({**sizes, **dict.fromkeys(self._bounds, _LARGEST + 1)})
+
     def _sized(
         self, sorts: Sequence[int], keys: int, bounds: int, others: Sequence[int], truth: bool
     ) -> Sizes:

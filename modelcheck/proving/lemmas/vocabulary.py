@@ -125,7 +125,8 @@ class Vocabulary(Operands):
             kinds = self.kinds if weight and len(places) < INNER else ()
             quantifiers = [self._quantified(places, kind, weight) for kind in kinds]
             wanted = (each for each in quantifiers if each.atoms)
-            self._families[places, weight] = Family(places, self.names(places), plain, wanted)
+            binders = [self.binders(each) for each in places]
+            self._families[places, weight] = Family(places, binders, plain, wanted)
         return self._families[places, weight]
 
     def _unquantified(self, places: tuple[Place, ...]) -> list[Atom]:

@@ -42,6 +42,7 @@ from modelcheck.solver.formulas.symbols import (
     is_small,
     lift,
     members_by,
+    members_of,
     position_in,
     shapes,
 )
@@ -116,7 +117,7 @@ def check_element_bounds(element: Type, sym: Members | Counts, source: Type, fra
         return
     reach = frame.reach
     members = sym if isinstance(sym, Members) else _as_set(sym)
-    if is_small(members.element):
+    if is_small(members.element) and not members.is_listed:
         for value, bit in members.table.items():
             if bit is False or (is_finite(element) and misfit(element, value) is None):
                 continue
@@ -154,7 +155,7 @@ def check_size(type_: Set | Bag, sym: Members | Counts, frame: Frame) -> None:
     """
     if not has_capacity(type_):
         return
-    if is_small(type_.element) and not is_small(sym.element):
+    if is_small(type_.element) and not is_small(sym.element) and not sym.is_listed:
         few = type_.element
         sym = Members(few, sym.has) if isinstance(sym, Members) else Counts(few, sym.count)
     if is_small(sym.element) or frame.reach.strict:
@@ -171,6 +172,8 @@ def _exceed(
 
 def _as_set(bag: Counts) -> Members:
     """Return the set of the values that occur in the bag."""
+    if bag.is_listed and bag.items is not None:
+        return members_of(bag.element, bag.items, is_listed=True)
     if is_small(bag.element):
         return members_by(bag.element, {value: less(0, n) for value, n in bag.table.items()})
     return Members(bag.element, lambda value: less(0, bag.count(value)))

@@ -53,6 +53,7 @@ from modelcheck.solver.formulas.algebra import (
 )
 from modelcheck.solver.formulas.finite_sets import Whole
 from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.ranges import narrowed
 from modelcheck.solver.formulas.renaming import renamed, renamed_expr
 from modelcheck.solver.formulas.space import whole_of
 from modelcheck.solver.formulas.symbols import (
@@ -114,8 +115,11 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
                 return [each._replace(is_first=_is_first(each, collection)) for each in found]
             return _first_only(found) if once and _may_repeat(collection) else found
         case Interval(low, high):
-            first, last = frame.value(low), frame.value(high)
-            return _of_interval(scalar(first), scalar(last), low.type, high.type)
+            first, last = scalar(frame.value(low)), scalar(frame.value(high))
+            ranges = frame.space.ranges
+            return _of_interval(
+                first, last, narrowed(low.type, first, ranges), narrowed(high.type, last, ranges)
+            )
         case Subsets(whole):
             members = frame.value(whole)
             assert isinstance(members, Members)
@@ -159,6 +163,8 @@ def _of_shapes(of: Type, has: Callable[[Sym], Expr]) -> list[Alternative]:
 
 def _of_collection(collection: Sym) -> list[Alternative]:
     match collection:
+        case Members(items=items, is_listed=True) | Counts(items=items, is_listed=True):
+            return [Alternative(value, there, ordered=False) for there, value in items or ()]
         case Members(element):
             if is_small(element):
                 return [
@@ -196,6 +202,8 @@ def _of_collection(collection: Sym) -> list[Alternative]:
 
 def _may_repeat(collection: Sym) -> bool:
     """Return true if a value may be listed twice, as in a sequence or a set literal."""
+    if isinstance(collection, Members | Counts) and collection.is_listed:
+        return True
     if isinstance(collection, Members):
         return collection.items is not None and not is_small(collection.element)
     return isinstance(collection, Slots)
@@ -448,6 +456,8 @@ def size_of(members: Sym, frame: Frame) -> Expr:
     if isinstance(members, Slots | Indexed):
         return members.length
     if isinstance(members, Counts):
+        if members.is_listed:
+            return counted(there for there, _ in members.items or ())
         if members.known is not None or is_small(members.element):
             return total(members.table.values())
         sets = frame.space.open_sets(members.element, "counting")
@@ -458,7 +468,7 @@ def size_of(members: Sym, frame: Frame) -> Expr:
             for each in _of_collection(members)
         )
     assert isinstance(members, Members)
-    if is_small(members.element):
+    if is_small(members.element) and not members.is_listed:
         return counted(members.table.values())
     options = _of_collection(members)
     if members.items is not None:
@@ -527,9 +537,11 @@ def _times(left: Any, right: Any) -> Any:
 def _collect(term: Collect, frame: Frame) -> Members:
     element = term.type.element if isinstance(term.type, Set) else NOTHING
     try:
-        return members_of(element, list(_heads(term, frame.apart(), record=frame)))
+        heads = list(_heads(term, frame.apart(), record=frame))
     except Unsupported:
         return _collect_any(term, element, frame)
+    listing = frame.space.listing
+    return members_of(element, heads, is_listed=listing is not None and listing.lists(element))
 
 
 def _heads(term: Collect, apart: Frame, record: Frame) -> Iterator[tuple[Expr, Sym]]:

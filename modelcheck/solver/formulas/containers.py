@@ -35,7 +35,6 @@ from modelcheck.solver.formulas.algebra import (
     at_most,
     both,
     choose,
-    counted,
     either,
     equal,
     every,
@@ -65,12 +64,14 @@ from modelcheck.solver.formulas.symbols import (
     members_by,
     members_of,
     merge,
+    occurrences_of,
     position_in,
     same,
     scalar,
     shapes,
     universe,
     wider,
+    without_repeats,
 )
 from modelcheck.solver.formulas.unknowns import anything, typed
 
@@ -106,9 +107,9 @@ def _literal(term: _Literal, frame: Frame) -> Sym:
         case BagOf(items):
             assert isinstance(term.type, Bag)
             values = _values(items, frame)
-            return Counts(term.type.element, lambda v: counted(same(v, e) for e in values))
+            return occurrences_of(term.type.element, [(True, each) for each in values])
         case AsBag(members):
-            return _as_bag(_members(frame.value(members)))
+            return _as_bag(_members(frame.value(members)), frame)
         case SeqOf(items):
             assert isinstance(term.type, Seq)
             return Slots(term.type.element, len(items), tuple(_values(items, frame)))
@@ -122,9 +123,13 @@ def _values(items: Sequence[Any], frame: Frame) -> list[Sym]:
     return [frame.value(each) for each in items]
 
 
-def _as_bag(members: Members) -> Counts:
+def _as_bag(members: Members, frame: Frame) -> Counts:
     """A set as a bag, in which each element counts once."""
-    return Counts(members.element, lambda v: choose(members.has(v), 1, 0))
+    bag = Counts(members.element, lambda v: choose(members.has(v), 1, 0))
+    if frame.space.listing and (items := members.items) is not None:
+        bag.items = tuple(without_repeats(items))
+        bag.is_listed = members.is_listed
+    return bag
 
 
 def whole(of: Type, frame: Frame) -> Members:
@@ -258,7 +263,8 @@ def combine(operator: str, left: Members, right: Members, element: Type) -> Memb
         "minus": lambda v: both(left.has(v), negated(right.has(v))),
         "intersect": lambda v: both(left.has(v), right.has(v)),
     }
-    return Members(element, joined[operator], items)
+    is_listed = items is not None and (left.is_listed or right.is_listed)
+    return Members(element, joined[operator], items, is_listed=is_listed)
 
 
 def is_empty(collection: Sym, frame: Frame) -> Expr:
@@ -274,6 +280,8 @@ def is_empty(collection: Sym, frame: Frame) -> Expr:
                 for s in shapes(collection.element, "x")
             )
         case Counts():
+            if collection.is_listed:
+                return every(negated(there) for there, _ in collection.items or ())
             if is_small(collection.element):
                 return every(equal(n, 0) for n in collection.table.values())
             return every(

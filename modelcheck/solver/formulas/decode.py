@@ -80,6 +80,10 @@ class Decoder:
             case Option(item):
                 assert isinstance(sym, Tagged)
                 return tuple(self.value(item, f) for f in sym.forms[self.form(sym)] or ())
+            case Set(element) | Bag(element) if isinstance(sym, Members | Counts) and sym.is_listed:
+                used = (value for there, value in sym.items or () if self.truth(there))
+                make = make_set if isinstance(type_, Set) else make_bag
+                return make(self.value(element, each) for each in used)
             case Set():
                 assert isinstance(sym, Members)
                 return make_set(v for v, bit in sym.table.items() if self.truth(bit))

@@ -17,6 +17,7 @@ from modelcheck.solver.formulas.algebra import (
     Expr,
     both,
     choose,
+    counted,
     either,
     equal,
     every,
@@ -46,13 +47,18 @@ from modelcheck.solver.formulas.symbols import (
     Sym,
     Tagged,
     Unsupported,
+    as_lists,
     counts_of,
+    earlier_copies,
     entries_of,
     is_small,
     is_value,
     lift,
     members_by,
+    members_of,
     merge,
+    occurrences_of,
+    only_if,
     same,
     scalar,
     universe,
@@ -460,6 +466,11 @@ def _set_of_many(
 
 
 def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -> Members:
+    if operator == "-=" and old.is_listed and old.items is not None:
+        left = [(both(there, negated(both(condition, value.has(e)))), e) for there, e in old.items]
+        return members_of(old.element, left, is_listed=True)
+    if operator == "+=" and (lists := as_lists(old, value)):
+        return members_of(old.element, [*lists[0], *only_if(condition, lists[1])], is_listed=True)
     if is_small(old.element):
         table: dict[Any, Expr] = dict(old.table)
         changes = value.table if is_small(value.element) else _membership_table(old.element, value)
@@ -494,6 +505,11 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
         left = minus(before, choose(condition, by, 0))
         return choose(less(left, 0), 0, left)
 
+    if operator == "-=" and old.is_listed:
+        return _without_first_copies(old, value, condition)
+    if operator == "+=" and (lists := as_lists(old, value)):
+        items = [*lists[0], *only_if(condition, lists[1])]
+        return occurrences_of(old.element, items, is_listed=True)
     if is_small(old.element) and is_small(value.element):
         keys = {**old.table, **value.table} if operator == "+=" else old.table
         return counts_of(
@@ -501,6 +517,16 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
             {k: changed(old.table.get(k, 0), value.table.get(k, 0)) for k in keys},
         )
     return Counts(old.element, lambda v: changed(old.count(v), value.count(v)))
+
+
+def _without_first_copies(old: Counts, removed: Counts, condition: Expr) -> Counts:
+    """Remove a bag from a listed one: of each value, as many of its first slots as it has."""
+    items = old.items or ()
+    left = []
+    for index, (there, value) in enumerate(items):
+        goes = less(counted(earlier_copies(items, index)), removed.count(value))
+        left.append((both(there, negated(both(condition, goes))), value))
+    return occurrences_of(old.element, left, is_listed=True)
 
 
 # --- bounds checks -----------------------------------------------------------------

@@ -19,6 +19,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 from modelcheck.solver.formulas.finite_sets import FiniteSets, Whole
+from modelcheck.solver.formulas.listing import Listing
 from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.symbols import (
     Members,
@@ -39,6 +40,8 @@ class Space:
     is_open  whether the state has a type of unbounded or open size
     inferred_apart  whether exceeding an inferred bound is told apart from a runtime error
     sets     the unbounded sets whose size, majority or greatest member has been encoded
+    ranges   for `ranges.py`; empty unless the lemma search fills it
+    listing  which sets and bags are listed; None except in the lemma search
     probed   the model's `probed`
     calls    for `call_once_per_state`: the calls that were encoded in each state, with that state
     """
@@ -46,6 +49,8 @@ class Space:
     is_open: bool = False
     inferred_apart: bool = False
     sets: FiniteSets = Factory(FiniteSets)
+    ranges: dict[int, Range] = Factory(dict)
+    listing: Listing | None = None
     probed: Probed = ()
     calls: dict[tuple[int, ...], tuple[dict[Any, Any], object]] = Factory(dict)
 

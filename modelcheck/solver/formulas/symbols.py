@@ -17,6 +17,9 @@ key, and a variable of the state is an uninterpreted one. Its arguments are the
 scalars of the element; the variants of unions are told apart beforehand, so that
 `exists m in acks` becomes one quantifier over the fields of a message for each variant.
 
+The lemma search may ask for a third form (see `listing.py`). A *listed* set or bag has a few slots,
+each with a value and a condition that it is used.
+
 In a proof for any size a collection inside such an element is one scalar too, its *handle*: a
 member of a sort that stands for all values of its type. What is in it is a function of the handle.
 """
@@ -55,6 +58,7 @@ from modelcheck.solver.formulas.algebra import (
     at_most,
     both,
     choose,
+    counted,
     equal,
     every,
     for_all,
@@ -98,12 +102,14 @@ class Members:
     has    builds the formula that a value is in the set
     items  (condition, value) of each possible element, if the set is given by a list of them
     known  the membership formula of each value, if the set is given as a table
+    is_listed  whether `items` is used even where a table is possible
     """
 
     element: Type
     has: Callable[[Sym], Expr]
     items: tuple[tuple[Expr, Sym], ...] | None = None
     known: Mapping[Value, Expr] | None = None
+    is_listed: bool = False
 
     @cached_property
     def table(self) -> Mapping[Value, Expr]:
@@ -122,11 +128,16 @@ class Members:
 
 @define(eq=False)
 class Counts:
-    """A symbolic bag, represented by a function from a value to its number of occurrences."""
+    """A symbolic bag, represented by a function from a value to its number of occurrences.
+
+    The other fields are those of `Members`. Each of the `items` is one occurrence.
+    """
 
     element: Type
     count: Callable[[Sym], Expr]
     known: Mapping[Value, Expr] | None = None
+    items: tuple[tuple[Expr, Sym], ...] | None = None
+    is_listed: bool = False
 
     @cached_property
     def table(self) -> Mapping[Value, Expr]:
@@ -235,14 +246,68 @@ def present(item: Sym) -> Tagged:
     return tagged(1, 2, (item,))
 
 
-def members_of(element: Type, items: Sequence[tuple[Expr, Sym]]) -> Members:
+def members_of(
+    element: Type, items: Sequence[tuple[Expr, Sym]], *, is_listed: bool = False
+) -> Members:
     """Build a symbolic set from (condition, value) pairs: the values whose conditions hold."""
     listed = tuple(item for item in items if item[0] is not False)
 
     def has(value: Sym) -> Expr:
         return some(both(condition, same(value, each)) for condition, each in listed)
 
-    return Members(element, has, listed)
+    return Members(element, has, listed, is_listed=is_listed)
+
+
+def occurrences_of(
+    element: Type, items: Sequence[tuple[Expr, Sym]], *, is_listed: bool = False
+) -> Counts:
+    """Build a symbolic bag with one occurrence for each (condition, value) pair that holds."""
+
+    def count(value: Sym) -> Expr:
+        return counted(both(condition, same(value, each)) for condition, each in items)
+
+    return Counts(element, count, items=tuple(items), is_listed=is_listed)
+
+
+Items: TypeAlias = "Sequence[tuple[Expr, Sym]]"
+
+
+def as_lists(left: Members | Counts, right: Members | Counts) -> tuple[Items, Items] | None:
+    """Return the `items` of two collections if one is listed and the other can be; else None."""
+    if not (left.is_listed or right.is_listed):
+        return None
+    first, second = _items(left), _items(right)
+    return None if first is None or second is None else (first, second)
+
+
+def _items(collection: Members | Counts) -> Items | None:
+    if collection.items is not None:
+        return collection.items
+    if collection.known is None:
+        return None
+    if isinstance(collection, Counts):
+        return None if collection.known else ()
+    rows = collection.known.items()
+    return [(there, lift(collection.element, value)) for value, there in rows if there is not False]
+
+
+def earlier_copies(items: Items, index: int) -> list[Expr]:
+    """For each item before the one at `index`, the formula that it is present and equal to that."""
+    value = items[index][1]
+    return [both(there, same(each, value)) for there, each in items[:index]]
+
+
+def without_repeats(items: Items, start: int = 0) -> list[tuple[Expr, Sym]]:
+    """Make each item from the index `start` on absent if an earlier one has the same value."""
+    return [
+        (there if index < start else both(there, negated(some(earlier_copies(items, index)))), each)
+        for index, (there, each) in enumerate(items)
+    ]
+
+
+def only_if(condition: Expr, items: Items) -> list[tuple[Expr, Sym]]:
+    """Add a condition to that of each item."""
+    return [(both(condition, there), value) for there, value in items]
 
 
 def members_by(element: Type, table: Mapping[Value, Expr]) -> Members:
@@ -355,6 +420,14 @@ def same(left: Sym, right: Sym) -> Expr:
             if _lacks_variant_of(left, right) or _lacks_variant_of(right, left):
                 return False
             return both(equal(left.tag, right.tag), *_same_fields(left, right))
+        case Members(), Members() if lists := as_lists(left, right):
+            return both(
+                *(implied(there, right.has(value)) for there, value in lists[0]),
+                *(implied(there, left.has(value)) for there, value in lists[1]),
+            )
+        case Counts(), Counts() if lists := as_lists(left, right):
+            items = (*lists[0], *lists[1])
+            return every(implied(there, equal(left.count(v), right.count(v))) for there, v in items)
         case Members(), Members():
             return _same_tables(left, right, left.has, right.has, False)
         case Counts(), Counts():
@@ -468,15 +541,7 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
         case Members(), Members():
             return _merge_members(condition, then, otherwise)
         case Counts(), Counts():
-            a, b = then, otherwise
-            element = wider(a.element, b.element)
-            if is_small(a.element) and is_small(b.element):
-                keys = {**a.table, **b.table}
-                return counts_of(
-                    element,
-                    {k: choose(condition, a.table.get(k, 0), b.table.get(k, 0)) for k in keys},
-                )
-            return Counts(element, lambda v: choose(condition, a.count(v), b.count(v)))
+            return _merge_counts(condition, then, otherwise)
         case Entries(), Entries():
             if is_small(then.key):
                 table = otherwise.table
@@ -514,6 +579,8 @@ def _merge_fields(
 
 def _merge_members(condition: Expr, then: Members, otherwise: Members) -> Members:
     element = wider(then.element, otherwise.element)
+    if lists := as_lists(then, otherwise):
+        return members_of(element, _merge_items(condition, *lists), is_listed=True)
     if is_small(then.element) and is_small(otherwise.element):
         keys = {**then.table, **otherwise.table}
         a, b = then.table, otherwise.table
@@ -521,6 +588,30 @@ def _merge_members(condition: Expr, then: Members, otherwise: Members) -> Member
             element, {k: choose(condition, a.get(k, False), b.get(k, False)) for k in keys}
         )
     return Members(element, lambda v: choose(condition, then.has(v), otherwise.has(v)))
+
+
+def _merge_counts(condition: Expr, then: Counts, otherwise: Counts) -> Counts:
+    element = wider(then.element, otherwise.element)
+    if lists := as_lists(then, otherwise):
+        return occurrences_of(element, _merge_items(condition, *lists), is_listed=True)
+    if is_small(then.element) and is_small(otherwise.element):
+        a, b = then.table, otherwise.table
+        table = {k: choose(condition, a.get(k, 0), b.get(k, 0)) for k in {**a, **b}}
+        return counts_of(element, table)
+    return Counts(element, lambda v: choose(condition, then.count(v), otherwise.count(v)))
+
+
+def _merge_items(condition: Expr, then: Items, otherwise: Items) -> tuple[tuple[Expr, Sym], ...]:
+    """Merge two lists slot by slot, so that the result is no longer than the longer one."""
+    shared = [
+        (choose(condition, a[0], b[0]), merge(condition, a[1], b[1]))
+        for a, b in zip(then, otherwise, strict=False)
+    ]
+    return (
+        *shared,
+        *only_if(condition, then[len(shared) :]),
+        *only_if(negated(condition), otherwise[len(shared) :]),
+    )
 
 
 def wider(left: Type, right: Type) -> Type:

@@ -117,14 +117,15 @@ class System:
 
     def state(self, name: str) -> list[Sym]:
         """Create an unconstrained symbolic state whose constants' names begin with `name`."""
+        listing = self.space.listing
         values: list[Sym] = []
         for variable in self.model.variables:
             label = f"{name}.{variable.full_name}"
             key = variable.owner.key
             if key is None:
-                values.append(unknown(variable.type, label))
+                values.append(unknown(variable.type, label, listing=listing))
             else:
-                values.append(unknown_entries(key, variable.type, label))
+                values.append(unknown_entries(key, variable.type, label, listing=listing))
         for action in self.model.counters:
             values.append(unknown(COUNTER, f"{name}.{action.name}:count"))  # no variable's name
         return values

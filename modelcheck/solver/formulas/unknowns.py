@@ -52,6 +52,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
     total,
 )
+from modelcheck.solver.formulas.listing import Listing
 from modelcheck.solver.formulas.scalars import in_bounds, solver_sort, within_capacity
 from modelcheck.solver.formulas.symbols import (
     Collection,
@@ -68,7 +69,9 @@ from modelcheck.solver.formulas.symbols import (
     entries_of,
     is_small,
     members_by,
+    members_of,
     merge,
+    occurrences_of,
     position_in,
     same,
     shapes,
@@ -77,13 +80,26 @@ from modelcheck.solver.formulas.symbols import (
 )
 
 
-def unknown(type_: Type, name: str, at: tuple[Any, ...] = ()) -> Sym:
-    """Create an unconstrained symbolic value of a type, from constants or functions of `at`."""
+def unknown(
+    type_: Type, name: str, at: tuple[Any, ...] = (), listing: Listing | None = None
+) -> Sym:
+    """Create an unconstrained symbolic value of a type, from constants or functions of `at`.
+
+    listing  which sets and bags get slots. The result then stands for only some values of the type
+    """
 
     def leaf(sort: Any, suffix: str = "") -> Any:
         return applied(name + suffix, sort, at)
 
+    def part(of: Type, suffix: str) -> Sym:
+        return unknown(of, name + suffix, at, listing)
+
     match type_:
+        case Set(element, bound) | Bag(element, bound) if listing and listing.lists(element):
+            numbers = range(listing.slots if bound is None else min(listing.slots, bound))
+            items = [(leaf(TRUTH, f"<{i}>:used"), part(element, f"<{i}>")) for i in numbers]
+            make = members_of if isinstance(type_, Set) else occurrences_of
+            return make(element, items, is_listed=True)
         case Bool() | Range() | Int() | Sort():
             if isinstance(type_, Sort) and type_.size == 1:
                 return 0
@@ -92,13 +108,11 @@ def unknown(type_: Type, name: str, at: tuple[Any, ...] = ()) -> Sym:
             return leaf(solver_sort(type_))
         case Union(_, forms):
             fields = tuple(
-                tuple(unknown(f.type, f"{name}.{form.name}.{f.name}", at) for f in form.fields)
-                for form in forms
+                tuple(part(f.type, f".{form.name}.{f.name}") for f in form.fields) for form in forms
             )
             return Tagged(_unknown_tag(len(forms), leaf), fields)
         case Option(item):
-            some_ = (unknown(item, f"{name}.item", at),)
-            return Tagged(_unknown_tag(2, leaf), ((), some_))
+            return Tagged(_unknown_tag(2, leaf), ((), (part(item, ".item"),)))
         case Set(element):
             if is_small(element):
                 return members_by(
@@ -114,14 +128,14 @@ def unknown(type_: Type, name: str, at: tuple[Any, ...] = ()) -> Sym:
                 )
             return Counts(element, _predicate(element, name, NUMBER, at, 0))
         case Map(key, item):
-            return unknown_entries(key, item, name, at)
+            return unknown_entries(key, item, name, at, listing)
         case Seq(element, bound):
             if bound is None:
                 return Indexed(
                     element, leaf(NUMBER, ":len"), lambda i: unknown(element, f"{name}[]", (*at, i))
                 )
-            slots = tuple(unknown(element, f"{name}[{i}]", at) for i in range(bound))
-            return Slots(element, leaf(NUMBER, ":len") if bound else 0, slots)
+            elements = tuple(part(element, f"[{i}]") for i in range(bound))
+            return Slots(element, leaf(NUMBER, ":len") if bound else 0, elements)
         case Nothing():
             raise ValueError("there is no value of the type without values")
         case _:
@@ -183,12 +197,14 @@ def _unknown_tag(forms: int, leaf: Callable[..., Any]) -> Expr:
     return tag
 
 
-def unknown_entries(key: Type, item: Type, name: str, at: tuple[Any, ...] = ()) -> Entries:
-    """Create an unconstrained symbolic map from `key` to `item`."""
+def unknown_entries(
+    key: Type, item: Type, name: str, at: tuple[Any, ...] = (), listing: Listing | None = None
+) -> Entries:
+    """Create an unconstrained symbolic map from `key` to `item`. See `unknown` for `listing`."""
     if is_small(key):
         return entries_of(
             key,
-            {v: unknown(item, f"{name}[{i}]", at) for i, v in enumerate(universe(key))},
+            {v: unknown(item, f"{name}[{i}]", at, listing) for i, v in enumerate(universe(key))},
         )
 
     def entry(value: Sym) -> Sym:
@@ -262,6 +278,8 @@ def typed(type_: Type, sym: Sym) -> Expr:
     Capacities of sets and bags are included only if they are encoded as tables.
     """
     match type_:
+        case Set() | Bag() if isinstance(sym, Members | Counts) and sym.is_listed:
+            return _typed_list(type_, sym)
         case Bool() | Range() | Int() | Sort():
             return in_bounds(type_, sym)
         case Union(_, forms):
@@ -315,6 +333,12 @@ def typed(type_: Type, sym: Sym) -> Expr:
             return True
         case _:
             assert_never(type_)
+
+
+def _typed_list(type_: Set | Bag, sym: Members | Counts) -> Expr:
+    """Like `typed`, but the capacity is left out. That of a variable limits its slots."""
+    assert sym.items is not None
+    return every(implied(there, typed(type_.element, value)) for there, value in sym.items)
 
 
 def has_unseen_capacity(type_: Type) -> bool:

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
+import modelcheck
 from modelcheck.model.capacities import AMPLE
 from modelcheck.model.model import Invariant
 from modelcheck.model.stopping import OutOfTime, StopCondition
@@ -15,9 +18,10 @@ from modelcheck.proving.lemmas.separate import Separator
 from modelcheck.proving.lemmas.text import declaration, term_of
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.steps import NoAnswer, Steps
+from modelcheck.solver.steps import Encoding, NoAnswer, Steps
 
 from .files import TICKETS, loaded, small
 from .test_clauses import some_clauses
@@ -227,3 +231,58 @@ def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
 def test_the_instance_in_which_a_run_breaks_the_goal_is_searched() -> None:
     text = alarm("A >= 4 and B >= 3", more="param A, B: int", general="A, B")
     assert line(text).verdict is ProofVerdict.VIOLATED
+
+
+GOSSIP = """\
+protocol Gossip
+param MAX: int
+sort Node
+type Entry(by: Node, number: int)
+type Digest(entries: set of Entry)
+state
+  each Node
+    written: int = 0
+    known: set of Entry = {}
+  channel network
+    digests: set of Digest = {}
+action write(n in Node)
+  limit n.written < MAX
+  n.written += 1
+  n.known   += Entry(n, n.written + 1)
+action tell(n in Node)
+  limit size(network.digests) < MAX
+  network.digests += Digest(n.known)
+action hear(n in Node, d in network.digests)
+  n.known := n.known union d.entries
+invariant NothingInvented
+  forall n in Node, e in n.known: e.number <= e.by.written
+proof AnySize
+  for any Node, MAX
+  NothingInvented by pdr
+"""
+
+
+@pytest.mark.slow
+def test_a_lemma_can_speak_of_the_elements_that_a_message_carries() -> None:
+    """A digest has 65,536 values in the instance with two nodes, too many for a table."""
+    is_found(GOSSIP)
+    assert re.search(r"(\w+) in network.digests, \w+ in \1.entries", line(GOSSIP).lemma_text or "")
+
+
+def test_a_clause_must_read_each_of_its_elements() -> None:
+    vocabulary = Vocabulary(small(TICKETS)[0])
+    for kind in vocabulary.kinds:
+        shape = Shape(vocabulary, (kind,), 0)
+        for number, (_, block) in enumerate(shape.atoms):
+            assert Clause(shape, 1 << number, 0).has_idle_element == (not block.positions)
+
+
+@pytest.mark.slow
+def test_if_no_instance_can_be_encoded_the_result_says_why(monkeypatch: pytest.MonkeyPatch) -> None:
+    def unsupported(*_: object) -> None:
+        raise Unsupported("this construct")
+
+    monkeypatch.setattr(Encoding, "__init__", unsupported)
+    (proved,) = loaded(alarm("s.armed")).prove(options=PATIENT)
+    assert proved.verdict is ProofVerdict.UNKNOWN
+    assert "the solver does not support this construct" in modelcheck.describe(proved)

@@ -1,0 +1,67 @@
+"""Says that a variable of the next state holds a computed value, for the lemma search.
+
+A listed set has the same value in any order of its slots. If the next state could have them in any
+order, the solver would refute each permutation in turn. So an element stays in its slot, and new
+ones fill the slots from the end. No step is lost by that, because the slots of the state before the
+step are interchangeable: the free ones may as well be the last.
+"""
+
+from __future__ import annotations
+
+from modelcheck.solver.formulas.algebra import (
+    Expr,
+    both,
+    choose,
+    equal,
+    every,
+    implied,
+    negated,
+    some,
+)
+from modelcheck.solver.formulas.symbols import (
+    Counts,
+    Entries,
+    Items,
+    Members,
+    Sym,
+    as_lists,
+    is_small,
+    same,
+    without_repeats,
+)
+
+
+def stored(value: Sym, variable: Sym) -> Expr:
+    """Build a formula that implies `same(value, variable)`, and fixes the order of listed slots."""
+    match value, variable:
+        case Entries() as new, Entries() as old if is_small(old.key):
+            return every(stored(new.table[key], entry) for key, entry in old.table.items())
+        case (Members() | Counts()) as new, (Members() | Counts()) as old if old.is_listed:
+            if (lists := as_lists(new, old)) is None:
+                return same(new, old)
+            items, slots = lists
+            # To add an element that a set already has takes no further slot.
+            is_set = isinstance(old, Members)
+            return _in_slots(without_repeats(items, len(slots)) if is_set else items, slots)
+        case _:
+            return same(value, variable)
+
+
+def _in_slots(items: Items, slots: Items) -> Expr:
+    # For each slot, the items that may be in it, each with the condition that it is.
+    tenants = [list(items[index : index + 1]) for index in range(len(slots))]
+    # For each number, the formula that so many of the further items have been placed.
+    placed: list[Expr] = [True, *[False] * len(slots)]
+    parts: list[Expr] = []
+    for there, value in items[len(slots) :]:
+        parts.append(negated(both(there, placed[-1])))
+        for number, own in enumerate(reversed(tenants)):
+            if (arrives := both(there, placed[number])) is not False:
+                parts.append(negated(both(arrives, own[0][0])))
+                own.append((arrives, value))
+        fewer: list[Expr] = [False, *placed[:-1]]
+        placed = [choose(there, one, other) for one, other in zip(fewer, placed, strict=True)]
+    for (used, held), own in zip(slots, tenants, strict=True):
+        parts.append(equal(used, some(there for there, _ in own)))
+        parts += (implied(there, same(value, held)) for there, value in own)
+    return every(parts)
