@@ -75,7 +75,7 @@ class Encoding:
         space.ranges = ranges_in(model, self.before) | ranges_in(model, self.after)
         self.is_nonlinear = any(map(_is_nonlinear, walk((model.actions, model.properties))))
         self.formulas: dict[int, tuple[Invariant, Expr]] = {}
-        self._kept = list(map(stored, self.before, self.after))
+        self._kept = list(map(stored, self.before, self.before, self.after))
         self._steps: dict[str, list[tuple[Transition, Expr]]] = {}
 
     def steps_of(self, action: Action, settings: ProofOptions) -> list[tuple[Transition, Expr]]:
@@ -89,7 +89,9 @@ class Encoding:
                 if settings.deadline.has_expired:
                     raise NoAnswer
                 values = zip(self._kept, self.before, step.after, self.after, strict=True)
-                leads = (keeps if new is old else stored(new, to) for keeps, old, new, to in values)
+                leads = (
+                    keeps if new is old else stored(new, old, to) for keeps, old, new, to in values
+                )
                 steps.append((step, both(step.taken, *leads)))
             self._steps[action.name] = steps
         return self._steps[action.name]

@@ -36,6 +36,10 @@ SUGGESTION_SECONDS = 30.0
 _SALVAGE_SHARE, _SALVAGE_SECONDS = 0.15, 10.0
 """The part of the time of `by pdr` that is kept for the report of a failure, and its maximum."""
 
+_NO_INSTANCE = (
+    "the search for lemmas needs a small instance, and the file allows none; "
+    "`modelcheck check` shows the errors of an instance"
+)
 _VIOLATED = "a run of a small instance violates a goal or a lemma"
 _NEEDS_BUDGET = (
     "a goal or a lemma fails if each fault may happen once more than its budget allows, and no "
@@ -64,10 +68,10 @@ def prove_by_pdr(
     seconds = allowed.deadline.remaining() or 0.0
     limited = allowed.within(seconds - min(_SALVAGE_SHARE * seconds, _SALVAGE_SECONDS))
     search = Search(proof, argument, known, instances, limited, on_progress)
-    reason = "no lemmas were found that prove it"
     try:
         with limited.stopping():
             result = search.prove(name, certificate)
+        reason = "no lemmas were found that prove it" if search.solvers else _NO_INSTANCE
     except Violated as violated:
         reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
         return InductionResult(argument, (), unknown=reason, broken_in=(violated.sizes,))

@@ -45,7 +45,7 @@ _SHARE = 0.2
 """The part of the remaining time for a hard query. Another lemma often does as well."""
 
 _MORE_SLOTS = 6
-"""The size of listed sets and bags in an instance with more room: see `solver/steps.py`."""
+"""The size of listed sets and bags in an instance with larger capacities: see `solver/steps.py`."""
 
 _NEAR = 2
 """The number of larger instances that are tried before a query gets more time."""
@@ -92,7 +92,7 @@ class AnySize:
         self._samples = samples
         self._settings = settings
         self._probes: dict[tuple[Instance, str], Solver | None] = {}
-        self._roomy: dict[frozenset[tuple[str, int]], Instance] = {}
+        self._enlarged: dict[frozenset[tuple[str, int]], Instance] = {}
 
     def attempt(
         self, lemmas: Sequence[Invariant], solved: Sequence[Instance], refute: Callable[[], bool]
@@ -143,21 +143,19 @@ class AnySize:
         largest = max(reversed(solved), key=lambda each: sum(each.sizes.values()))
         instances = map(self._samples.instance, self._samples.roles.larger(largest.sizes))
         yield from (each for each in instances if each is not None and each not in solved)
-        for instance in (
-            largest,
-            self._samples.instance(self._samples.roles.longer(largest.sizes)),
-        ):
-            if instance is not None and (roomier := self._roomier(instance)) not in solved:
-                yield roomier
+        longer = self._samples.instance(self._samples.roles.longer(largest.sizes))
+        enlarged = map(self._with_larger_capacities, filter(None, (largest, longer)))
+        yield from (each for each in enlarged if each not in solved)
 
-    def _roomier(self, instance: Instance) -> Instance:
+    def _with_larger_capacities(self, instance: Instance) -> Instance:
         """Return an instance of the same sizes whose numbers and collections may be larger."""
         key = frozenset(instance.sizes.items())
-        if key not in self._roomy:
+        if key not in self._enlarged:
             proof = with_capacities(instance.proof, LARGER_CAPACITIES[0])
-            is_same = proof is instance.proof and listing_for(proof.model, _MORE_SLOTS) is None
-            self._roomy[key] = instance if is_same else Instance(instance.sizes, proof, _MORE_SLOTS)
-        return self._roomy[key]
+            if proof is not instance.proof or listing_for(proof.model, _MORE_SLOTS):
+                instance = Instance(instance.sizes, proof, _MORE_SLOTS)
+            self._enlarged[key] = instance
+        return self._enlarged[key]
 
     def _breaks(
         self, instance: Instance, query: Query, goal: Goal, lemmas: Sequence[Invariant]

@@ -67,7 +67,7 @@ class Instance:
 
     sizes  the sizes and values of the generalised sorts and parameters
     proof  the proof with these sizes set
-    slots  for its `Encoding`
+    slots  the most elements that the solver gives a set or bag of large messages
     """
 
     def __init__(self, sizes: Mapping[str, int], proof: Proof, slots: int = SLOTS) -> None:

@@ -221,7 +221,7 @@ class FiniteSets:
         name = f"majority of {everything.decl().name()}"
         self._facts[name] = [
             *_of_majorities(name, variable.sort()),
-            _all_are_a_majority(name, variable.sort(), whole),
+            _minority_lacks_a_member(name, variable.sort(), whole),
         ]
         part = applied(schema.name, members.sort(), schema.places)
         counted = applied(name, TRUTH, [part]) == (2 * _size(part) > _size(everything))
@@ -442,13 +442,13 @@ def _of_majorities(name: str, sort: Any) -> list[Any]:
     ]
 
 
-def _all_are_a_majority(name: str, sort: Any, whole: Whole) -> Any:
+def _minority_lacks_a_member(name: str, sort: Any, whole: Whole) -> Any:
     """State that a set which is no majority lacks a member of the universe, unless that is empty.
 
     Few queries need this, such as a base case in which all replicas have the newest version.
     """
     s = z3.Const("s", _sets_of((sort,)))
-    x = z3.Const("x", sort)
+    x = z3.Const("a member", sort)  # no parameter in the universe's bounds can have this name
     is_majority = applied(name, TRUTH, [s])
     is_inhabited = True if whole.first is None else whole.has(whole.first)
     lacks_one = exists([x], both(whole.has(x), negated(_is_in([x], s))))

@@ -3,7 +3,8 @@
 A listed set has the same value in any order of its slots. If the next state could have them in any
 order, the solver would refute each permutation in turn. So an element stays in its slot, and new
 ones fill the slots from the end. No step is lost by that, because the slots of the state before the
-step are interchangeable: the free ones may as well be the last.
+step are interchangeable: the free ones may as well be the last. A longer list that does not come
+from those slots, such as that of a comprehension, may be stored in any order.
 """
 
 from __future__ import annotations
@@ -31,37 +32,48 @@ from modelcheck.solver.formulas.symbols import (
 )
 
 
-def stored(value: Sym, variable: Sym) -> Expr:
-    """Build a formula that implies `same(value, variable)`, and fixes the order of listed slots."""
-    match value, variable:
-        case Entries() as new, Entries() as old if is_small(old.key):
-            return every(stored(new.table[key], entry) for key, entry in old.table.items())
-        case (Members() | Counts()) as new, (Members() | Counts()) as old if old.is_listed:
-            if (lists := as_lists(new, old)) is None:
-                return same(new, old)
+def stored(value: Sym, before: Sym, after: Sym) -> Expr:
+    """Build a formula that implies `same(value, after)`, and fixes the order of listed slots.
+
+    before, after  one variable in the states before and after the step
+    """
+    match value, before, after:
+        case Entries() as new, Entries() as old, Entries() as target if is_small(target.key):
+            entries = target.table.items()
+            return every(stored(new.table[key], old.table[key], each) for key, each in entries)
+        case Members() | Counts() as new, Members() | Counts() as old, Members() | Counts() as to:
+            lists = as_lists(new, to) if to.is_listed else None
+            if lists is None or not _keeps_its_slots(lists[0], old.items or ()):
+                return same(new, to)
             items, slots = lists
             # To add an element that a set already has takes no further slot.
-            is_set = isinstance(old, Members)
+            is_set = isinstance(to, Members)
             return _in_slots(without_repeats(items, len(slots)) if is_set else items, slots)
         case _:
-            return same(value, variable)
+            return same(value, after)
+
+
+def _keeps_its_slots(items: Items, slots: Items) -> bool:
+    """Return true if the items are no more than the slots, or else begin with the slots' values."""
+    pairs = zip(items, slots, strict=False)
+    return len(items) <= len(slots) or all(new is old for (_, new), (_, old) in pairs)
 
 
 def _in_slots(items: Items, slots: Items) -> Expr:
     # For each slot, the items that may be in it, each with the condition that it is.
-    tenants = [list(items[index : index + 1]) for index in range(len(slots))]
+    candidates = [list(items[index : index + 1]) for index in range(len(slots))]
     # For each number, the formula that so many of the further items have been placed.
     placed: list[Expr] = [True, *[False] * len(slots)]
     parts: list[Expr] = []
     for there, value in items[len(slots) :]:
         parts.append(negated(both(there, placed[-1])))
-        for number, own in enumerate(reversed(tenants)):
+        for number, own in enumerate(reversed(candidates)):
             if (arrives := both(there, placed[number])) is not False:
                 parts.append(negated(both(arrives, own[0][0])))
                 own.append((arrives, value))
         fewer: list[Expr] = [False, *placed[:-1]]
         placed = [choose(there, one, other) for one, other in zip(fewer, placed, strict=True)]
-    for (used, held), own in zip(slots, tenants, strict=True):
+    for (used, held), own in zip(slots, candidates, strict=True):
         parts.append(equal(used, some(there for there, _ in own)))
         parts += (implied(there, same(value, held)) for there, value in own)
     return every(parts)

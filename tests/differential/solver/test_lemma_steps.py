@@ -1,4 +1,4 @@
-"""The steps that the lemma search gives the solver are those of the referee.
+"""The steps that the lemma search gives the solver are those of the reference engine.
 
 Its encoding lists large sets and bags in slots, and bounds numbers by interval analysis. No verdict
 rests on that. But a missing step makes the search accept lemmas that fail for any size, and an
@@ -66,6 +66,9 @@ action adopt(n in Node, r in v.reports)
   v.sent := v.sent minus r.votes
 action add_up
   v.n := (sum m in v.sent: m.term) + (count m in {Vote(m.by, 0) | m in v.sent}: true)
+action copy_terms(n in Node)
+  when not empty(v.sent)
+  n.kept := {Vote(m.by, 1) | k in 0..2, m in v.sent where k == 2}
 action crash(n in Node)
   lose n
 """
@@ -134,7 +137,7 @@ def successors(encoding: Encoding, solver: Any, made: Model, state: State) -> It
 @pytest.mark.parametrize(
     ("text", "sizes"), [(MESSAGES, "Node = 2"), (BAGS, "")], ids=["set", "bag"]
 )
-def test_listed_collections_have_the_steps_of_the_referee(text: str, sizes: str) -> None:
+def test_listed_collections_have_the_steps_of_the_reference_engine(text: str, sizes: str) -> None:
     made = model(text, sizes)
     encoding = Encoding(made, SLOTS)
     assert encoding.system.space.listing is not None

@@ -286,3 +286,12 @@ def test_if_no_instance_can_be_encoded_the_result_says_why(monkeypatch: pytest.M
     (proved,) = loaded(alarm("s.armed")).prove(options=PATIENT)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "the solver does not support this construct" in modelcheck.describe(proved)
+
+
+def test_if_the_file_has_no_instance_the_result_says_so() -> None:
+    """There are too many subsets to choose from, however few nodes there are."""
+    more = "sort Node\ntype Pair(by: Node, n: 0..99)\n"
+    more += "action pick(p in subset of Pair)\n  s.ticked := true"
+    (proved,) = loaded(alarm("s.armed", more=more, general="Node")).prove(options=PATIENT)
+    assert proved.verdict is ProofVerdict.UNKNOWN
+    assert "needs a small instance" in modelcheck.describe(proved)
