@@ -71,6 +71,5 @@ def test_a_run_beyond_the_bounds_of_the_check_is_explained(path: Path, tmp_path:
 
     if (name := ENUMERATED.get(path.stem)) is not None:
         assert not result and f"`--waive {name}`" in modelcheck.describe(result)
-        real = {name: value for bound, value in large.values.items() if bound.name == name}
-        result = modelcheck.conform(file, check, log, settings=real)
+        result = modelcheck.conform(file, check, log, settings={name: large.values[name]})
     assert result, modelcheck.describe(result)
