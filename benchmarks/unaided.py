@@ -4,8 +4,7 @@
     python -m benchmarks.unaided starters            the files that `modelcheck new` writes
     python -m benchmarks.unaided literature          `proofs/`
     python -m benchmarks.unaided patterns            `inference/`: one file for each kind of lemma
-    python -m benchmarks.unaided outside             `outside/`: the first blind trial
-    python -m benchmarks.unaided blind               `blind/`: the second blind trial
+    python -m benchmarks.unaided blind4              `blind/4/`: the latest of the blind trials
     python -m benchmarks.unaided hbase_region payment path/to/yours.model
 
 Each command is `modelcheck prove` with one thread, and a cache that is empty before the first one.
@@ -93,8 +92,7 @@ def cases() -> dict[str, dict[str, Callable[[], str]]]:
         "starters": folder("modelcheck/starters"),
         "literature": {name: partial(bare, path) for name, path in proofs.FILES.items()},
         "patterns": folder("benchmarks/inference"),
-        "outside": folder("benchmarks/outside"),
-        "blind": folder("benchmarks/blind"),
+        **{f"blind{number}": folder(f"benchmarks/blind/{number}") for number in range(1, 5)},
     }
 
 
@@ -134,7 +132,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
     parser.add_argument("--limit", type=float, default=60, help="seconds for a proof; default 60")
     options = parser.parse_args(arguments)
     sets = cases()
-    known = {name: text for files in sets.values() for name, text in files.items()}
+    # Some names occur twice. The earlier set has them; the other file can be given by its path.
+    known = {name: text for files in reversed(sets.values()) for name, text in files.items()}
     wanted: dict[str, Callable[[], str]] = {}
     for name in options.names:
         if name not in (*sets, *known) and not Path(name).is_file():
