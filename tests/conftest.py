@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import faulthandler
 import gc
 import os
 import signal
@@ -38,6 +39,16 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption(
         "--accept", action="store_true", help="write what came out into the golden files"
     )
+
+
+@pytest.fixture(autouse=True)
+def _long_tests_are_not_dumped(request: pytest.FixtureRequest) -> None:
+    """Cancel the dump of `faulthandler_timeout` for a test that has a time limit of its own.
+
+    The dump reads the frames of running threads without a lock, and has crashed a healthy test.
+    """
+    if request.node.get_closest_marker("timeout") is not None:
+        faulthandler.cancel_dump_traceback_later()
 
 
 @pytest.fixture(autouse=True, scope="session")
