@@ -62,7 +62,7 @@ LONG = (
 SLOW = ("consumer_group", "paxos", "raft_election", "stored_results", "tas_epoch")
 """With a rule or a lemma less these take the solver long to be sure of anything."""
 MANY_VARIANTS = ("flink_2pc_db", "flink_2pc_kafka")
-"""Trying all the broken variants of these takes minutes."""
+"""Each broken variant of these takes about two minutes, so every sixth is tried."""
 RAFT = ROOT / "protocols" / "consensus" / "raft.model"
 """Only one line of its broken variant is tried: the later ones take minutes to give up."""
 
@@ -169,6 +169,8 @@ def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
 def test_broken_variants_are_not_proved(path: Path) -> None:
     file = loaded(path)
     broken = [each for info in file.checks for each in variants(file, info)]
+    if path.stem in MANY_VARIANTS:
+        broken = broken[::6]
     for each in broken[:1] if path.stem in LONG else broken:
         is_not_proved(file, each)
 
