@@ -248,7 +248,8 @@ def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
     file = loaded(path)
     proof = open_proof(file.resolved, name)
     for argument in proof.arguments:
-        for lemma in argument.lemmas:
+        # To give up one of the Flink proofs takes about two minutes.
+        for lemma in argument.lemmas[:1] if path.stem in MANY_VARIANTS else argument.lemmas:
             fewer = tuple(each for each in argument.lemmas if each is not lemma)
             weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
             proved = prove.prove(
