@@ -50,8 +50,8 @@ _FEW = (2, 4, 6, 9, 13)
 
 _FINITE: dict[str, Any] = {"auto_config": False, "relevancy": 0, "phase_selection": 3}
 _LINEAR: dict[str, Any] = {"arith.solver": 2, "arith.propagate_eqs": False}
-"""Z3 options for many small queries. Its older simplex solver is 2 to 4 times as fast on them as
-the default one, but gives up on a product of two variables."""
+"""Z3 options for many small queries. Together they are 2 to 5 times as fast as the defaults.
+Those in `_LINEAR` choose the older simplex solver, so they are used only for linear models."""
 
 
 class NoAnswer(Exception):

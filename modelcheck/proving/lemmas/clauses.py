@@ -97,7 +97,7 @@ class Clause:
 
     @property
     def has_idle_element(self) -> bool:
-        """True if no literal reads one of the elements.
+        """True if the clause quantifies over an element that none of its literals reads.
 
         Such a clause says no more than a shorter one, or only adds that a collection is not empty.
         """

@@ -98,7 +98,7 @@ class Roles:
         yield from (self.even(size) for size in range(3, _LARGEST + 1))
 
     def longer(self, sizes: Sizes) -> Sizes:
-        """Raise the bounds, so that logs and counters can be longer than in any other instance."""
+        """Raise the bounds of logs and counters beyond those that `larger` tries."""
         return self._allowed({**sizes, **dict.fromkeys(self._bounds, _LARGEST + 1)})
 
     def _sized(

@@ -2,7 +2,7 @@
 
 A lemma is written for any size, so a number in it has the type `int`, even the length of a sequence
 that has three slots in the instance. `forall i in 1..len(log)` would then be a quantifier, and with
-quantifiers a query takes a hundred times as long. The ranges of the state's constants bound such a
+quantifiers a query takes about ten times as long. The ranges of the state's constants bound such a
 term, so that the values of `i` can be listed.
 """
 
