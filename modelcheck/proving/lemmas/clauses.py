@@ -96,7 +96,7 @@ class Clause:
         return [(*self.shape.atoms[i], bool(self.row >> i & 1)) for i in numbers(self.part)]
 
     @property
-    def has_idle_element(self) -> bool:
+    def has_unread_element(self) -> bool:
         """True if the clause quantifies over an element that none of its literals reads.
 
         Such a clause says no more than a shorter one, or only adds that a collection is not empty.

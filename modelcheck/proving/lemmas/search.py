@@ -390,7 +390,7 @@ class Search:
                 cost = level - weight - outside[among]
                 if cost <= MOST_COST:
                     clauses = self._separator.clauses(unwanted, cost, weight, among)
-                    new = (e for e in clauses if e not in old and not e.has_idle_element)
+                    new = (e for e in clauses if e not in old and not e.has_unread_element)
                     if found := dict.fromkeys(islice(new, _COMPARED)):
                         return level, sorted(found, key=self._rank)
         return _HIGHEST, []

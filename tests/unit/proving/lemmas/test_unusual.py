@@ -274,7 +274,7 @@ def test_a_clause_must_read_each_of_its_elements() -> None:
     for kind in vocabulary.kinds:
         shape = Shape(vocabulary, (kind,), 0)
         for number, (_, block) in enumerate(shape.atoms):
-            assert Clause(shape, 1 << number, 0).has_idle_element == (not block.positions)
+            assert Clause(shape, 1 << number, 0).has_unread_element == (not block.positions)
 
 
 @pytest.mark.slow
