@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import io
 import json
 import os
@@ -10,9 +11,11 @@ import signal
 import subprocess
 import sys
 import time
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
+import z3
 
 from modelcheck.commands.interruption import Interruption
 from modelcheck.commands.terminal import progress
@@ -341,3 +344,34 @@ def test_an_interruption_that_meets_a_destructor_is_not_lost() -> None:
     with pytest.raises(KeyboardInterrupt), Interruption().listening():
         Slow()
         time.sleep(60)
+
+
+def test_an_object_whose_construction_was_interrupted_is_dropped_silently(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def interrupted(_: object) -> None:
+        signal.raise_signal(signal.SIGINT)
+        time.sleep(60)
+
+    reported: list[str] = []
+    monkeypatch.setattr(sys, "unraisablehook", lambda lost: reported.append(repr(lost.exc_value)))
+    # The destructor of a context reads an attribute that is set after this call.
+    monkeypatch.setattr(z3.z3, "Z3_mk_context_rc", interrupted)
+    with suppress(KeyboardInterrupt), Interruption().listening():
+        z3.Context()
+    gc.collect()
+    assert reported == []
+
+
+def test_without_an_interruption_an_error_in_a_destructor_is_reported(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    class Broken:
+        def __del__(self) -> None:
+            raise AttributeError("missing")
+
+    reported: list[str] = []
+    monkeypatch.setattr(sys, "unraisablehook", lambda lost: reported.append(str(lost.exc_value)))
+    with Interruption().listening():
+        Broken()
+    assert reported == ["missing"]
