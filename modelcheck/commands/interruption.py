@@ -11,9 +11,11 @@ import signal
 import sys
 import threading
 import time
+import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import FrameType
+from typing import NoReturn
 
 from modelcheck.model.deadline import Clock, Deadline
 
@@ -39,6 +41,7 @@ class Interruption:
         self.deadline = Deadline()
         self._item_deadline = Deadline()
         self._held = False
+        self._has_raised = False
         self._other_reason: Callable[[], bool] = bool
 
     @property
@@ -87,6 +90,7 @@ class Interruption:
     def listening(self) -> Iterator[None]:
         """Install the signal handlers for a `with` block; ignored signals stay ignored."""
         self._first = None
+        self._has_raised = False
         if threading.current_thread() is not threading.main_thread():
             yield
             return
@@ -103,14 +107,23 @@ class Interruption:
         }
         report = sys.unraisablehook
 
-        def again(lost: sys.UnraisableHookArgs) -> None:
-            """Repeat a KeyboardInterrupt that Python dropped because it hit a destructor."""
-            if not (lost.exc_type is KeyboardInterrupt and _wake_after(0.01)):
-                report(lost)
+        def on_error_in_destructor(lost: sys.UnraisableHookArgs) -> None:
+            # Python drops a KeyboardInterrupt that hits a destructor, so it is repeated.
+            if lost.exc_type is KeyboardInterrupt and _wake_after(0.01):
+                return
+            # One that hits a constructor leaves an object without some attributes, and the
+            # destructors of Z3 and llvmlite read them.
+            if lost.exc_type is AttributeError and self._has_raised:
+                return
+            report(lost)
 
-        sys.unraisablehook = again
+        sys.unraisablehook = on_error_in_destructor
         try:
             yield
+        except BaseException as error:
+            if self._has_raised:
+                _release_locals(error)  # while the hook above is still installed
+            raise
         finally:
             sys.unraisablehook = report
             _wake_after(0.0)
@@ -157,13 +170,25 @@ class Interruption:
     def _come(self, number: int, _: FrameType | None) -> None:
         first, self._first = self._first, self._first or number
         if first is not None or not (self._held or _wake_after(_PATIENCE_SECONDS)):
-            raise KeyboardInterrupt
+            self._raise()
 
     def _wake(self, _: int, __: FrameType | None) -> None:
         if self._first is None and self.deadline.has_expired:
             self._first = _TIME_UP
         if self._first is not None and not self._held:
-            raise KeyboardInterrupt
+            self._raise()
+
+    def _raise(self) -> NoReturn:
+        """Interrupt whatever the main thread is doing."""
+        self._has_raised = True
+        raise KeyboardInterrupt
+
+
+def _release_locals(error: BaseException | None) -> None:
+    """Free the objects that only the tracebacks of an exception and its context keep alive."""
+    while error is not None:
+        traceback.clear_frames(error.__traceback__)
+        error = error.__context__
 
 
 def _wake_after(seconds: float) -> bool:
