@@ -53,6 +53,7 @@ class _Options(NamedTuple):
     seconds: float | None
     memory: int | None
     vacuity: str | None = None
+    disk: Path | bool = True
 
 
 _OPTIONS = pytest.StashKey[_Options]()
@@ -110,6 +111,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     does = "what to do about properties that hold vacuously in a check: error, warn, off"
     group.addoption("--modelcheck-vacuity", choices=_VACUITY, help=f"{does} (default: off)")
     parser.addini("modelcheck_vacuity", does, default="")
+    does = "the directory in which a search continues when memory is full, or `off` to stop instead"
+    group.addoption("--modelcheck-disk", metavar="DIR", help=f"{does} (default: a temporary one)")
+    parser.addini("modelcheck_disk", does, default="")
     for name, metavar, parse, does in _LIMITS:
         group.addoption(
             f"--modelcheck-{name}",
@@ -139,7 +143,23 @@ def pytest_configure(config: pytest.Config) -> None:
     if vacuity and vacuity not in _VACUITY:
         raise pytest.UsageError(f"modelcheck_vacuity: {vacuity!r} is not {', '.join(_VACUITY)}")
     collect = config.getini("modelcheck_collect")
-    config.stash[_OPTIONS] = _Options(collect, engine, **limits, vacuity=vacuity or None)
+    config.stash[_OPTIONS] = _Options(
+        collect, engine, **limits, vacuity=vacuity or None, disk=_disk(config)
+    )
+
+
+def _disk(config: pytest.Config) -> Path | bool:
+    """Return the setting for searches on disk, as `api.check` takes it."""
+    text, base = config.getoption("--modelcheck-disk"), config.invocation_params.dir
+    if text is None:
+        text = config.getini("modelcheck_disk")
+        base = config.inipath.parent if config.inipath else base
+    if text in ("", "off"):
+        return text != "off"
+    folder: Path = base / text
+    if not folder.is_dir():
+        raise pytest.UsageError(f"modelcheck_disk: {text!r} is not a directory, or `off`")
+    return folder
 
 
 def _require_engine(name: str) -> None:
@@ -271,7 +291,7 @@ class CheckItem(_Item):
                 check = self.file[self.name]
             with _within_time_limit(self.config, "the search"):
                 engine = options.engine or "native"
-                outcome = api.check(check, limits, engine, unexpected_only=True)
+                outcome = api.check(check, limits, engine, unexpected_only=True, disk=options.disk)
                 report = check_report(
                     outcome,
                     self.report_options,

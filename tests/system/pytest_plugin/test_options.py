@@ -70,6 +70,33 @@ def test_a_trace_that_takes_too_long_is_left_out(
     assert "a bug in modelcheck" not in result.stdout.str()
 
 
+TREE = """\
+protocol Tree
+state
+  path
+    bits: 1..1048575 = 1
+action extend(bit in 0..1)
+  when path.bits < 524288
+  path.bits := 2 * path.bits + bit
+stops when true
+check million
+  expect holds
+"""
+
+
+@pytest.mark.slow
+def test_a_search_continues_on_disk_unless_that_is_off(project: pytest.Pytester) -> None:
+    project.makefile(".model", tree=TREE)
+    project.mkdir("scratch")
+    project.makeini("[pytest]\nmodelcheck_memory = 6M\nmodelcheck_disk = scratch\n")
+    run = project.runpytest("tree.model", "--log-cli-level=INFO")
+    run.assert_outcomes(passed=1)
+    run.stdout.fnmatch_lines(["*continues on disk*scratch`"])
+    run = project.runpytest("tree.model", "--modelcheck-disk=off")
+    run.assert_outcomes(failed=1)
+    run.stdout.fnmatch_lines(["UNDECIDED  million  stopped by memory: 6M*"])
+
+
 def test_a_limit_in_pyproject(lamp: pytest.Pytester) -> None:
     lamp.makepyprojecttoml('[tool.pytest.ini_options]\nmodelcheck_states = "1"\n')
     lamp.runpytest(BRIGHT).assert_outcomes(failed=1)
@@ -92,6 +119,7 @@ def test_the_command_line_wins_over_the_configuration(lamp: pytest.Pytester) -> 
         "--modelcheck-seconds=nan",
         "--modelcheck-seconds=soon",
         "--modelcheck-engine=psychic",
+        "--modelcheck-disk=nowhere",
     ],
 )
 def test_a_wrong_option_is_a_wrong_call(lamp: pytest.Pytester, option: str) -> None:
