@@ -24,11 +24,13 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
+    AlwaysPossible,
     Check,
     Claim,
     ErrorKind,
     Invariant,
     Linearizable,
+    Liveness,
     Model,
     Property,
     Reachable,
@@ -59,7 +61,7 @@ from modelcheck.native.search.breadth_first import (
 from modelcheck.native.search.checkpoint import Checkpoint, discard
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.marks import Goal, StatesLost
-from modelcheck.native.search.on_disk import DiskSearch
+from modelcheck.native.search.on_disk import DiskSearch, Undecidable
 from modelcheck.native.search.prepare import (
     AT_ONCE,
     FOR_LONG_SEARCHES,
@@ -75,7 +77,7 @@ from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failu
 from modelcheck.native.shape import Shape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.results.conclude import why_open
-from modelcheck.results.expectations import all_decided, foresees, matters
+from modelcheck.results.expectations import foresees, matters
 from modelcheck.results.outcome import (
     KINDS,
     Coverage,
@@ -260,13 +262,28 @@ class Run:
             search = Search(prepared.program, *arguments)
         else:
             disk = None if options.disk is True else options.disk
-            search = DiskSearch(disk, prepared.program, *arguments)
+            search = DiskSearch(disk, self._undecidable_on_disk(), prepared.program, *arguments)
         self._opened.callback(search.close)
         explored = search.run(initial)
         # Nothing is left to resume if random runs have ended the search.
         if checkpoint is not None and search.cut and not self.watch.is_decided_by_runs:
             checkpoint.say_what_is_kept()
         return explored
+
+    def _undecidable_on_disk(self) -> Undecidable:
+        names = tuple(
+            each.name
+            for each in self.model.properties
+            if isinstance(each, Liveness | AlwaysPossible)
+            and (matters(self.check, each.name) or each.name in self.options.until)
+        )
+
+        def are_all_that_is_left(first_hit: Sequence[int]) -> bool:
+            return self.watch.is_enough(
+                lambda name: name in names or self._steps(name, first_hit) is not None
+            )
+
+        return Undecidable(names, are_all_that_is_left)
 
     def close(self) -> None:
         """Release the cluster or the file that holds states. No trace can be built afterwards."""
@@ -460,12 +477,7 @@ class Run:
         """Return true if the trace of a violation is skipped: it is expected, or not wanted."""
         if self.options.traced is not None:
             return name not in self.options.traced
-        if not self.options.unexpected_only:
-            return False
-        if name in ERROR_KINDS and not matters(self.check, name):
-            # If some expectation is undecided, this error may be the cause, so keep its trace.
-            return all_decided(self.check, self.is_seen)
-        return foresees(self.check, name, steps, verdict)
+        return self.options.unexpected_only and foresees(self.check, name, steps, verdict)
 
     def _why_undecided(self, number: int) -> Reason | None:
         return Undecided.NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open

@@ -94,7 +94,8 @@ class SearchOptions:
     checkpoint: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     cluster: Exchange | str | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     hand_over: int = field(default=HAND_OVER, metadata=NOT_IN_CACHE_KEY)
-    # Only the outcome of a stopped search depends on these, and that is never cached.
+    # These decide where a search is stopped, and such an outcome is never cached. Besides, a search
+    # on disk may choose another of the shortest traces.
     disk: Path | bool = field(default=False, metadata=NOT_IN_CACHE_KEY)
     hunt: Hunting | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     met: Callable[[], Collection[str]] = field(default=tuple, metadata=NOT_IN_CACHE_KEY)

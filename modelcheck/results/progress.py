@@ -188,10 +188,12 @@ class Watch:
             for name, kind in self._kinds.items()
             if (away := steps(name)) is not None and not foresees(self._check, name, away)
         )
+        return self.is_enough(lambda name: steps(name) is not None)
+
+    def is_enough(self, is_settled: Callable[[str], bool]) -> bool:
+        """Return true if the search can end, given the names of which it can learn no more."""
         if ANY_VIOLATION in self._until:
             return bool(self._violated)
         if self._until:
-            return all(steps(name) is not None for name in self._until)
-        return not self._keep_going and all_decided(
-            self._check, lambda name: steps(name) is not None
-        )
+            return all(map(is_settled, self._until))
+        return not self._keep_going and all_decided(self._check, is_settled)

@@ -24,7 +24,7 @@ import threading
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from attrs import evolve
 
@@ -32,7 +32,7 @@ from modelcheck.model.limits import Stop, StopReason
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import available_memory
-from modelcheck.native.search.breadth_first import Explored, Search
+from modelcheck.native.search.breadth_first import Decided, Explored, Search
 from modelcheck.native.search.checkpoint import Record
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import StatesLost
@@ -59,18 +59,33 @@ class _Ended(Exception):
     """The search reached a limit, which is recorded in `cut`."""
 
 
+class Undecidable(NamedTuple):
+    """The properties that need all states in memory, and so cannot be checked on disk.
+
+    are_all_that_is_left  true if nothing else is a reason for the search to go on
+    """
+
+    names: tuple[str, ...]
+    are_all_that_is_left: Decided
+
+    def __str__(self) -> str:
+        return ", ".join(f"`{name}`" for name in self.names)
+
+
 class DiskSearch(Search):
     """A breadth-first search that starts in memory and continues on disk if it must.
 
     The `Explored` that it returns may need the file to build traces, so close the search only
     after that.
 
-    folder  where the file goes; None for `default_folder`
-    how     the arguments of `Search`
+    folder       where the file goes; None for `default_folder`
+    undecidable  the search does not use the disk for the sake of these properties alone
+    how          the arguments of `Search`
     """
 
-    def __init__(self, folder: Path | None, *how: Any) -> None:
+    def __init__(self, folder: Path | None, undecidable: Undecidable, *how: Any) -> None:
         self.folder = folder
+        self._undecidable = undecidable
         self.file: StateFile | None = None
         """The visited states, once they have all been written."""
         self._expanded = 0  # the states of the level that were in earlier batches
@@ -118,7 +133,22 @@ class DiskSearch(Search):
         return self._attempt(self._move) and super()._read_levels(record)
 
     def _may_move(self) -> bool:
-        return self.file is None and self.cut == (self._full,)
+        if self.file is not None or self.cut != (self._full,):
+            return False
+        if self._is_futile():
+            _log.info(f"memory is full, and {self._undecidable} cannot be checked on disk")
+            return False
+        return True
+
+    def _is_futile(self) -> bool:
+        """Return true if a search on disk could not decide anything that is still asked for."""
+        names, are_all_that_is_left = self._undecidable
+        return bool(names) and are_all_that_is_left(self.first_hit)
+
+    def _stop_between_levels(self) -> None:
+        super()._stop_between_levels()
+        if self.file is not None and not self.cut and self._is_futile():
+            self.cut += (self._full,)
 
     def _move(self) -> None:
         """Write all states to a new file, and prepare to begin the unfinished level again.
@@ -145,6 +175,8 @@ class DiskSearch(Search):
             f"memory is full at depth {len(self.levels)}; "
             f"the search continues on disk, in a temporary file in `{folder}`"
         )
+        if self._undecidable.names:
+            _log.info(f"{self._undecidable} cannot be checked on disk, and will stay undecided")
         try:
             self._append(file, self.levels.between(0, store.inserted))
         except BaseException:

@@ -39,6 +39,9 @@ _BUFFERS_IN_BUDGET = 32
 _SPARED_SHARE, _MOST_SPARED_BYTES = 0.05, 10 << 30
 """How much of a disk is left free for other programs."""
 
+_GROWTH = 10
+"""A search on disk serves for about this many times the states that fit into memory."""
+
 _FULL = (errno.ENOSPC, errno.EFBIG, errno.EDQUOT)
 
 _log = logging.getLogger(__name__)
@@ -51,13 +54,19 @@ def usable_bytes(folder: Path) -> int:
 
 
 def default_folder(size: int) -> Path | None:
-    """Return the first of the usual folders that is on a disk with space for `size` bytes."""
+    """Choose among the usual folders that are on a disk with space for `size` bytes, if any is.
+
+    The first that has room for the file to grow is preferred, and else the one with the most space.
+    """
+    space: dict[Path, int] = {}
     for folder in _usual_folders():
         with suppress(OSError):
-            is_writable = os.access(folder, os.W_OK | os.X_OK)
-            if is_writable and not is_in_memory(folder) and usable_bytes(folder) >= size:
-                return folder
-    return None
+            if os.access(folder, os.W_OK | os.X_OK) and not is_in_memory(folder):
+                space[folder] = usable_bytes(folder)
+                if space[folder] >= _GROWTH * size:
+                    return folder
+    large_enough = (folder for folder in space if space[folder] >= size)
+    return max(large_enough, key=space.__getitem__, default=None)
 
 
 def _usual_folders() -> Iterator[Path]:

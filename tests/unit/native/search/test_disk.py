@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import logging
 import os
 import shutil
 import subprocess
@@ -21,7 +22,7 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.model.limits import Limits, StopReason
-from modelcheck.model.model import Check
+from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.native import memory
 from modelcheck.native.engine import Run
 from modelcheck.native.options import SearchOptions
@@ -193,6 +194,41 @@ def test_liveness_and_always_possible_are_undecided() -> None:
     assert outcome.stop_reasons == {StopReason.MEMORY}
 
 
+ENDS = "liveness Ends\n  eventually always s.y == 0"
+
+
+def expecting(check: Check, *failing: str) -> Check:
+    return evolve(check, expectations=tuple(ExpectProperty(name, "fails") for name in failing))
+
+
+def test_the_note_names_the_properties_that_will_stay_undecided(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    with caplog.at_level(logging.INFO):
+        assert went_to_disk(cramped(grid(ENDS)))
+    assert "`Ends` cannot be checked on disk, and will stay undecided" in caplog.text
+
+
+def test_it_stays_in_memory_if_the_disk_could_decide_nothing(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    check = expecting(grid(ENDS), "Ends")
+    with caplog.at_level(logging.INFO):
+        outcome = cramped(check)
+    assert (outcome.as_expected, outcome.stop_reasons) == (None, {StopReason.MEMORY})
+    assert not went_to_disk(outcome)
+    assert "`Ends` cannot be checked on disk" in caplog.text
+    assert not went_to_disk(cramped(grid(ENDS), until=("Ends",)))
+    assert cramped(check, keep_going=True).stats.distinct == STATES
+
+
+def test_it_ends_when_the_disk_has_decided_all_that_it_can() -> None:
+    outcome = cramped(expecting(grid(f"{FAR}\n{ENDS}"), "Near", "Ends"))
+    assert went_to_disk(outcome) and outcome.stats.distinct < STATES
+    assert (outcome["Near"].steps, outcome["Near"].shortest) == (50, True)
+    assert (outcome.as_expected, outcome.stop_reasons) == (None, {StopReason.MEMORY})
+
+
 def test_it_gives_up_rather_than_read_the_file_without_end(
     monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -325,6 +361,22 @@ def test_the_default_is_never_a_file_system_in_memory(
     assert (outcome.stop_reasons, went_to_disk(outcome)) == ({StopReason.MEMORY}, False)
     assert "`--disk` chooses a directory" in caplog.text
     assert memory.is_in_memory(folders[0]) and cramped(grid(), disk=folders[0]).as_expected
+
+
+@pytest.mark.parametrize(
+    ("space", "chosen"),
+    [((100, 900, 0), 0), ((20, 100, 900), 1), ((20, 90, 30), 1), ((9, 9, 10), 2)],
+)
+def test_the_default_has_room_to_grow_or_else_the_most_space(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, space: tuple[int, ...], chosen: int
+) -> None:
+    folders = [tmp_path / name for name in "abc"]
+    for each in folders:
+        each.mkdir()
+    monkeypatch.setattr(state_file, "_usual_folders", lambda: folders)
+    monkeypatch.setattr(state_file, "is_in_memory", lambda _: False)
+    monkeypatch.setattr(state_file, "usable_bytes", lambda each: space[folders.index(each)])
+    assert state_file.default_folder(10) == folders[chosen]
 
 
 @pytest.mark.parametrize(("total", "spared"), [(20, 1), (4000, 10)])
