@@ -2,7 +2,7 @@
 
     python -m benchmarks.states
     python -m benchmarks.states liveness -n 5       # one table, more repetitions
-    python -m benchmarks.states speed               # against a later commit; only if named
+    python -m benchmarks.states speed               # against a commit of its own; only if named
 
 Both versions check the models of this one, with one thread and optimised code. Each check runs once
 to compile, and then several times; the least processor time counts. The exit code is 1 if a target
