@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.model.model import Model
-from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.model.capacities import SIZES
+from modelcheck.model.model import Check, Model
 from tests.corpus import COVERING, sweep
 from tests.differential.native.small import model
 from tests.differential.sharing import every_let_shared
@@ -37,8 +37,11 @@ WITH_HISTORY = {
 }
 """The files that are not compared, because the solver does not encode histories of calls."""
 
-WITHOUT_FORMULA = {"name_by_stamps"}
-"""The files that count among more values than the solver encodes."""
+WIDE_COUNTS = {"kafka_streams_v2", "name_by_stamps"}
+"""With the default range of an `int`, these files count among more values than the solver encodes.
+
+They are compared with the smallest ranges, with which a bounded search begins.
+"""
 
 
 def compare(made: Model, most: int) -> None:
@@ -49,16 +52,16 @@ def compare(made: Model, most: int) -> None:
 def compare_file(path: Path, checks: int, most: int) -> None:
     """Compare the first checks of a file, or assert the reason for which it is an exception."""
     file = api.load(path)
-    models = [file[name].model for name in list(file)[:checks]]
-    assert any(each.history is not None for each in models) == (path.stem in WITH_HISTORY)
-    unsupported = []
-    for each in models:
-        try:
-            if each.history is None:
-                compare(each, most)
-        except Unsupported as error:
-            unsupported.append(error.what)
-    assert bool(unsupported) == (path.stem in WITHOUT_FORMULA), unsupported
+    chosen = [file[name] for name in list(file)[:checks]]
+    assert any(each.model.history is not None for each in chosen) == (path.stem in WITH_HISTORY)
+    for each in chosen:
+        if each.model.history is None:
+            compare(narrowed(each) if path.stem in WIDE_COUNTS else each.model, most)
+
+
+def narrowed(check: Check) -> Model:
+    assert check.resized is not None
+    return check.resized({each: SIZES[each.kind][0] for each in check.model.inferred})
 
 
 def of_draft(seed: int, most: int) -> bool:
