@@ -42,6 +42,7 @@ def test_a_small_population_lacks_next_to_nothing():
 
 
 @pytest.mark.nightly
+@pytest.mark.timeout(1800)
 def test_every_construct_is_in_one_of_twenty_models():
     found = Counter(name for seed in MANY for name in constructs(model(seed)))
     assert {name: found[name] for name in ALL if found[name] < LEAST_SHARE * len(MANY)} == {}

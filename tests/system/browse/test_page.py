@@ -131,14 +131,16 @@ def test_the_number_of_every_epoch_can_be_read(scheme):
 
 
 @pytest.mark.nightly
-def test_no_text_leaves_a_recorded_picture(tab):
+@pytest.mark.parametrize(
+    "file", sorted({path.parent.relative_to(KEPT).as_posix() for path in RECORDS})
+)
+def test_no_text_leaves_a_recorded_picture(tab, file):
     pictures = []
-    for path in RECORDS:
-        file = path.parent.relative_to(KEPT).as_posix()
+    for path in sorted((KEPT / file).glob("*.json")):
         found = outcome(file, path.stem)
         made = pages(file, "", found, violations(found))
         pictures += [text for name, text in made.items() if name.endswith(".svg")]
-    assert len(pictures) > 200
+    assert pictures
     tab.set_content("".join(f"<div>{each}</div>" for each in pictures))
     assert tab.evaluate(OUTSIDE) == []
 

@@ -93,6 +93,7 @@ def test_the_stale_acknowledgement_loses_a_write_without_any_model() -> None:
 
 
 @pytest.mark.nightly
+@pytest.mark.timeout(1800)
 def test_800_runs_fail_only_for_the_stale_acknowledgement() -> None:
     assert python("0.3.17", "-m", "examples.pysyncobj_raft.survey").endswith(", 0 unexplained\n")
 

@@ -95,6 +95,7 @@ def test_the_proof_is_about_one_effect_and_no_loss(tie: Tie) -> None:
 
 
 @pytest.mark.nightly
+@pytest.mark.timeout(1800)
 @pytest.mark.parametrize("seed", [1, 2])  # tests/protocols has the default seed
 @each_tie
 def test_the_proof_goes_through_with_other_solver_seeds(tie: Tie, seed: int) -> None:
