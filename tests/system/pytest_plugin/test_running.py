@@ -144,6 +144,41 @@ def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -
     run.stdout.fnmatch_lines(["*KeyboardInterrupt*"])
 
 
+@pytest.mark.parametrize(
+    ("member", "call"),
+    [
+        ("__del__ = interrupt", "Interrupted()"),
+        ("_as_parameter_ = property(interrupt)", "ctypes.pythonapi.Py_IncRef(Interrupted())"),
+    ],
+    ids=["destructor", "native"],
+)
+def test_an_interruption_in_a_destructor_or_a_native_call_ends_the_run(
+    lamp: pytest.Pytester, interruptible: None, member: str, call: str
+) -> None:
+    lamp.makeconftest(
+        f"""
+        import ctypes, time
+        from modelcheck import api
+
+        def interrupt(_):
+            raise KeyboardInterrupt
+
+        class Interrupted:
+            {member}
+
+        def check(*arguments, **options):
+            {call}
+            for _ in range(1000):
+                time.sleep(0.01)
+
+        api.check = check
+        """
+    )
+    run = lamp.runpytest_subprocess("lamp.model::bright")
+    assert run.ret == pytest.ExitCode.INTERRUPTED
+    assert "a bug in modelcheck" not in run.stdout.str()
+
+
 @pytest.mark.skipif(os.name == "nt", reason="signals are sent in another way")
 def test_an_interrupted_search_ends_the_run(project: pytest.Pytester, interruptible: None) -> None:
     project.makefile(
@@ -171,7 +206,10 @@ def test_an_interrupted_search_ends_the_run(project: pytest.Pytester, interrupti
             break
     wait_for_work(run, cpu_seconds=0.5)
     run.send_signal(signal.SIGINT)
-    output, _ = run.communicate(timeout=60)
+    try:
+        output, _ = run.communicate(timeout=60)
+    finally:
+        run.kill()
     assert run.returncode == pytest.ExitCode.INTERRUPTED, output
     assert "KeyboardInterrupt" in output
     assert "a bug in modelcheck" not in output
