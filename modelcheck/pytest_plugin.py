@@ -7,9 +7,13 @@ the package is imported only when a `.model` file is found.
 from __future__ import annotations
 
 import math
+import sys
+import threading
+from _thread import interrupt_main
 from argparse import ArgumentTypeError
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
+from ctypes import ArgumentError
 from pathlib import Path
 from shutil import get_terminal_size
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -26,6 +30,9 @@ if TYPE_CHECKING:
 
 SUFFIX = ".model"
 _NARROWEST = 40
+
+_REPEAT_SECONDS = 0.05
+"""The delay of a repeated interrupt. Without one, it would hit the hook that repeats it."""
 
 
 class SpecificationWarning(pytest.PytestWarning):
@@ -370,12 +377,26 @@ def _interrupted_here() -> Iterator[None]:
     """Re-raise a KeyboardInterrupt without the traceback from inside the search.
 
     The interrupt can hit an instruction that has no line number, and pytest crashes on such a
-    traceback.
+    traceback. One that Python drops because it hit a destructor is repeated, since the search
+    would otherwise go on.
     """
+    report = sys.unraisablehook
+
+    def on_error_in_destructor(lost: sys.UnraisableHookArgs) -> None:
+        if lost.exc_type is KeyboardInterrupt:
+            threading.Timer(_REPEAT_SECONDS, interrupt_main).start()
+        else:
+            report(lost)
+
+    sys.unraisablehook = on_error_in_destructor
     try:
         yield
-    except KeyboardInterrupt:
+    except (KeyboardInterrupt, ArgumentError) as error:
+        if "KeyboardInterrupt" not in repr(error):  # ctypes wraps one that meets a native call
+            raise
         raise KeyboardInterrupt from None
+    finally:
+        sys.unraisablehook = report
 
 
 # --- failures ------------------------------------------------------------------------
