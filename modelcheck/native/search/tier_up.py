@@ -17,12 +17,15 @@ import time
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
+from typing import TypeVar
 
 from modelcheck.native.budget import Budget, OutOfMemory
 from modelcheck.native.handover import Handover, new_handover
 from modelcheck.native.jit import Native
 from modelcheck.native.memory import available_memory
 from modelcheck.native.search.store import SearchCode
+
+T = TypeVar("T")
 
 _AFTER_SECONDS = 0.75
 """A search expected to take less time than this would finish before the optimiser does."""
@@ -112,16 +115,16 @@ class TierUp:
         self._handover = new_handover()
         work = self._budget.applied()(better)
         try:
-            self._coming = _in_background().submit(work, self._memory, self._handover)
+            self._coming = in_background(work, self._memory, self._handover)
         except (RuntimeError, MemoryError):  # cannot start a thread: keep the current code
             self._program.better = None
 
 
-def _in_background() -> ThreadPoolExecutor:
-    """Return the shared single-thread executor for background compilation."""
+def in_background(work: Callable[..., T], *arguments: object) -> Future[T]:
+    """Call `work` in the one thread that all background compilations share."""
     global _pool
     if _pool is None:
         _pool = ThreadPoolExecutor(max_workers=1, thread_name_prefix="compile")
         # The process must not end in the middle of a compilation.
         atexit.register(_pool.shutdown, wait=True, cancel_futures=True)
-    return _pool
+    return _pool.submit(work, *arguments)
