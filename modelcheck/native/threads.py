@@ -43,6 +43,11 @@ def start_threads(wanted: int, name: str) -> tuple[ThreadPoolExecutor, int]:
         if started == 0:
             pool.shutdown(wait=False, cancel_futures=True)
             raise MemoryError("not enough memory to start a thread") from error
+    except BaseException:
+        # Ctrl-C can leave a thread that the pool has started but not registered. Only a shutdown
+        # ends such a thread, and the process would wait for it at exit.
+        pool.shutdown(wait=False, cancel_futures=True)
+        raise
     finally:
         threading.stack_size(before)
         everybody.set()

@@ -127,4 +127,9 @@ def in_background(work: Callable[..., T], *arguments: object) -> Future[T]:
         _pool = ThreadPoolExecutor(max_workers=1, thread_name_prefix="compile")
         # The process must not end in the middle of a compilation.
         atexit.register(_pool.shutdown, wait=True, cancel_futures=True)
-    return _pool.submit(work, *arguments)
+    try:
+        return _pool.submit(work, *arguments)
+    except BaseException:
+        _pool.shutdown(wait=False, cancel_futures=True)  # for the reason in `start_threads`
+        _pool = None
+        raise
