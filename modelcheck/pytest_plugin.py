@@ -157,13 +157,14 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def _disk(config: pytest.Config) -> Path | bool:
     """Return the setting for searches on disk, as `api.check` takes it."""
-    text, base = config.getoption("--modelcheck-disk"), config.invocation_params.dir
+    text: str | None = config.getoption("--modelcheck-disk")
+    base = config.invocation_params.dir
     if text is None:
-        text = config.getini("modelcheck_disk")
+        text = str(config.getini("modelcheck_disk"))
         base = config.inipath.parent if config.inipath else base
     if text in ("", "off"):
         return text != "off"
-    folder: Path = base / text
+    folder = base / text
     if not folder.is_dir():
         raise pytest.UsageError(f"modelcheck_disk: {text!r} is not a directory, or `off`")
     return folder
