@@ -166,7 +166,7 @@ def _disk(config: pytest.Config) -> Path | bool:
         return text != "off"
     folder = base / text
     if not folder.is_dir():
-        raise pytest.UsageError(f"modelcheck_disk: {text!r} is not a directory, or `off`")
+        raise pytest.UsageError(f"modelcheck_disk: {text!r} is not a directory; give one, or `off`")
     return folder
 
 

@@ -112,7 +112,7 @@ class Interruption:
             if lost.exc_type is KeyboardInterrupt and _wake_after(0.01):
                 return
             # One that hits a constructor leaves an object without some attributes, and the
-            # destructors of Z3 and llvmlite read them.
+            # destructor of a Z3 context, for example, reads them.
             if lost.exc_type is AttributeError and self._has_raised:
                 return
             report(lost)

@@ -52,6 +52,9 @@ A typical search reads 10 to 50 times the size. One with a million narrow levels
 _BYTES_TO_COMPILE = 1 << 25
 """The free memory needed to compile the sieve. LLVM aborts the process if it runs out."""
 
+_MOST_NAMES = 3
+"""A note lists at most this many properties by name."""
+
 _log = logging.getLogger(__name__)
 
 
@@ -62,14 +65,16 @@ class _Ended(Exception):
 class Undecidable(NamedTuple):
     """The properties that need all states in memory, and so cannot be checked on disk.
 
-    are_all_that_is_left  true if nothing else is a reason for the search to go on
+    are_all_that_is_left  given `first_hit`, returns true if the search has nothing else to decide
     """
 
     names: tuple[str, ...]
     are_all_that_is_left: Decided
 
     def __str__(self) -> str:
-        return ", ".join(f"`{name}`" for name in self.names)
+        shown = ", ".join(f"`{name}`" for name in self.names[:_MOST_NAMES])
+        others = len(self.names) - _MOST_NAMES
+        return f"{shown} and {others:,} more" if others > 0 else shown
 
 
 class DiskSearch(Search):

@@ -209,6 +209,11 @@ def test_the_note_names_the_properties_that_will_stay_undecided(
     assert "`Ends` cannot be checked on disk, and will stay undecided" in caplog.text
 
 
+def test_the_note_abbreviates_a_long_list_of_properties() -> None:
+    names = tuple(f"L{number}" for number in range(1000))
+    assert str(on_disk.Undecidable(names, bool)) == "`L0`, `L1`, `L2` and 997 more"
+
+
 def test_it_stays_in_memory_if_the_disk_could_decide_nothing(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
