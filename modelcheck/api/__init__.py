@@ -869,11 +869,11 @@ def _read_import(
 
     Raises NotAModelFile.
     """
-    from modelcheck.parse.stored import parse
+    from modelcheck.parse.stored import parse, parse_library
 
     if (found := shipped.find_import(importing, path)) is None:
         return None
     if found not in known:
         source = read_source(shipped.shown(found))
-        known[found] = source, parse(source)
+        known[found] = source, (parse_library if shipped.is_library(source) else parse)(source)
     return known[found]

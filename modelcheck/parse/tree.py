@@ -7,7 +7,7 @@ language: `Name` is a lower-case word, `Upper` an upper-case one.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cache, cached_property
 from typing import Any, Literal, TypeAlias
 
@@ -1342,6 +1342,14 @@ class Template(Declaration):
 
 
 @frozen
+class DeferredTemplate(Declaration):
+    """A template of an imported library, which `parse` parses when it is first needed."""
+
+    name: Identifier
+    parse: Callable[[], Template] = field(eq=False, repr=False)
+
+
+@frozen
 class Use(Declaration):
     """An instantiation of a template: `use ExactlyOnce(Event = Record) as Sink`.
 
@@ -1526,6 +1534,7 @@ AnyDeclaration: TypeAlias = (
     | OnLose
     | Object
     | Template
+    | DeferredTemplate
     | Use
     | Proof
     | Invariant

@@ -283,8 +283,8 @@ def declare_parts(module: Module, collector: Collector) -> None:
 
     Imports must have been resolved. Raises SpecError if a module of the file uses itself.
     """
-    for entity in module.upper.values():
-        if isinstance(entity, TemplateEntity) and entity.module is module:
+    for entity in (each for each in module.upper.values() if isinstance(each, TemplateEntity)):
+        if entity.module is module and isinstance(entity.written, tree.Template):
             _validate_nesting(part_alone(entity), collector)
     for part in parts_of(module):
         if part.outer is None:

@@ -6,6 +6,7 @@ for each check or proof with its settings, to build its model.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain, takewhile
 from typing import TypeAlias
@@ -152,8 +153,10 @@ class Protocol:
         """Return true if a `step` property of the file or of a template mentions `result`."""
         tables = (self.module, *(part.template.module for part in parts_of(self.module)))
         entities = (entity for table in tables for entity in table.upper.values())
-        templates = (e.declaration for e in entities if isinstance(e, TemplateEntity))
-        properties = chain(self.declarations, *(each.properties for each in templates))
+        templates = (each for each in entities if isinstance(each, TemplateEntity))
+        # Looking at the text first leaves most deferred templates unparsed.
+        stepping = (e for e in templates if re.search(r"(?m)^\s+step\s", e.written.span.text))
+        properties = chain(self.declarations, *(each.declaration.properties for each in stepping))
         steps = tuple(each for each in properties if isinstance(each, tree.Step))
         return any(isinstance(e, tree.Name) and e.name == "result" for e in tree.nodes(steps))
 

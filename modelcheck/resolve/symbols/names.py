@@ -10,6 +10,7 @@ properties.
 
 from __future__ import annotations
 
+from functools import cached_property
 from typing import TypeAlias
 
 from attrs import Factory, evolve, field
@@ -98,8 +99,13 @@ class TemplateEntity:
 
     name: str
     module: Module = field(repr=False)
-    declaration: tree.Template
+    written: tree.Template | tree.DeferredTemplate
     span: Span = field(repr=False)
+
+    @cached_property
+    def declaration(self) -> tree.Template:
+        """The template's syntax tree."""
+        return self.written if isinstance(self.written, tree.Template) else self.written.parse()
 
 
 @frozen(eq=False)
@@ -318,7 +324,7 @@ class Declarer:
                 self.alias(d)
             case tree.Union():
                 self.union(d)
-            case tree.Template():
+            case tree.Template() | tree.DeferredTemplate():
                 self.upper(TemplateEntity(d.name.name, module, d, d.name.span))
             case tree.Object():
                 self.upper(ObjectEntity(d.name.name, module, d, d.name.span))

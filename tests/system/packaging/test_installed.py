@@ -157,7 +157,7 @@ def shipped_files() -> set[str]:
 def test_the_wheel_holds_the_specifications_and_not_the_tests(wheel: Path) -> None:
     names = set(zipfile.ZipFile(wheel).namelist())
     assert {f"modelcheck/shipped/{name}" for name in shipped_files()} <= names
-    assert "modelcheck/parse/grammar.lark" in names
+    assert {"modelcheck/parse/grammar.lark", "modelcheck/parse/grammar.tables"} <= names
     assert "modelcheck/py.typed" in names
     assert "modelcheck/starters/lease.model" in names
     assert "modelcheck/shipped/docs/tour.toml" in names

@@ -5,10 +5,12 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import lark
 import pytest
 from lark.exceptions import LexError
 
-from modelcheck.parse import parser
+from modelcheck import api, shipped
+from modelcheck.parse import parser, stored, tree
 from modelcheck.parse.words import DECLARATIONS, RESERVED, STATEMENTS
 
 from .helpers import refusal
@@ -43,44 +45,73 @@ def test_the_words_that_begin_declarations_and_statements_are_in_the_grammar() -
     assert words >= DECLARATIONS | STATEMENTS
 
 
+def test_the_shipped_tables_are_for_this_grammar() -> None:
+    header = parser.TABLES.read_text("utf-8").partition("\n")[0]
+    digest = parser.tables_header().split()[-1]
+    assert header.endswith(digest), "run `python -m modelcheck.parse.parser`"
+
+
+@pytest.mark.nightly
+def test_the_shipped_tables_are_those_that_lark_composes() -> None:
+    """Lark numbers the states differently each time, so they are matched along the shifts."""
+    parsers = parser.grammar(), parser.compose(parser.grammar_text())
+    one, other = ({(t.name, t.pattern.value, t.priority) for t in e.terminals} for e in parsers)
+    assert one == other
+    loaded, composed = (each.parser.parser._parse_table for each in parsers)
+    waiting = [loaded.start_states["item"]]
+    same = {waiting[0]: composed.start_states["item"]}
+    for state in waiting:
+        expected = composed.states[same[state]]
+        assert loaded.states[state].keys() == expected.keys()
+        for symbol, (_, target) in loaded.states[state].items():
+            wanted = expected[symbol][1]
+            if isinstance(target, int):
+                waiting += [] if target in same else [target]
+                assert same.setdefault(target, wanted) == wanted
+            else:
+                assert (target, target.alias) == (wanted, wanted.alias)
+    assert len(same) == len(composed.states)
+
+
+@pytest.mark.parametrize(
+    "pattern", ["pipeline/events.model", pytest.param("*.model", marks=pytest.mark.nightly)]
+)
+def test_deferred_templates_are_those_of_the_whole_file(pattern: str) -> None:
+    def described(node: tree.Node) -> object:
+        return node, [(each.span, getattr(each, "doc", None)) for each in tree.nodes(node)]
+
+    paths = list(shipped.specs_directory().rglob(pattern))
+    assert paths
+    for source in map(api.read_source, paths):
+        outline, whole = stored.parse_library(source), stored.parse(source)
+        assert outline.doc == whole.doc
+        for part, expected in zip(outline.declarations, whole.declarations, strict=True):
+            parsed = part.parse() if isinstance(part, tree.DeferredTemplate) else part
+            assert described(parsed) == described(expected)
+
+
+def test_a_template_that_is_not_used_is_not_parsed(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(stored, "_parse_template", lambda *_: pytest.fail("it is parsed"))
+    text = 'protocol P\nimport "sql.model"\nstate\n  s\n    b: bool = true\n'
+    api.load_source(api.decode("p.model", f"{text}action a\n  s.b := not s.b\n".encode()))
+
+
 def unload() -> None:
     """Forget the grammar, and the pieces that it has parsed: they would not need it again."""
     parser.grammar.cache_clear()
     parser._raw.cache_clear()
 
 
-@pytest.fixture
-def fresh(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
-    """An empty cache folder, and a grammar that is not loaded yet."""
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    unload()
-    yield tmp_path  # type: ignore[misc]
-    unload()
-
-
-def test_the_tables_are_kept_and_read_back(fresh: Path) -> None:
-    assert not refusal("sort A\n")
-    (kept,) = (fresh / "modelcheck").iterdir()
-    written = kept.stat().st_ino
-    unload()
-    assert not refusal("sort A\n")
-    assert [d.id for d in refusal("sort a\n")] == ["case-of-name"]
-    assert kept.stat().st_ino == written
-
-
-def test_a_spoilt_cache_is_replaced(fresh: Path) -> None:
-    assert not refusal("sort A\n")
-    (kept,) = (fresh / "modelcheck").iterdir()
-    kept.write_bytes(b"not a table")
-    unload()
-    assert not refusal("sort A\n")
-    assert len(kept.read_bytes()) > 1_000
-
-
-def test_a_folder_that_cannot_be_written_is_no_error(
-    fresh: Path, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.nightly
+def test_another_version_of_lark_composes_its_tables_once(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, request: pytest.FixtureRequest
 ) -> None:
-    occupied = fresh / "file"
-    occupied.write_text("")
-    monkeypatch.setenv("XDG_CACHE_HOME", str(occupied))
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(lark, "__version__", "0.0")
+    request.addfinalizer(unload)
+    unload()
     assert not refusal("sort A\n")
+    assert len(list((tmp_path / "modelcheck").iterdir())) == 1
+    monkeypatch.delattr(parser, "compose")
+    unload()
+    assert [d.id for d in refusal("sort a\n")] == ["case-of-name"]
