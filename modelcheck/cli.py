@@ -22,6 +22,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from modelcheck.commands import completion
 from modelcheck.commands.help import HELP_WIDTH
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.options import Output, Seconds, reports, selection, shared, waive, weights
@@ -211,8 +212,8 @@ def check(
 
 
 @program.command()
-@click.argument("file")
-@click.argument("check", required=False)
+@click.argument("file", shell_complete=completion.files)
+@click.argument("check", required=False, shell_complete=completion.checks)
 @click.argument("properties", nargs=-1, metavar="[PROPERTY]...")
 @click.option("--full", is_flag=True, help="Show the whole state at each step, not only changes.")
 @click.option(
@@ -282,8 +283,8 @@ def trace(
 
 
 @program.command()
-@click.argument("file", required=False)
-@click.argument("check", required=False)
+@click.argument("file", required=False, shell_complete=completion.files)
+@click.argument("check", required=False, shell_complete=completion.checks)
 @click.argument("name", required=False, metavar="[PROPERTY]")
 @click.option(
     "--at", type=click.IntRange(min=0), metavar="STEP", help="Open the trace at this step."
@@ -353,7 +354,9 @@ def record(options: Options, out: Console, selected: Selection, into: Path) -> N
 
 
 @program.command()
-@click.argument("traces", nargs=-1, required=True, metavar="TRACE...")
+@click.argument(
+    "traces", nargs=-1, required=True, type=click.Path(readable=False), metavar="TRACE..."
+)
 @reports()
 @shared("--total-seconds", "-j", "--color")
 def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
@@ -375,8 +378,8 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
 
 
 @program.command()
-@click.argument("file")
-@click.argument("check", required=False)
+@click.argument("file", shell_complete=completion.files)
+@click.argument("check", required=False, shell_complete=completion.checks)
 @click.option("--no-traces", is_flag=True, help="Show only the table, without counterexamples.")
 @click.option("--html", type=_OUT, metavar="OUT", help="Write the table to OUT as a web page.")
 @waive
@@ -422,8 +425,8 @@ def matrix(
 
 
 @program.command()
-@click.argument("file")
-@click.argument("checks", nargs=-1, metavar="[CHECK]...")
+@click.argument("file", shell_complete=completion.files)
+@click.argument("checks", nargs=-1, metavar="[CHECK]...", shell_complete=completion.checks)
 @click.option(
     "--line", "lines", type=click.IntRange(min=1), multiple=True, metavar="N",
     help="Only try the mutants of line N. May be repeated.",
@@ -498,8 +501,8 @@ def audit(
 
 
 @program.command()
-@click.argument("file")
-@click.argument("check", required=False)
+@click.argument("file", shell_complete=completion.files)
+@click.argument("check", required=False, shell_complete=completion.checks)
 @click.option(
     "--runs",
     type=click.IntRange(min=1, max=1 << 48),
@@ -575,8 +578,8 @@ def simulate(
 
 
 @program.command()
-@click.argument("file")
-@click.argument("check")
+@click.argument("file", shell_complete=completion.files)
+@click.argument("check", shell_complete=completion.checks)
 @click.argument("command", nargs=-1, required=True, metavar="-- COMMAND...")
 @click.option(
     "--cover", type=click.Choice(["guards", "transitions", "random"]), default="guards",
@@ -662,7 +665,13 @@ def drive(
 
 
 @program.command()
-@click.argument("arguments", nargs=-1, required=True, metavar="FILE CHECK LOG...")
+@click.argument(
+    "arguments",
+    nargs=-1,
+    required=True,
+    type=click.Path(readable=False),
+    metavar="FILE CHECK LOG...",
+)
 @click.option(
     "--object", metavar="OBJECT",
     help="Check histories of calls and returns for linearizability against this object, as in "
@@ -805,8 +814,8 @@ def _object_files(
 
 
 @program.command("why-not")
-@click.argument("file")
-@click.argument("check")
+@click.argument("file", shell_complete=completion.files)
+@click.argument("check", shell_complete=completion.checks)
 @click.argument("action")
 @click.argument("arguments", nargs=-1, metavar="[ARGUMENT]...")
 @click.option(
@@ -938,7 +947,7 @@ def prove(
 
 @program.command()
 @click.argument("starter", required=False)
-@click.argument("file", required=False)
+@click.argument("file", required=False, shell_complete=completion.files)
 @shared("--color")
 def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:
     """Write an example model to start from, and check it.
@@ -1011,7 +1020,9 @@ def lsp() -> int:
 
 
 @program.command("format")
-@click.argument("files", nargs=-1, required=True, metavar="FILE...")
+@click.argument(
+    "files", nargs=-1, required=True, metavar="FILE...", shell_complete=completion.files
+)
 @click.option(
     "--check",
     "only_check",
@@ -1029,7 +1040,7 @@ def format_(files: tuple[str, ...], only_check: bool) -> int:
 
 
 @program.command()
-@click.argument("words", nargs=-1, metavar="[TOPIC | ID | all]")
+@click.argument("words", nargs=-1, metavar="[TOPIC | ID | PAGE]")
 @click.option("--list", "list_", is_flag=True, help="List the ids of all diagnostics too.")
 def explain(words: tuple[str, ...], list_: bool) -> int:
     """Explain a term, an error or a modelling pattern.
@@ -1040,8 +1051,8 @@ def explain(words: tuple[str, ...], list_: bool) -> int:
 
     The name of a shipped module, such as Topic, or of a model file explains its assumptions.
 
-    `all` prints the whole language, the library, the patterns and the check-fix loop as one
-    Markdown file, to give to a coding agent.
+    A PAGE is `sheet` (the syntax sheet), `skill` (a SKILL.md for coding agents), or one of the
+    references `language`, `modules` and `templates`, followed by the heading of a section.
     """
     from modelcheck.commands.explain import contents, explanation, no_page
 
@@ -1054,7 +1065,7 @@ def explain(words: tuple[str, ...], list_: bool) -> int:
 
 
 @program.command("list")
-@click.argument("files", nargs=-1, metavar="[FILE]...")
+@click.argument("files", nargs=-1, metavar="[FILE]...", shell_complete=completion.files)
 def list_(files: tuple[str, ...]) -> int:
     """List checks, their expectations, and proofs.
 

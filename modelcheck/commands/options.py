@@ -7,12 +7,13 @@ import os
 import re
 from collections.abc import Callable
 from contextlib import closing
-from functools import wraps
+from functools import partial, wraps
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 import click
 
+from modelcheck.commands import completion
 from modelcheck.commands.interruption import TimeUp, interruption
 from modelcheck.commands.terminal import NOT_DECIDED, Printer, complain
 
@@ -263,8 +264,10 @@ def selection(kind: str) -> Callable[[Command], Command]:
             "--name", "names", multiple=True, metavar=kind.upper(),
             help=f"Run only this {kind}, even if a path has the same name. May be repeated.",
         )(run)  # fmt: skip
-        metavar = f"FILE... [{kind.upper()}]..."
-        click.argument("arguments", nargs=-1, required=True, metavar=metavar)(run)
+        click.argument(
+            "arguments", nargs=-1, required=True, metavar=f"FILE... [{kind.upper()}]...",
+            shell_complete=partial(completion.files_or_names, kind),
+        )(run)  # fmt: skip
         return run
 
     return add

@@ -1,4 +1,4 @@
-"""The two installation lines of the README, as a newcomer would paste them."""
+"""The lines that install modelcheck, as a newcomer would paste them."""
 
 from __future__ import annotations
 
@@ -32,6 +32,29 @@ def test_the_line_that_installs_and_runs_the_main_job_does_so(checkout: Path) ->
     line = lines()[0].replace("python3", sys.executable, 1)
     done = subprocess.run(
         ["sh", "-c", line], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, check=False
+    )
+    assert done.returncode == 0, done.stderr.decode()
+    assert b"\n2 passed in " in done.stdout
+
+
+@pytest.mark.release
+@pytest.mark.parametrize("tool", ["uvx", "pipx", "pip"])
+def test_a_line_of_the_page_on_installing_works(tool: str, checkout: Path, tmp_path: Path) -> None:
+    """Installs the tool and the dependencies, so it needs a package index."""
+    page = (ROOT / "docs" / "how-to" / "install.md").read_text("utf-8")
+    (line,) = re.findall(rf"^{tool} .*?(?= +#)", page, re.M)
+    line = line.replace(" .", f' "{checkout}"')
+    script = f"""
+        "{sys.executable}" -m venv venv && . venv/bin/activate && pip install --quiet uv pipx
+        {line}
+        [ -f lease.model ] || PATH="$PATH:$PIPX_BIN_DIR" modelcheck new lease
+    """
+    homes = {name: str(tmp_path / name) for name in ("PIPX_HOME", "PIPX_BIN_DIR", "UV_CACHE_DIR")}
+    environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH"} | homes
+    # Otherwise the command of the environment that runs the tests would stand in.
+    environment["PATH"] = os.defpath
+    done = subprocess.run(
+        ["sh", "-ec", script], cwd=tmp_path, env=environment, capture_output=True, check=False
     )
     assert done.returncode == 0, done.stderr.decode()
     assert b"\n2 passed in " in done.stdout

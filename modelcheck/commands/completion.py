@@ -1,0 +1,65 @@
+"""Shell completion of model files, shipped protocols, and the names of checks and proofs.
+
+These are callbacks for click, which supplies the scripts for Bash, Zsh and fish. They parse a file
+but never resolve it, so that they are quick and also work on a file that has errors.
+"""
+
+from __future__ import annotations
+
+import glob
+import os
+from contextlib import suppress
+
+import click
+from click.shell_completion import CompletionItem
+
+
+def files(_: click.Context, __: click.Parameter, begun: str) -> list[CompletionItem]:
+    """Complete the path of a model or a directory, or the name of a shipped file."""
+    return _offer(begun, [])
+
+
+def checks(context: click.Context, _: click.Parameter, begun: str) -> list[str]:
+    """Complete the name of a check of the command's argument FILE."""
+    return _declared(context.params.get("file") or "", "check", begun)
+
+
+def files_or_names(
+    kind: str, context: click.Context, _: click.Parameter, begun: str
+) -> list[CompletionItem]:
+    """Complete a further file, or a check or proof (`kind`) of the files that are already named."""
+    given = context.params.get("arguments") or ()
+    return _offer(begun, [name for path in given for name in _declared(path, kind, begun)])
+
+
+def _offer(begun: str, names: list[str]) -> list[CompletionItem]:
+    """Return the names and the files that begin with `begun`."""
+    from modelcheck import shipped
+
+    paths = sorted(glob.glob(f"{glob.escape(begun)}*"))
+    words = [*names, *(each for each in paths if each.endswith(shipped.SUFFIX))]
+    # With nothing typed, more than a hundred shipped names would bury the user's own.
+    if begun or not words:
+        words += [each for each in shipped.shipped_names() if each.startswith(begun)]
+    if not words:
+        # Only the shell can complete a directory without a space after it, or expand `~`.
+        return [CompletionItem(begun, type="file")]
+    words += [each + os.sep for each in paths if os.path.isdir(each)]
+    return [CompletionItem(each) for each in dict.fromkeys(words)]
+
+
+def _declared(path: str, kind: str, begun: str) -> list[str]:
+    """Return the names of a file's checks or proofs that begin with `begun`."""
+    from modelcheck import shipped
+    from modelcheck.diagnostics import Collector, SpecError
+    from modelcheck.parse import tree
+    from modelcheck.parse.parser import parse_partly
+    from modelcheck.source import Source
+
+    with suppress(SpecError):  # a shell has no place for a diagnostic
+        text = shipped.read(shipped.find(os.path.expanduser(path))).decode(errors="replace")
+        declarations = parse_partly(Source(path, text), Collector()).declarations
+        wanted: type[tree.Check | tree.Proof] = tree.Check if kind == "check" else tree.Proof
+        names = (each.name.name for each in declarations if isinstance(each, wanted))
+        return [each for each in names if each.startswith(begun)]
+    return []
