@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import subprocess
 from pathlib import Path
@@ -35,3 +36,25 @@ def test_the_nightly_workflow_differs_from_ci_only_in_the_arguments_of_the_scrip
     script = ci["steps"][-1]["run"]
     assert script == "bash .ci/run"
     assert nightly["steps"][-1]["run"] == f"{script} --full --unpinned"
+
+
+@pytest.mark.parametrize(
+    ("tag", "heading", "is_accepted"),
+    [
+        ("v1.2.3", "## 1.2.3, 2027-01-15", True),
+        ("v1.2.3", "## 1.2.3, not released", False),
+        ("v1.2.4", "## 1.2.4, 2027-01-15", False),
+        ("v1.2", "## 1.2, 2027-01-15", False),
+    ],
+)
+def test_a_release_needs_the_tag_of_its_version_and_a_dated_changelog(
+    tag: str, heading: str, is_accepted: bool, tmp_path: Path
+) -> None:
+    jobs = yaml.safe_load((WORKFLOWS / "release.yml").read_text("utf-8"))["jobs"]
+    assert set(jobs["publish"]["needs"]) == set(jobs) - {"publish"}
+    (script,) = (each["run"] for each in jobs["build"]["steps"] if "name" in each)
+    (tmp_path / "pyproject.toml").write_text('[project]\nversion = "1.2.3"\n')
+    (tmp_path / "CHANGELOG.md").write_text(f"# Changelog\n\n{heading}\n")
+    environment = os.environ | {"GITHUB_REF_NAME": tag}
+    done = subprocess.run(["bash", "-ec", script], cwd=tmp_path, env=environment, check=False)
+    assert (done.returncode == 0) == is_accepted

@@ -24,8 +24,17 @@ installing = pytest.mark.parametrize(
 )
 
 PAGE = [ROOT / "docs" / "how-to" / "ci.md"]
-WORKFLOW, UPLOAD, GITLAB, PRE_COMMIT = (text for _, _, text in blocks("yaml", PAGE))
-((_, _, JENKINS),) = blocks("groovy", PAGE)
+
+
+def local(text: str) -> str:
+    """Return a documented file in which the link `tools/modelcheck` is the public repository."""
+    text = text.replace("OWNER/modelcheck/.ci/action@COMMIT", "./tools/modelcheck/.ci/action")
+    text = text.replace("git+https://github.com/OWNER/modelcheck@COMMIT", f"git+{ROOT.as_uri()}")
+    return text.replace("https://github.com/OWNER/modelcheck", "tools/modelcheck")
+
+
+WORKFLOW, UPLOAD, GITLAB, PRE_COMMIT = (local(text) for _, _, text in blocks("yaml", PAGE))
+(JENKINS,) = (local(text) for _, _, text in blocks("groovy", PAGE))
 
 
 @pytest.fixture(autouse=True)
@@ -103,6 +112,10 @@ def test_neither_the_action_nor_the_hook_takes_a_directory_for_a_check():
     hooks = {h["id"]: h for h in yaml.safe_load((ROOT / ".pre-commit-hooks.yaml").read_text())}
     command = f"{sys.executable} -m {hooks['modelcheck-check']['entry']} models small -j 1"
     assert shell(command, False).returncode == 1
+
+
+def test_no_documented_file_needs_a_copy_of_the_repository():
+    assert not re.search("submodule|tools/modelcheck", PAGE[0].read_text("utf-8"))
 
 
 @pytest.mark.skipif(not shutil.which("actionlint"), reason="there is no actionlint")
