@@ -80,6 +80,19 @@ def test_from_disk_the_filter_leads_to_the_deciding_step_on_the_first_screen(tab
     assert all(each.startswith(report.as_uri()) for each in requests)
 
 
+@pytest.mark.nightly
+def test_the_page_that_the_readme_shows(tab, tmp_path: Path, accept: bool) -> None:
+    """`--accept` takes the screenshot again. Its pixels depend on the fonts, so they may differ."""
+    for words in ("new lease", "trace lease.model unfenced --html lease.html"):
+        assert run(*words.split(), cwd=tmp_path).code == 0
+    tab.set_viewport_size({"width": 1280, "height": 720})
+    tab.goto((tmp_path / "lease.html").as_uri())
+    for part in "h1", "#deciding .lead", "#run .row.deciding":
+        assert tab.eval_on_selector(part, IS_ON_SCREEN), part
+    if accept:
+        tab.screenshot(path=Path(__file__).parents[3] / "docs" / "images" / "viewer.png")
+
+
 def test_markup_would_not_run_even_if_it_were_not_escaped(tab, report, tmp_path):
     """The fixture `tab` fails if a dialog opens."""
     assert all("<script>alert" not in each.read_text("utf-8") for each in report.rglob("*.html"))

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 import shlex
+import shutil
 from functools import partial
 from pathlib import Path
 
@@ -20,12 +21,14 @@ from modelcheck.cli import program
 from tests.command import run_interleaved
 
 from .elision import updated
-from .test_readme import BLOCK, ROOT, same
+from .test_readme import BLOCK, ROOT, blocks, same
 
 pytestmark = pytest.mark.usefixtures("as_in_a_terminal")
 
 PAGE = ROOT / "docs" / "tutorial" / "tutorial.md"
 FILE = Path("payment.model")
+README = ROOT / "README.md"
+ELECTION = Path("election.model")
 COMMAND = re.compile(
     r"^(?P<call>\$ (?:.* && )?modelcheck (?P<words>.*)\n)(?P<output>(?:(?!\$ ).*\n)*)"
     r"(?:\$ echo \$\?\n\d+\n)?",
@@ -85,18 +88,25 @@ def test_a_reader_who_follows_the_readme_sees_what_it_shows(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, accept: bool
 ) -> None:
     monkeypatch.chdir(tmp_path)
-    readme = ROOT / "README.md"
-    text = BLOCK.sub(partial(follow, Path("lease.model")), readme.read_text("utf-8"))
+    shutil.copytree(ROOT / "docs" / "examples", "docs/examples")
+    text = BLOCK.sub(partial(follow, ELECTION), README.read_text("utf-8"))
     if accept:
-        readme.write_text(text, "utf-8")
-    assert readme.read_text("utf-8") == text
+        README.write_text(text, "utf-8")
+    assert README.read_text("utf-8") == text
+
+
+def test_the_pipeline_in_the_readme_is_that_of_its_file() -> None:
+    shown = README.read_text("utf-8").partition("```model file=clicks.model\n")[2].split("```")[0]
+    assert shown and shown in (ROOT / "docs" / "examples" / "clicks.model").read_text("utf-8")
 
 
 def test_the_picture_in_the_readme_is_that_of_its_example(tmp_path: Path, accept: bool) -> None:
-    for words in ("new lease", "trace lease.model unfenced --svg lease.svg"):
-        assert run_interleaved(*words.split(), cwd=tmp_path)[0].code == 0
-    drawn = (tmp_path / "lease.svg").read_text("utf-8")
-    shown = ROOT / "docs" / "images" / "lease.svg"
+    ((_, _, model),) = blocks("model", [README])
+    (tmp_path / ELECTION).write_text(model, "utf-8")
+    ran, _ = run_interleaved("trace", str(ELECTION), "--svg", "run.svg", cwd=tmp_path)
+    assert ran.code == 1
+    drawn = (tmp_path / "run.svg").read_text("utf-8")
+    shown = ROOT / "docs" / "images" / "election.svg"
     if accept:
         shown.write_text(drawn, "utf-8")
     assert shown.read_text("utf-8") == drawn
