@@ -13,8 +13,6 @@ from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.structure.files import File, Files
 from mkdocs.structure.pages import Page
 
-from modelcheck.commands.explain import handbook_text
-
 _CODE_OR_LINK = re.compile(
     r"^ *(?P<fence>`{3,})(?s:.*?)^ *(?P=fence)$|`[^`\n]*`|(?<=\]\()(?P<path>[^)#:\s]+)(?=[)#])",
     re.MULTILINE,
@@ -42,7 +40,7 @@ def on_config(config: MkDocsConfig) -> None:
 
 
 def on_files(files: Files, config: MkDocsConfig) -> None:
-    files.append(File.generated(config, "llms.txt", content=f"{handbook_text()}\n"))
+    files.append(File.generated(config, "llms.txt", abs_src_path=str(ROOT / "docs" / "SKILL.md")))
     made = generated.pages()
     todo = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", *made]
     todo += ["examples/README.md", "specs/README.md"]

@@ -57,6 +57,7 @@ nav:
       - Diagnostics: reference/diagnostics.md
       - JSON: docs/reference/json.md
       - Python API: docs/reference/api.md
+      - The skill for coding agents: docs/SKILL.md
       - Glossary: docs/reference/glossary.md
       - Changelog: CHANGELOG.md
   - Explanation:

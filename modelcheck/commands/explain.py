@@ -8,33 +8,35 @@ from modelcheck import shipped
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnostics import SpecError, did_you_mean
 from modelcheck.report.fit import reflow
-from modelcheck.report.help import explanations, glossary, handbook, topics
+from modelcheck.report.help import explanations, glossary, reference_pages, topics
 from modelcheck.text import WIDTH, visible
 
 
 def explanation(phrase: str) -> str | None:
-    """Return the help page for a diagnostic id, a topic or a term, or the handbook for `all`.
+    """Return the help page for a diagnostic id, a topic, a term or a reference page.
 
     A shipped module is described, and a model file gets a list of its assumptions. Returns None if
     the phrase is none of these. Raises click.UsageError if the file does not parse.
     """
-    if phrase.lower() == "all":
-        return handbook_text()
+    columns = min(terminal_width(), WIDTH)
+    if name := reference_pages.WHOLE.get(phrase):
+        return _document(name).rstrip("\n")
+    word, _, heading = phrase.partition(" ")
+    if name := reference_pages.BY_SECTION.get(word):
+        return reference_pages.section(word, _document(name), heading, columns)
     if assumptions := _assumptions_of(phrase):
         return assumptions
     if page := explanations.page_or_summary("-".join(phrase.lower().split())):
         width = line_width()
         return page if width is None else reflow(page, width)
-    columns = min(terminal_width(), WIDTH)
     # A topic says more than a definition, but `deciding step` must not find the topic `step`.
     is_topic = topics.key(phrase) in topics.by_key()
-    if not is_topic and (entry := glossary.definition(phrase, _glossary_text(), columns)):
+    if not is_topic and (entry := glossary.definition(phrase, _document(glossary.PAGE), columns)):
         return entry
     topic = topics.find(phrase)
     if topic is None:
         return None
-    text = shipped.document(topic.page).read_text("utf-8")
-    return topics.section(topic, text, columns)
+    return topics.section(topic, _document(topic.page), columns)
 
 
 def _assumptions_of(phrase: str) -> str:
@@ -53,29 +55,23 @@ def _assumptions_of(phrase: str) -> str:
         raise click.UsageError(f"{visible(phrase)}: {error.diagnostics[0].headline}") from None
 
 
-def _glossary_text() -> str:
-    return shipped.document(glossary.PAGE).read_text("utf-8")
-
-
-def handbook_text() -> str:
-    """Return the language, library, patterns and check-fix loop as one Markdown text."""
-    pages = {name: shipped.document(name).read_text("utf-8") for name in handbook.PAGES}
-    return handbook.handbook(pages)
+def _document(name: str) -> str:
+    return shipped.document(name).read_text("utf-8")
 
 
 def contents(with_ids: bool) -> str:
     """Return the list of help topics, followed by all diagnostic ids if `with_ids` is true."""
     ids = "A diagnostic has its id in brackets: `modelcheck explain two-writes`. --list shows all."
-    everything = "`modelcheck explain all` prints the whole language, for coding agents."
+    pages = "The references: `modelcheck explain sheet`, `language`, `modules` and `templates`."
     terms = "Any term of the glossary works too: `modelcheck explain blocks`."
     diagnostics = explanations.overview() if with_ids else ids
-    return f"{topics.overview()}\n\n{terms}\n{everything}\n\n{diagnostics}"
+    return f"{topics.overview()}\n\n{terms}\n{pages}\n\n{diagnostics}"
 
 
 def no_page(phrase: str) -> str:
     """Return the error message for an unknown help topic, with similar names."""
     names = [*(each.name for each in topics.TOPICS), *explanations.summaries()]
-    names += [term for term in glossary.terms(_glossary_text()) if term not in names]
+    names += [term for term in glossary.terms(_document(glossary.PAGE)) if term not in names]
     hint = did_you_mean(phrase, names) or "`modelcheck explain` lists the topics"
     if "_" in phrase:  # no topic or diagnostic has an underscore, but most assumptions do
         hint = "for an assumption of a model, run `modelcheck explain` with the path of its file"

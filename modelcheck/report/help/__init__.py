@@ -1,1 +1,1 @@
-"""The documentation that the command line prints: `modelcheck explain` and the handbook."""
+"""The documentation that the command line prints with `modelcheck explain`."""

@@ -227,10 +227,10 @@ def test_a_shipped_protocol_is_checked_in_an_empty_directory(
 
 
 @pytest.mark.nightly
-def test_explain_all_needs_no_checkout(from_wheel: Environment, tmp_path: Path) -> None:
-    code, out, err = from_wheel.modelcheck("explain", "all", cwd=tmp_path)
+def test_the_skill_needs_no_checkout(from_wheel: Environment, tmp_path: Path) -> None:
+    code, out, err = from_wheel.modelcheck("explain", "skill", cwd=tmp_path)
     assert code == 0, err
-    assert "# Syntax sheet" in out and "# Modelling patterns" in out
+    assert out == (ROOT / "docs" / "SKILL.md").read_text("utf-8")
 
 
 @pytest.mark.nightly

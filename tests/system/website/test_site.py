@@ -80,9 +80,9 @@ def test_the_reference_has_every_option_and_diagnostic(site: Path) -> None:
         assert page.exists() == (explanations.page(id) is not None)
 
 
-def test_llms_txt_is_what_explain_all_prints(site: Path) -> None:
-    printed = CliRunner().invoke(program, ["explain", "all"]).output
-    assert "\n# Language reference\n" in printed
+def test_llms_txt_is_the_skill(site: Path) -> None:
+    printed = CliRunner().invoke(program, ["explain", "skill"]).output
+    assert printed.startswith("---\nname: modelcheck\n")
     assert (site / "llms.txt").read_text("utf-8") == printed
 
 

@@ -11,6 +11,7 @@ from click.testing import CliRunner
 import modelcheck
 from modelcheck.cli import program
 from modelcheck.report.help import explanations, glossary
+from modelcheck.report.help.reference_pages import BY_SECTION, WHOLE
 from modelcheck.report.help.topics import TOPICS, Topic, find, section
 from tests.system.documents.test_language_page import ROOT, chapters
 
@@ -119,7 +120,7 @@ def test_whatever_names_a_page_names_one_that_exists() -> None:
     terms = glossary.terms((ROOT / "docs" / glossary.PAGE).read_text("utf-8"))
     # An id without a page does not count: the reader would learn nothing from its summary.
     pages = filter(explanations.page, explanations.summaries())
-    assert named and [e for e in named - {"all", *pages, *terms} if not find(e)] == []
+    assert named and [e for e in named - {*WHOLE, *BY_SECTION, *pages, *terms} if not find(e)] == []
 
 
 @pytest.mark.parametrize(

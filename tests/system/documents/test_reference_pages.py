@@ -1,4 +1,4 @@
-"""`modelcheck explain all`, the syntax sheet, and the page for coding agents."""
+"""The syntax sheet, the skill for coding agents, and the references that `explain` prints."""
 
 from __future__ import annotations
 
@@ -7,70 +7,78 @@ import tomllib
 from pathlib import Path
 
 import pytest
+import yaml
 from click.testing import CliRunner
 
 import modelcheck
 from modelcheck.cli import program
-from modelcheck.report.help.handbook import PAGES, handbook
 from modelcheck.report.help.markdown_source import FENCED
+from modelcheck.report.help.reference_pages import BY_SECTION, WHOLE
 from modelcheck.resolve.symbols.builtins import BUILTINS
 
 from .test_language_page import ROOT, Chapter, chapters, checked
 
 SYNTAX = ROOT / "docs" / "reference" / "syntax.md"
-AGENTS = ROOT / "docs" / "how-to" / "agents.md"
+SKILL = ROOT / "docs" / "SKILL.md"
 MISTAKES = [
     (wrong, right.replace("\\|", "|"))
     for wrong, right in re.findall(
         r"^\| `(.+?)` \| `(.+?)` \|",
-        AGENTS.read_text("utf-8").partition("### Wrong and right syntax")[2],
+        SYNTAX.read_text("utf-8").partition("### Wrong and right syntax")[2],
         re.MULTILINE,
     )
 ]
 CORRECT = Path(__file__).with_name("mistakes.model")
 
 
-def explain_all() -> str:
-    result = CliRunner().invoke(program, ["explain", "all"])
-    assert result.exit_code == 0
+def explain(*words: str) -> str:
+    result = CliRunner().invoke(program, ["explain", *words])
+    assert result.exit_code == 0, result.output
     return result.output
 
 
-def test_explain_all_has_every_code_block_of_its_pages_in_order() -> None:
-    pages = "".join((ROOT / "docs" / name).read_text("utf-8") for name in PAGES)
-    assert FENCED.findall(explain_all()) == FENCED.findall(pages) != []
+def test_the_skill_is_short_and_stands_alone() -> None:
+    text = explain("skill")
+    assert text == SKILL.read_text("utf-8")
+    _, front_matter, body = text.split("---\n", 2)
+    declared = yaml.safe_load(front_matter)
+    assert declared["name"] == "modelcheck" and len(declared["description"]) <= 1024
+    assert len(body.split()) < 1200
+    assert "](" not in body, "it is copied to a place where links lead nowhere"
 
 
-def test_explain_all_has_no_relative_link_and_names_only_pages_that_exist() -> None:
-    prose = FENCED.sub("", explain_all())
-    assert re.findall(r"\]\((?!https://).*", prose) == []
-    named = re.findall(r"\((docs/\S+?)\)", prose)
-    assert named and all((ROOT / each).is_file() for each in named)
+def test_explain_answers_what_the_skill_asks_it() -> None:
+    phrases = re.findall(r"`modelcheck explain ([a-z -]+)`", SKILL.read_text("utf-8"))
+    assert len(phrases) > 8
+    for phrase in phrases:
+        assert explain(*phrase.split())
 
 
-def test_a_link_becomes_text_that_names_its_target() -> None:
-    first = (
-        "# One\n\n[Here](#here), [there](../b/two.md#far-away), [it](../b/two.md), "
-        "[more](other.md#x), [a/b](../../a/b.model), [web](https://example.org/#x)\n\n"
-        "## Here\n\n```model\n## Far away\n[a](b)\n```\n"
-    )
-    text = handbook({"a/one.md": first, "b/two.md": "# Two\n\n## Far away?\n"})
-    assert text.endswith(
-        "1. One\n2. Two\n\n"
-        '# One\n\nHere, there (see "Far away?"), it (see "Two"), '
-        "more (docs/a/other.md), a/b, [web](https://example.org/#x)\n\n"
-        "## Here\n\n```model\n## Far away\n[a](b)\n```\n\n# Two\n\n## Far away?"
-    )
+@pytest.mark.parametrize("word", BY_SECTION)
+def test_the_sections_in_the_contents_have_every_code_block_of_a_reference(word: str) -> None:
+    headings = [line.strip() for line in explain(word).splitlines()[1:]]
+    sections = [explain(word, heading) for heading in headings]
+    assert [each.partition("\n")[0] for each in sections] == [f"# {each}" for each in headings]
+    page = (ROOT / "docs" / BY_SECTION[word]).read_text("utf-8")
+    printed = "".join(sections)
+    blocks = FENCED.findall(page[page.index("\n## ") :])
+    assert blocks and [each for each in blocks if each not in printed] == []
 
 
-def test_the_wheel_has_every_page_of_the_handbook() -> None:
+def test_a_part_of_a_heading_finds_its_section_and_an_unknown_one_the_contents() -> None:
+    assert explain("language", "fresh").startswith("# Fresh types\n")
+    assert explain("language", "modules").startswith("# Modules\n")
+    assert explain("language", "monads") == explain("language", "(") == explain("language")
+
+
+def test_the_wheel_has_every_reference_page() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
     included = project["tool"]["hatch"]["build"]["targets"]["wheel"]["force-include"]
-    for name in PAGES:
+    for name in (WHOLE | BY_SECTION).values():
         assert included[f"docs/{name}"] == f"modelcheck/shipped/docs/{name}"
 
 
-@pytest.mark.parametrize("chapter", chapters((SYNTAX, AGENTS)), ids=lambda each: each.title)
+@pytest.mark.parametrize("chapter", chapters((SYNTAX, SKILL)), ids=lambda each: each.title)
 def test_an_example_passes_its_checks(chapter: Chapter, tmp_path: Path) -> None:
     assert checked(chapter, tmp_path)
 
@@ -117,9 +125,9 @@ def test_the_correct_code_in_a_row_is_accepted_and_the_wrong_code_is_rejected(
         modelcheck.load(path)
 
 
-def test_the_commands_and_options_on_the_page_for_agents_exist() -> None:
-    calls = re.findall(r"`modelcheck ([a-z-]+)([^`]*)`", AGENTS.read_text("utf-8"))
+def test_the_commands_and_options_of_the_skill_exist() -> None:
+    calls = re.findall(r"`modelcheck ([a-z-]+)([^`]*)`", SKILL.read_text("utf-8"))
     assert calls
     for command, arguments in calls:
         known = {name for each in program.commands[command].params for name in each.opts}
-        assert set(re.findall(r"--[a-z-]+", arguments)) <= known
+        assert set(re.findall(r"--[a-z-]+", arguments)) <= {*known, "--help"}
