@@ -46,6 +46,7 @@ from modelcheck.solver import engine
 from modelcheck.solver.assumed_sizes import assumed_sizes
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
+from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import TIME_UP, ProofOptions, ask_with_little_work
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
@@ -74,6 +75,7 @@ def prove(
     Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
     and OSError where a certificate is wanted and cannot be written.
     """
+    settings = evolve(settings, memory=settings.memory or Memory())
     certificate = None
     if settings.certificate is not None:
         certificate = Certificate(settings.certificate / proof.name, proof.name)

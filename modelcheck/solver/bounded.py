@@ -46,6 +46,7 @@ from modelcheck.solver.formulas.algebra import (
 )
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.stuttering import stutters
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition
@@ -362,7 +363,7 @@ class _Unrolling:
             self.late = True
             return None, TIME_UP
         set_timeout(self._solver, self.deadline.remaining(self.settings.seconds))
-        switch = z3.FreshConst(z3.BoolSort(), "asked")
+        switch = fresh(z3.BoolSort(), "asked")
         self._solver.add(z3.Implies(switch, z3.Or(list(conditions))))
         status = interruptible.check(self._solver, switch)
         if status == z3.unknown:

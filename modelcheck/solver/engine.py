@@ -93,7 +93,7 @@ def prove_by_induction(
     on_undecided  called when the solver gives no answer to a query; it may raise to end the work
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
-    induction = Induction(proof, evolve(argument, lemmas=lemmas), known)
+    induction = Induction(proof, evolve(argument, lemmas=lemmas), known, memory=settings.memory)
     show_progress = on_progress or (lambda _: None)
     quick = settings.each_within(_QUICK)
     results: list[QueryResult] = []
@@ -192,9 +192,10 @@ def try_induction(
     Unlike `prove_by_induction`, it spends no time on explaining a failure.
     """
     lemmas = tuple(each for each in argument.lemmas if each not in known)
+    induction = Induction(proof, evolve(argument, lemmas=lemmas), known, memory=settings.memory)
     answered = []
     try:
-        for query in Induction(proof, evolve(argument, lemmas=lemmas), known).queries():
+        for query in induction.queries():
             answer = solve(query, settings)
             for limits in retries(query) if answer.status != "unsat" else ():
                 if (answer := ask(query, limits)).status == "unsat":

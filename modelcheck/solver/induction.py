@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
+from functools import cached_property, partial
 
-from attrs import Factory, evolve
+from attrs import field
 
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Action, Invariant, StepProperty
@@ -16,14 +17,23 @@ from modelcheck.model.proof import (
     Proof,
     line_count,
 )
-from modelcheck.model.terms import Read, Term
-from modelcheck.model.visit import walk
+from modelcheck.model.terms import Term
 from modelcheck.results.query_subject import BaseCase, BaseStep, Consequence, InductiveStep, Subject
-from modelcheck.solver.formulas.algebra import Expr, both, every, negated, some
+from modelcheck.solver.encoder import Encoder, Encoding, Point, Step
+from modelcheck.solver.formulas.algebra import (
+    TRUTH,
+    Expr,
+    applied,
+    both,
+    every,
+    implied,
+    negated,
+    some,
+)
 from modelcheck.solver.formulas.symbols import Sym, same
-from modelcheck.solver.formulas.system import System, Transition, runtime_error
-from modelcheck.solver.instances import allowed_state
-from modelcheck.solver.queries import Query, build_query
+from modelcheck.solver.formulas.system import Transition, runtime_error
+from modelcheck.solver.memory import Memory
+from modelcheck.solver.queries import Query
 
 
 @frozen(eq=False)
@@ -39,41 +49,24 @@ class Situation:
     ends: tuple[tuple[Expr, Transition], ...]
 
 
-@define(eq=False)
-class Shared(System):
-    """A `System` that caches the formula of a line for states that agree on what it reads.
+@frozen(eq=False)
+class _Run:
+    """Consecutive symbolic states, with an encoder that has the assertions about them."""
 
-    Each query continues from a `copy`, so that it has only the facts about its own formulas.
-    """
+    encoder: Encoder
+    states: Sequence[Point]
 
-    _reads: dict[int, tuple[Term, list[int]]] = Factory(dict)
-    _lines: dict[tuple[int, ...], tuple[Expr, list[Sym]]] = Factory(dict)
-    """Both caches are keyed by `id`, so their values keep the identified objects alive."""
+    def copy(self) -> _Run:
+        """Return a run of the same states that can get further assertions."""
+        return _Run(self.encoder.copy(), self.states)
 
-    def copy(self) -> Shared:
-        """Return an independent copy that starts with the current formulas and facts."""
-        return evolve(self, space=self.space.copy(), lines=dict(self._lines))
-
-    def holds(self, parts: Sequence[Term], state: Sequence[Sym], assumed: bool = False) -> Expr:
-        """Build the formula that all lines hold in the state, reusing cached formulas."""
-        return every(self._line(part, state, assumed) for part in parts)
-
-    def leaves_alone(self, step: Transition, part: Term, before: Sequence[Sym]) -> bool:
-        """Return true if the step writes no variable that the line reads."""
-        return all(step.after[each] is before[each] for each in self._positions(part))
-
-    def _positions(self, part: Term) -> list[int]:
-        if id(part) not in self._reads:
-            reads = {each.variable.position for each in walk(part) if isinstance(each, Read)}
-            self._reads[id(part)] = part, sorted(reads)
-        return self._reads[id(part)][1]
-
-    def _line(self, part: Term, state: Sequence[Sym], assumed: bool) -> Expr:
-        values = [state[each] for each in self._positions(part)]
-        key = (assumed, id(part), *map(id, values))
-        if key not in self._lines:
-            self._lines[key] = System.holds(self, (part,), state, assumed), values
-        return self._lines[key][0]
+    def situation(
+        self, about: Subject, each: Goal, line: int, ends: Sequence[tuple[Expr, Step | None]]
+    ) -> Situation:
+        """Build the query whether one of the `ends` is possible: violations, with their steps."""
+        query = self.encoder.query(about, each.name, line, some(fails for fails, _ in ends))
+        steps = tuple((fails, step.transition) for fails, step in ends if step is not None)
+        return Situation(query, tuple(tuple(state.values) for state in self.states), steps)
 
 
 @define(eq=False)
@@ -82,12 +75,15 @@ class Induction:
 
     known   invariants that are assumed, having been proved before
     strict  passed to `System`; False for sorts of any size
+    memory  shares the encoded steps and lines with the other inductions that use it
     """
 
     proof: Proof
     argument: Argument
     known: tuple[Invariant, ...] = ()
     strict: bool = False
+    memory: Memory | None = None
+    _stepping: dict[str, tuple[_Run, dict[Step, Expr]]] = field(factory=dict, init=False)
 
     @property
     def invariants(self) -> tuple[Invariant, ...]:
@@ -108,6 +104,8 @@ class Induction:
     def queries(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
         """Yield the base-case queries, then the inductive-step queries of each action, lazily.
 
+        There is no query for an action and a line of an invariant that the action cannot change.
+
         done  the (name, line) pairs that are already proved and need no query
         """
         if not self.to_prove:
@@ -116,21 +114,10 @@ class Induction:
             for query in self.base_queries(k):
                 if (query.name, query.line) not in done:
                     yield query
-        supposed, states, assertions = self.supposed()
         for action in self.proof.model.actions:
-            system = supposed.copy()
-            steps = self._steps(system, action, states[-1]) if self.properties else []
-            if NO_RUNTIME_ERRORS in self.to_prove:
-                found = self._failing_step(supposed.copy(), states, assertions, action)
-                if found is not None:
+            for each, line in _lines(self.to_prove):
+                if (each.name, line) not in done and (found := self.situation(action, each, line)):
                     yield found.query
-            for each in self.properties:
-                own = system.copy()
-                for line in range(len(each.parts)):
-                    if (each.name, line) not in done:
-                        found = self._situation(own, states, assertions, steps, each, line)
-                        if found is not None:
-                            yield found.query
 
     def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
         """Rebuild one query with its symbolic states; None if the line trivially holds there."""
@@ -140,9 +127,9 @@ class Induction:
                 return self._failing_init()
             case BaseCase(steps):
                 assert isinstance(each, Invariant)
-                return self.base_situation(each, line, steps)
+                return _false_at_end(about, self._from_initial(steps), each, line)
             case BaseStep(steps):
-                return self.base_step_situation(each, line, steps)
+                return self._base_step_situation(each, line, steps)
             case InductiveStep(action):
                 actions = {action.name: action for action in self.proof.model.actions}
                 return self.situation(actions[action], each, line)
@@ -155,9 +142,7 @@ class Induction:
         A line that follows from them needs no induction.
         """
         if self.known and invariants:
-            system, state, assertions = self.start()
-            assertions += [system.holds(known.parts, state, assumed=True) for known in self.known]
-            yield from self._queries_of_state(Consequence(), system, state, assertions, invariants)
+            yield from _queries_at_end(Consequence(), self._run(0, self.known), invariants)
 
     def derivation_queries(self, name: str, derived: Container[str]) -> Iterator[Query]:
         """Yield queries that derive the invariant `name` from the other goals and lemmas.
@@ -171,230 +156,176 @@ class Induction:
         wanted = [each for each in self.invariants if each.name == name]
         others = [e for e in self.invariants if e.name != name and e.name not in derived]
         if wanted and others:
-            system, state, assertions = self.start()
-            for each in (*self.known, *others):
-                assertions.append(system.holds(each.parts, state, assumed=True))
-            about = Consequence(of_lemmas=True)
-            yield from self._queries_of_state(about, system, state, assertions, wanted)
+            run = self._run(0, (*self.known, *others))
+            yield from _queries_at_end(Consequence(of_lemmas=True), run, wanted)
 
-    def _queries_of_state(
-        self,
-        about: Subject,
-        system: Shared,
-        state: Sequence[Sym],
-        assertions: Sequence[Expr],
-        invariants: Sequence[Invariant] | None = None,
-    ) -> Iterator[Query]:
-        for each in invariants or self.invariants:
-            own = system.copy()
-            for line in range(len(each.parts)):
-                fails = broken(own, each.parts, line, state)
-                yield build_query(about, each.name, line, [*assertions, fails, *own.space.facts()])
+    # --- runs ---
+
+    @cached_property
+    def _encoding(self) -> Encoding:
+        make = partial(Encoding, self.proof, self.strict, self.memory)
+        if self.memory is None:
+            return make()
+        # The encoding keeps its proof alive, so the `id` is not reused.
+        return self.memory.latest("encoding", (id(self.proof), self.strict), make)
+
+    def _run(self, steps: int, assumed: Sequence[Invariant] = ()) -> _Run:
+        """Create a run of so many steps, in whose states the `assumed` invariants hold."""
+        encoder = Encoder(self._encoding)
+        states: list[Point] = []
+        for number in range(steps + 1):
+            state = encoder.state(number)
+            if states:
+                possible = _steps(encoder, self.proof.model.actions, states[-1])
+                transitions = (each.transition for each in possible)
+                encoder.add(
+                    [some(both(e.taken, equals(e.after, state.values)) for e in transitions)]
+                )
+            encoder.add(encoder.holds(part, state, True) for e in assumed for part in e.parts)
+            states.append(state)
+        return _Run(encoder, states)
+
+    def _from_initial(self, steps: int) -> _Run:
+        run = self._run(steps)
+        run.encoder.add([run.encoder.is_initial(run.states[0])])
+        return run
+
+    @cached_property
+    def _supposed(self) -> _Run:
+        """The k consecutive states that satisfy the induction hypothesis."""
+        return self._run(self.argument.k - 1, (*self.known, *self.invariants))
 
     # --- from the initial states ---
 
     def base_queries(self, steps: int) -> Iterator[Query]:
         """Yield the base-case queries: every line holds `steps` steps after an initial state."""
         if self.invariants:
-            system, state, assertions = self.start()
-            last = self.walk(system, state, steps, assertions)[-1]
-            yield from self._queries_of_state(BaseCase(steps), system, last, assertions)
+            yield from _queries_at_end(BaseCase(steps), self._from_initial(steps), self.invariants)
         if steps == 0 and NO_RUNTIME_ERRORS in self.to_prove and (found := self._failing_init()):
             yield found.query
         if steps + 1 < self.argument.k:
-            for goal in self.argument.goals:
+            for goal, line in _lines(self.argument.goals):
                 if not isinstance(goal, Invariant):
-                    for line in range(line_count(goal)):
-                        yield self.base_step_situation(goal, line, steps).query
+                    yield self._base_step_situation(goal, line, steps).query
 
-    def base_situation(self, each: Invariant, line: int, steps: int) -> Situation:
-        """Build the query for a run of `steps` steps that ends in a state violating the line."""
-        system, state, assertions = self.start()
-        states = self.walk(system, state, steps, assertions)
-        assertions.append(broken(system, each.parts, line, states[-1]))
-        query = build_query(BaseCase(steps), each.name, line, [*assertions, *system.space.facts()])
-        return Situation(query, tuple(tuple(s) for s in states), ())
-
-    def base_step_situation(self, each: Goal, line: int, steps: int) -> Situation:
+    def _base_step_situation(self, each: Goal, line: int, steps: int) -> Situation:
         """Build the query for a run of `steps` steps followed by a step that violates the line."""
-        system, state, assertions = self.start()
-        states = self.walk(system, state, steps, assertions)
+        run, actions = self._from_initial(steps), self.proof.model.actions
         if isinstance(each, NoRuntimeErrors):
-            ends = _errors(system, self.proof.model.actions, states[-1])
-            assertions.append(system.within_capacities(states[-1]))
-        else:
-            last = system.steps(states[-1])
-            ends = [(self.breaks(system, each, line, step, states[-1]), step) for step in last]
-        assertions.append(some(condition for condition, _ in ends))
-        query = build_query(BaseStep(steps), each.name, line, [*assertions, *system.space.facts()])
-        return Situation(query, tuple(tuple(s) for s in states), tuple(ends))
-
-    def walk(
-        self, system: System, state: list[Sym], steps: int, assertions: list[Expr]
-    ) -> list[list[Sym]]:
-        """Return the symbolic states of a run from an initial state, extending `assertions`."""
-        initial, _ = system.initial(state)
-        assertions.append(initial)
-        states = [state]
-        for number in range(steps):
-            states.append(self.next_state(system, states[-1], number, assertions))
-        return states
-
-    # --- a step ---
-
-    def start(self) -> tuple[Shared, list[Sym], list[Expr]]:
-        """Create a system, an arbitrary state, and the assertions of its types and the axioms."""
-        system = Shared(self.proof.model, self.strict)
-        system.space.inferred_apart = True
-        state = system.state("s")
-        return system, state, allowed_state(system, self.proof, state)
-
-    def suppose(self, system: System, state: Sequence[Sym], assertions: list[Expr]) -> None:
-        """Add the induction hypothesis for the state to `assertions`, with proved invariants."""
-        for each in (*self.known, *self.invariants):
-            assertions.append(system.holds(each.parts, state, assumed=True))
-
-    def supposed(self) -> tuple[Shared, list[list[Sym]], list[Expr]]:
-        """Create k consecutive symbolic states that satisfy the induction hypothesis.
-
-        Return the system, the states and the assertions about them.
-        """
-        system, state, assertions = self.start()
-        states = [state]
-        self.suppose(system, state, assertions)
-        for number in range(self.argument.k - 1):
-            states.append(self.next_state(system, states[-1], number, assertions))
-            self.suppose(system, states[-1], assertions)
-        return system, states, assertions
-
-    def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
-        """Build the inductive-step query for one action and line; None if it holds trivially."""
-        system, states, assertions = self.supposed()
-        if isinstance(each, NoRuntimeErrors):
-            return self._failing_step(system, states, assertions, action)
-        steps = self._steps(system, action, states[-1])
-        return self._situation(system, states, assertions, steps, each, line)
-
-    def _steps(self, system: Shared, action: Action, state: Sequence[Sym]) -> list[Transition]:
-        steps = [each for each in system.steps_of(action, state) if each.taken is not False]
-        for step in steps:
-            for known in self.known:
-                system.holds(known.parts, step.after, assumed=True)  # once, not in each copy
-        return steps
-
-    def _situation(
-        self,
-        system: Shared,
-        states: Sequence[Sequence[Sym]],
-        assertions: Sequence[Expr],
-        steps: Sequence[Transition],
-        each: Invariant | StepProperty,
-        line: int,
-    ) -> Situation | None:
-        ends = []
-        for step in steps:
-            # The line is assumed before the step, and has the same value after it.
-            if isinstance(each, Invariant) and system.leaves_alone(
-                step, each.parts[line], states[-1]
-            ):
-                continue
-            condition = self.breaks(system, each, line, step, states[-1])
-            if condition is not False:
-                ends.append((condition, step))
-        if not ends:
-            return None
-        all_ = [*assertions, some(condition for condition, _ in ends), *system.space.facts()]
-        query = build_query(InductiveStep(steps[0].action.name), each.name, line, all_)
-        return Situation(query, tuple(tuple(s) for s in states), tuple(ends))
-
-    def breaks(
-        self,
-        system: System,
-        each: Invariant | StepProperty,
-        line: int,
-        step: Transition,
-        state: Sequence[Sym],
-    ) -> Expr:
-        """Build the formula that the step is taken and violates the line.
-
-        The invariants proved earlier are assumed to hold after the step.
-        """
-        taken = step.taken
-        if taken is False:
-            return False
-        if isinstance(each, StepProperty):
-            fails = negated(system.step_holds(each, line, step, state))
-        else:
-            fails = broken(system, each.parts, line, step.after)
-        if fails is False:
-            return False
-        after = every(system.holds(known.parts, step.after, assumed=True) for known in self.known)
-        return both(taken, after, fails)
-
-    def next_state(
-        self, system: System, state: Sequence[Sym], number: int, assertions: list[Expr]
-    ) -> list[Sym]:
-        """Create a symbolic successor of the state, adding the transition to `assertions`."""
-        after = system.state(f"s{number + 1}")
-        assertions.append(system.typed(after))
-        assertions.append(related(system, state, after))
-        return after
-
-    # --- runtime errors ---
+            return run.situation(BaseStep(steps), each, line, _errors(run, actions))
+        encoder, last = run.encoder, run.states[-1]
+        encoder.add(encoder.holds(part, last, True) for e in self.known for part in e.parts)
+        possible = _steps(encoder, actions, last)
+        chosen = self._take_one_of(encoder, possible)
+        ends = [(both(chosen[e], _violates(encoder, e, each, line)), e) for e in possible]
+        return run.situation(BaseStep(steps), each, line, ends)
 
     def _failing_init(self) -> Situation | None:
         """Build the query for a runtime error in a line of `init`; None if none is possible."""
         if not self.proof.model.init:
             return None
-        system, state, assertions = self.start()
-        _, failed = System(system.model, True, system.space).initial(state)
-        error = runtime_error(failed)
-        if error is False:
+        run = self._run(0)
+        if (error := run.encoder.init_fails(run.states[0])) is False:
             return None
-        assertions += [system.within_capacities(state), error]
-        query = build_query(
-            BaseCase(), NO_RUNTIME_ERRORS.name, 0, [*assertions, *system.space.facts()]
-        )
-        return Situation(query, (tuple(state),), ())
+        run.encoder.add([run.encoder.within_capacities(run.states[0])])
+        return run.situation(BaseCase(), NO_RUNTIME_ERRORS, 0, [(error, None)])
 
-    def _failing_step(
-        self,
-        system: System,
-        states: Sequence[Sequence[Sym]],
-        assertions: Sequence[Expr],
-        action: Action,
-    ) -> Situation | None:
-        """Build the query for a runtime error in a step of the action; None if none is possible."""
-        ends = _errors(system, [action], states[-1])
+    # --- a step ---
+
+    def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
+        """Build the inductive-step query for one action and line; None if it holds trivially."""
+        about, run = InductiveStep(action.name), self._supposed.copy()
+        if isinstance(each, NoRuntimeErrors):
+            errors = _errors(run, [action])
+            return run.situation(about, each, line, errors) if errors else None
+        steps = suspects = _steps(run.encoder, [action], run.states[-1])
+        if isinstance(each, Invariant):
+            # The line is assumed before the step, so it still holds if it has not changed.
+            suspects = [step for step in steps if run.encoder.may_change(step, each.parts[line])]
+        if not suspects:
+            return None
+        if action.name not in self._stepping:
+            self._stepping[action.name] = run, self._take_one_of(run.encoder, steps)
+        run, chosen = self._stepping[action.name]
+        run = run.copy()
+        violations = ((_violates(run.encoder, step, each, line), step) for step in suspects)
+        ends = [(both(chosen[e], fails), e) for fails, e in violations if fails is not False]
         if not ends:
             return None
-        error = both(system.within_capacities(states[-1]), some(each for each, _ in ends))
-        all_ = [*assertions, error, *system.space.facts()]
-        query = build_query(InductiveStep(action.name), NO_RUNTIME_ERRORS.name, 0, all_)
-        return Situation(query, tuple(tuple(s) for s in states), tuple(ends))
+        if isinstance(each, Invariant):
+            _assume_after(run.encoder, {e: chosen[e] for _, e in ends}, each.parts[:line])
+        return run.situation(about, each, line, ends)
+
+    def _take_one_of(self, encoder: Encoder, steps: Sequence[Step]) -> dict[Step, Expr]:
+        """Return for each step a formula that implies that it is taken.
+
+        The invariants proved earlier then hold after it. They must be asserted before it.
+        """
+        chosen: dict[Step, Expr] = {
+            each: len(steps) == 1 or applied(f"{each.after.name} is taken", TRUTH, ())
+            for each in steps
+        }
+        encoder.add([every(implied(chosen[each], each.transition.taken) for each in steps)])
+        _assume_after(encoder, chosen, (part for each in self.known for part in each.parts))
+        return chosen
 
 
-def _errors(
-    system: System, actions: Sequence[Action], state: Sequence[Sym]
-) -> list[tuple[Expr, Transition]]:
-    """The steps of the actions that may have a runtime error, each with the condition for it."""
-    strict = System(system.model, True, system.space)  # only a strict one knows every error
-    steps = (step for action in actions for step in strict.steps_of(action, state))
-    errors = ((runtime_error(step.errors), step) for step in steps)
-    return [(error, step) for error, step in errors if error is not False]
+def _lines(goals: Iterable[Goal]) -> Iterator[tuple[Goal, int]]:
+    return ((each, line) for each in goals for line in range(line_count(each)))
 
 
-def related(system: System, before: Sequence[Sym], after: Sequence[Sym]) -> Expr:
-    """Build the transition relation: the formula that some step leads from `before` to `after`."""
-    return some(both(step.taken, equals(step.after, after)) for step in system.steps(before))
+def _steps(encoder: Encoder, actions: Iterable[Action], state: Point) -> list[Step]:
+    steps = (step for action in actions for step in encoder.steps(action, state))
+    return [each for each in steps if each.transition.taken is not False]
+
+
+def _assume_after(encoder: Encoder, chosen: dict[Step, Expr], lines: Iterable[Term]) -> None:
+    """Assert that lines, which are asserted before the steps, hold after a chosen one."""
+    for line in lines:
+        changing = (each for each in chosen if encoder.may_change(each, line))
+        encoder.add(
+            [every(implied(chosen[e], encoder.holds(line, e.after, True)) for e in changing)]
+        )
+
+
+def _violates(encoder: Encoder, step: Step, each: Invariant | StepProperty, line: int) -> Expr:
+    if isinstance(each, Invariant):
+        return broken(encoder, each.parts[line], step.after)
+    fails: Expr = negated(encoder.step_holds(each, line, step))
+    return fails
+
+
+def _errors(run: _Run, actions: Iterable[Action]) -> list[tuple[Expr, Step]]:
+    """List the steps after the run that may have a runtime error, each with its condition."""
+    encoder, last = run.encoder, run.states[-1]
+    steps = (step for action in actions for step in encoder.steps(action, last, strict=True))
+    errors = ((runtime_error(step.transition.errors), step) for step in steps)
+    possible = [(error, step) for error, step in errors if error is not False]
+    if possible:
+        encoder.add([encoder.within_capacities(last)])
+    return possible
+
+
+def _queries_at_end(about: Subject, run: _Run, invariants: Iterable[Invariant]) -> Iterator[Query]:
+    for each in invariants:
+        for line in range(len(each.parts)):
+            yield _false_at_end(about, run, each, line).query
+
+
+def _false_at_end(about: Subject, run: _Run, each: Invariant, line: int) -> Situation:
+    """Build the query whether the line is the first that fails in the last state of the run."""
+    run = run.copy()
+    encoder, last = run.encoder, run.states[-1]
+    encoder.add(encoder.holds(part, last, True) for part in each.parts[:line])
+    return run.situation(about, each, line, [(broken(encoder, each.parts[line], last), None)])
+
+
+def broken(encoder: Encoder, line: Term, state: Point) -> Expr:
+    """Build the formula that a line is false or undefined in the state."""
+    fails: Expr = negated(encoder.holds(line, state))
+    return fails
 
 
 def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
     """Build the formula that two symbolic states are equal."""
     return every(same(a, b) for a, b in zip(one, other, strict=True))
-
-
-def broken(system: System, parts: Sequence[Term], line: int, state: Sequence[Sym]) -> Expr:
-    """Build the formula that a line is false or undefined while the lines before it hold."""
-    earlier = system.holds(parts[:line], state, assumed=True)
-    return both(earlier, negated(system.holds(parts[line : line + 1], state)))

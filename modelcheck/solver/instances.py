@@ -22,6 +22,7 @@ from modelcheck.model.types import Set
 from modelcheck.model.values import State, Value, cardinality
 from modelcheck.solver.formulas.algebra import Expr, at_most, choose, formula, negated, total
 from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.scalars import open_sort, size_of_sort, value_of
 from modelcheck.solver.formulas.symbols import (
     Counts,
@@ -98,7 +99,7 @@ def nearest_sizes(
 
 
 def _members(sort: str, count: int) -> list[Any]:
-    return [z3.FreshConst(open_sort(sort), "member") for _ in range(count)]
+    return [fresh(open_sort(sort), "member") for _ in range(count)]
 
 
 def _axioms(system: System, proof: Proof) -> tuple[list[Sym], list[Expr]]:

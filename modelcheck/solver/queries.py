@@ -1,8 +1,11 @@
-"""Runs solver queries in parallel, each with a time limit and a fresh solver.
+"""Runs solver queries in parallel, each with a time limit.
 
-Each query runs in a Z3 context of its own, so that the solver's state carries nothing over from
-other queries. An undecided query is retried with other strategies and seeds, because a fresh start
-often helps more than more time.
+With a `Memory`, a query first goes to a solver that it shares with the other queries about the same
+action. That reads the hypotheses and the step only once, and proves most queries in milliseconds.
+
+Every further attempt runs in a Z3 context of its own, so that the solver's state carries nothing
+over. An undecided query is retried with other strategies and seeds, because a fresh start often
+helps more than more time.
 """
 
 from __future__ import annotations
@@ -14,19 +17,20 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import AbstractContextManager
 from math import ceil
 from pathlib import Path
-from threading import Event, Lock
+from threading import Event
 from typing import Any, Literal, NamedTuple
 
 import z3
 from attrs import evolve, field
 
-from modelcheck.lazy_attrs import frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import stopping_when
 from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
 from modelcheck.solver.formulas.finite_sets import is_about_a_change, is_costly, is_prolific
+from modelcheck.solver.memory import Memory
 from modelcheck.solver.order import ordered
 
 TIME_UP = "the time limit was reached"
@@ -55,6 +59,7 @@ class ProofOptions:
     pdr_seconds  the time limit for finding the lemmas of one line `by pdr`
     self_check   whether a proof that goes through is compared with searches of small instances;
                  only tests of the encoding switch this off
+    memory       the formulas and answers so far; by default each proof starts with an empty one
     """
 
     seconds: float | None = 20.0
@@ -65,6 +70,7 @@ class ProofOptions:
     suggest: bool = True
     pdr_seconds: float = 120.0
     self_check: bool = True
+    memory: Memory | None = field(default=None, eq=False)
 
     def within(self, seconds: float | None) -> ProofOptions:
         """Return a copy whose overall deadline is at most `seconds` from now."""
@@ -116,6 +122,13 @@ class Query:
         return text
 
 
+@frozen(eq=False)
+class _Copy(Query):
+    """A query in a Z3 context of its own, for another thread. It has had its `_first_answer`."""
+
+    original: Query
+
+
 @frozen
 class Answer:
     """The solver's answer to a query, with the time that it took.
@@ -163,6 +176,11 @@ class _Strategy(NamedTuple):
     simple: bool = False
     long: bool = False
 
+    def seconds(self, settings: ProofOptions) -> float | None:
+        """Return the time limit of an attempt, apart from the deadline; None for no limit."""
+        share = None if settings.seconds is None else self.share * settings.seconds
+        return min((each for each in (share, self.at_most) if each is not None), default=None)
+
 
 _MATCHING = {"auto_config": False, "mbqi": False}
 """Z3 options that instantiate quantifiers by E-matching only, not from candidate models."""
@@ -183,6 +201,9 @@ _DEPTHS = (
     _shallow(4.0, 8.0, mbqi=True),
 )
 
+_SHARED = _Strategy(0.1, _shallow(5.0, 20.0, rlimit=200_000))
+"""The strategy of the solver that the queries about one action share."""
+
 # Strategies that answer quickly or never are bounded by Z3's deterministic work limit, `rlimit`.
 _STRATEGIES = (
     _Strategy(0.1, {"rlimit": 100_000}),
@@ -195,8 +216,8 @@ _STRATEGIES = (
     *(_Strategy(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
     _Strategy(0.2, {}, order=True),
     _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
-    # The hardest query of `consensus/raft` needs about half of this. The work varies with the names
-    # of fresh constants, and so with what the process has encoded before: keep a wide margin.
+    # The hardest query of `consensus/raft` needs about half of this. The work varies with the seed
+    # and with every change of the model: keep a wide margin.
     _Strategy(1.0, _shallow(3.0, 8.0, rlimit=5_000_000), long=True),
     _Strategy(0.05, _shallow(2.0, 2.0, mbqi=True)),
     _Strategy(0.15, {"random_seed": 17}, costly=True),
@@ -222,7 +243,9 @@ class Incremental:
         make = z3.SimpleSolver if simple else z3.Solver
         self._solver = make(ctx=self._context)
         self._solver.set("random_seed", settings.seed)
-        self._assumed: dict[int, Any] = {}
+        self._copies: dict[int, Any] = {}
+        self._originals: dict[int, Any] = {}
+        """Assumptions by the address of their copies, and the other way round in `_copies`."""
         self._settings = settings
         self._timeout: float | None = None
 
@@ -231,9 +254,10 @@ class Incremental:
         for name, value in options.items():
             self._solver.set(name, value)
 
-    def limit(self, seconds: float | None) -> None:
-        """Set the time limit in seconds for each later `check`."""
-        self._settings = evolve(self._settings, seconds=seconds)
+    def limit(self, seconds: float | None, deadline: Deadline | None = None) -> None:
+        """Set the time limit in seconds for each later `check`, and perhaps another deadline."""
+        deadline = deadline or self._settings.deadline
+        self._settings = evolve(self._settings, seconds=seconds, deadline=deadline)
 
     def add(self, *assertions: Any) -> None:
         """Add formulas to the solver's assertions."""
@@ -258,21 +282,55 @@ class Incremental:
         if seconds != self._timeout:  # setting it costs more than an easy query
             set_timeout(self._solver, seconds)
             self._timeout = seconds
-        copies = [(each.translate(self._context), each) for each in assumptions]
-        self._assumed = {copy.get_id(): each for copy, each in copies}
-        return interruptible.check(self._solver, *(copy for copy, _ in copies))
+        for each in assumptions:
+            if each.ast.value not in self._copies:
+                copy = self._copies[each.ast.value] = each.translate(self._context)
+                self._originals[copy.ast.value] = each
+        return interruptible.check(self._solver, *(self._copies[e.ast.value] for e in assumptions))
 
     def core(self) -> list[Any]:
         """Return the unsat core of the last `check`: assumptions that contradict the assertions."""
-        return [self._assumed[each.get_id()] for each in self._solver.unsat_core()]
+        return [self._originals[each.ast.value] for each in self._solver.unsat_core()]
 
     def model(self) -> z3.ModelRef:
         """Return the satisfying model that the last `check` found."""
         return self._solver.model().translate(z3.main_ctx())
 
 
-_COPYING = Lock()
-"""Guards copying from the main Z3 context, which is not thread-safe."""
+@define(eq=False)
+class _CoreFinder:
+    """A solver for several queries, which tells on which assertions each "unsat" rests.
+
+    It reads each assertion once, as implied by a switch that only its own queries turn on.
+    """
+
+    strategy: _Strategy
+    _ready: tuple[Incremental, dict[int, tuple[Any, Any]]] | None = None
+    """The solver, and by the address of each assertion that it has read, its switch and itself."""
+
+    def core(self, assertions: Sequence[Any], settings: ProofOptions) -> list[int] | None:
+        """Return the indices of contradictory assertions, with the last; None if none are found."""
+        if self._ready is None:
+            self._ready = Incremental(settings, simple=True), {}
+            self._ready[0].configure(self.strategy.options)
+        # A limit can stop the solver anywhere, so it is used again only after "unsat".
+        (solver, known), self._ready = self._ready, None
+        *hypotheses, last = assertions
+        for each in hypotheses:
+            if each.ast.value not in known:
+                switch = z3.Bool(f"hypothesis {len(known)}", each.ctx)
+                known[each.ast.value] = switch, each
+                solver.add(z3.Implies(switch, each))
+        switches = [known[each.ast.value][0] for each in hypotheses]
+        solver.limit(self.strategy.seconds(settings), settings.deadline)
+        solver.push()
+        solver.add(last)
+        if solver.check(*switches) != z3.unsat:
+            return None
+        used = {each.ast.value for each in solver.core()}
+        solver.pop()
+        self._ready = solver, known
+        return [*(i for i, each in enumerate(switches) if each.ast.value in used), len(switches)]
 
 
 def ask(query: Query, settings: ProofOptions, dropped: Event | None = None) -> Answer:
@@ -300,12 +358,36 @@ def ask_with_little_work(query: Query, settings: ProofOptions) -> Answer:
     return _ask(query, settings, _STRATEGIES[:_SHORT], None)
 
 
+def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:
+    """Prove a query from memory, or with the solver for its subject; None if neither can."""
+    memory, started = settings.memory, time.monotonic()
+    if memory is None or settings.deadline.has_expired:
+        return None
+    addresses = memory.addresses(query.assertions)
+    if not memory.refutes(addresses):
+        key = addresses, settings.seed
+        if key in memory.attempts or (chosen := _chosen(_SHARED, query.assertions)) is None:
+            return None
+        solver = memory.latest("solver", (query.about, settings.seed), lambda: _CoreFinder(_SHARED))
+        core = solver.core([query.assertions[i] for i in chosen], settings)
+        if core is None:
+            if not settings.deadline.has_expired:
+                memory.attempts[key] = None
+            return None
+        memory.add_core([addresses[chosen[i]] for i in core])
+    return Answer("unsat", time.monotonic() - started)
+
+
 def _ask(
     query: Query, settings: ProofOptions, strategies: Sequence[_Strategy], dropped: Event | None
 ) -> Answer:
     started = time.monotonic()
+    if not isinstance(query, _Copy) and (answer := _first_answer(query, settings)):
+        return answer
     reason = "no solver strategy was tried"
     too_weak: list[_Strategy] = []
+    memory = settings.memory or Memory()
+    addresses = memory.addresses((query.original if isinstance(query, _Copy) else query).assertions)
     for strategy in strategies:
         if settings.deadline.has_expired or (dropped is not None and dropped.is_set()):
             reason = TIME_UP
@@ -314,50 +396,92 @@ def _ask(
             strategy.order >= each.order and strategy.costly <= each.costly for each in too_weak
         ):
             continue
-        with _COPYING:
-            if (assertions := _assertions_for(strategy, query)) is None:
-                continue
-            context = _shared(z3.Context())
-            copies = [assertion.translate(context) for assertion in assertions]
-        kept = [each for each in copies if strategy.costly or not is_costly(each)]
-        if strategy.bare:
-            # Leaving out assertions is sound: if the others contradict each other, so do all.
-            kept = [each for each in copies if not _is_background(each)]
-            if len(kept) == len(copies):
-                continue
-        rewritten = ordered(kept) if strategy.order else None
-        solver = (z3.SimpleSolver if strategy.simple else z3.Solver)(ctx=context)
-        share = None if settings.seconds is None else strategy.share * settings.seconds
-        limit = min((each for each in (share, strategy.at_most) if each is not None), default=None)
-        set_timeout(solver, settings.deadline.remaining(limit))
-        solver.set("random_seed", settings.seed + strategy.options.get("random_seed", 0))
-        for name, value in strategy.options.items():
-            if name != "random_seed":
-                solver.set(name, value)
-        solver.add(*(rewritten or kept))
-        status = interruptible.check(solver, cancelled=dropped)
-        seconds = time.monotonic() - started
-        if status == z3.unsat:
-            return Answer("unsat", seconds)
+        if (chosen := _chosen(strategy, query.assertions)) is None:
+            continue
+        assertions = [query.assertions[i] for i in chosen]
+        key = addresses, settings.seed, repr(strategy)
+        outcome = memory.attempts.get(key) or _attempt(strategy, assertions, settings, dropped)
+        if outcome.status == z3.unsat:
+            core = None
+            if memory.is_kept and not strategy.order:
+                core = _CoreFinder(strategy).core(assertions, settings)
+            memory.add_core([addresses[chosen[i]] for i in core or range(len(chosen))])
+            return Answer("unsat", time.monotonic() - started)
+        if outcome.is_repeatable:
+            memory.attempts[key] = outcome
         if strategy.bare or strategy.counting:
             continue  # any other answer is about a different query
-        if status == z3.sat and (rewritten is not None or len(kept) < len(copies)):
-            # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
-            too_weak.append(strategy._replace(costly=len(kept) == len(copies)))
+        if outcome.status != z3.sat:
+            reason = outcome.reason
             continue
-        if status == z3.sat:
-            return Answer("sat", seconds)
-        reason = solver.reason_unknown()
+        has_all = strategy.costly or not any(map(is_costly, query.assertions))
+        if has_all and not outcome.is_rewritten:
+            return Answer("sat", time.monotonic() - started)
+        # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
+        too_weak.append(strategy._replace(costly=has_all))
     return Answer("unknown", time.monotonic() - started, words(reason))
 
 
-def _assertions_for(strategy: _Strategy, query: Query) -> list[Any] | None:
-    """Choose between the facts about one change and the prolific ones; None to skip the attempt."""
-    if not strategy.counting:
-        return [each for each in query.assertions if not is_about_a_change(each)]
-    if not any(map(is_about_a_change, query.assertions)):
+class _Outcome(NamedTuple):
+    """The result of one attempt.
+
+    is_rewritten   whether the assertions were rewritten to ordered sorts
+    is_repeatable  whether it ended by itself, so that it would end in the same way again
+    """
+
+    status: Any
+    reason: str
+    is_rewritten: bool
+    is_repeatable: bool
+
+
+def _attempt(
+    strategy: _Strategy, assertions: Sequence[Any], settings: ProofOptions, dropped: Event | None
+) -> _Outcome:
+    copies = _copied(assertions)
+    rewritten = ordered(copies) if strategy.order else None
+    solver = (z3.SimpleSolver if strategy.simple else z3.Solver)(ctx=copies[0].ctx)
+    seconds = settings.deadline.remaining(strategy.seconds(settings))
+    started = time.monotonic()
+    set_timeout(solver, seconds)
+    solver.set("random_seed", settings.seed + strategy.options.get("random_seed", 0))
+    for name, value in strategy.options.items():
+        if name != "random_seed":
+            solver.set(name, value)
+    for each in rewritten or copies:
+        z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, each.ast)  # `add` is slow
+    status = interruptible.check(solver, cancelled=dropped)
+    is_late = seconds is not None and time.monotonic() - started >= 0.9 * seconds
+    is_stopped = is_late or (dropped is not None and dropped.is_set())
+    return _Outcome(status, solver.reason_unknown(), rewritten is not None, not is_stopped)
+
+
+def _copied(assertions: Sequence[Any]) -> list[Any]:
+    """Copy formulas into a new Z3 context. No other thread may work in theirs meanwhile."""
+    vector = z3.AstVector(ctx=assertions[0].ctx)
+    for each in assertions:
+        vector.push(each)
+    return list(vector.translate(_shared(z3.Context())))
+
+
+def _chosen(strategy: _Strategy, assertions: Sequence[Any]) -> list[int] | None:
+    """Return the indices of the assertions that an attempt gets; None to skip the attempt.
+
+    Leaving out assertions is sound: if the others contradict each other, so do all.
+    """
+    if strategy.counting and not any(map(is_about_a_change, assertions)):
         return None
-    return [each for each in query.assertions if not is_prolific(each)]
+    if strategy.bare and not any(map(_is_background, assertions)):
+        return None
+
+    def is_left_out(fact: Any) -> bool:
+        if strategy.bare or not _is_background(fact):
+            return _is_background(fact)
+        if strategy.counting:
+            return is_prolific(fact)
+        return is_about_a_change(fact) or (is_costly(fact) and not strategy.costly)
+
+    return [i for i, each in enumerate(assertions) if not is_left_out(each)] or None
 
 
 def _is_background(assertion: Any) -> bool:
@@ -390,12 +514,15 @@ def ask_all(
     with ThreadPoolExecutor(settings.threads) as pool:
         try:
             for each in queries:
-                apart = _shared(z3.Context())  # only the thread that asks works in it
-                with _COPYING:
-                    copies = tuple(assertion.translate(apart) for assertion in each.assertions)
-                ahead.append(
-                    (each, pool.submit(ask, evolve(each, assertions=copies), settings, dropped))
-                )
+                future: Future[Answer] = Future()
+                if first := _first_answer(each, settings):
+                    future.set_result(first)
+                else:
+                    copy = _Copy(
+                        each.about, each.name, each.line, (*_copied(each.assertions),), each
+                    )
+                    future = pool.submit(ask, copy, settings, dropped)
+                ahead.append((each, future))
                 while ahead and (ahead[0][1].done() or len(ahead) > 4 * settings.threads):
                     query, answer = ahead.popleft()
                     yield query, answer.result()

@@ -105,7 +105,7 @@ class AnySize:
         whole = self._argument
         if lemmas:
             whole = evolve(whole, lemmas=(*whole.lemmas, lemma))
-        induction = Induction(self._proof, whole, self._known)
+        induction = Induction(self._proof, whole, self._known, memory=self._settings.memory)
         failures: list[Failure] = []
 
         def retries(query: Query) -> Iterator[ProofOptions]:

@@ -97,7 +97,8 @@ def _for_any_size(search: Search, clauses: list[Clause], settings: ProofOptions)
         named = {f"#{number}": each for number, each in enumerate(clauses)}
         lemmas = tuple(evolve(search.lemma_of[each], name=name) for name, each in named.items())
         failed: set[str] = set()
-        induction = Induction(search.proof, Argument((), lemmas, "induction"), search.known)
+        argument = Argument((), lemmas, "induction")
+        induction = Induction(search.proof, argument, search.known, memory=settings.memory)
         for query in induction.queries():
             if settings.deadline.has_expired:
                 raise NoAnswer

@@ -21,7 +21,7 @@ and universal quantifiers for verifying parameterized systems", 2016.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from functools import cache
 from hashlib import sha256
 from itertools import combinations, islice, permutations, product
@@ -109,37 +109,31 @@ class _Use:
     free: list[Any]
     general: Any
     here: Any
+    _hints: dict[_Use, Expr] = Factory(dict)
+
+    def hint_for(self, other: _Use) -> Expr:
+        """Build a hint that instantiates a similar set with this one, such as that after a step.
+
+        It constrains nothing, but without it the solver would never consider the other set. The
+        result is True if the two are not similar.
+        """
+        if other not in self._hints:
+            hint: Expr = True
+            sorts = [[e.sort() for e in (use.here, *use.free)] for use in (self, other)]
+            if sorts[0] == sorts[1]:
+                there = z3.substitute(other.here, list(zip(other.free, self.free, strict=True)))
+                spoken = applied(f"spoken of {there.sort().name()}", TRUTH, [there])
+                hint = always(self.general.children(), spoken, self.general)
+            self._hints[other] = hint
+        return self._hints[other]
 
 
 @define(eq=False)
 class FiniteSets:
-    """Creates Z3 terms for sizes and majorities of unbounded sets, and collects their axioms.
+    """Creates Z3 terms for sizes and majorities of unbounded sets, and collects their axioms."""
 
-    parent  the object that this one was copied from. Its facts are included, even later ones,
-            because a symbolic value that was made there may still add some
-    """
-
-    parent: FiniteSets | None = None
-    _facts: dict[Hashable, Sequence[Any]] = Factory(dict)
-    _uses: dict[int, _Use] = Factory(dict)
-
-    def copy(self) -> FiniteSets:
-        """Return a child that inherits these axioms and keeps its new ones to itself."""
-        return FiniteSets(self)
-
-    def facts(self) -> list[Any]:
-        """Return the axioms about all sets that have been encoded so far."""
-        found: dict[Hashable, Sequence[Any]] = {}
-        uses: dict[int, _Use] = {}
-        for each in self._family():
-            found |= each._facts
-            uses |= each._uses
-        # How a majority and a size go together matters only where there are sizes.
-        wanted = (k for k in found if not isinstance(k, _IfSized) or ("size", k.sort) in found)
-        return [*(fact for key in wanted for fact in found[key]), *_alike(list(uses.values()))]
-
-    def _family(self) -> list[FiniteSets]:
-        return [self] if self.parent is None else [*self.parent._family(), self]
+    facts: dict[Hashable, Sequence[Any]] = Factory(dict)
+    uses: dict[int, _Use] = Factory(dict)
 
     def size(
         self,
@@ -157,10 +151,10 @@ class FiniteSets:
         schema = self._schema(variables, has)
         members = self._used(schema, self._defined(schema), bound)
         sorts = tuple(each.sort() for each in variables)
-        self._facts["size", members.sort().name()] = _of_sizes(sorts)
-        if (_CHANGE, schema.name) not in self._facts:
+        self.facts["size", members.sort().name()] = _of_sizes(sorts)
+        if (_CHANGE, schema.name) not in self.facts:
             changes = _of_changes(schema, members.sort(), _one_if_in, _size)
-            self._facts[_CHANGE, schema.name] = list(changes)
+            self.facts[_CHANGE, schema.name] = list(changes)
         if whole is not None:
             self._take_from(variables, has, whole)
         return _size(members)
@@ -177,13 +171,13 @@ class FiniteSets:
         schema = self._schema(variables, summand)
         sorts = tuple(each.sort() for each in variables)
         sort = sums.weights_of(sorts)
-        if schema.name not in self._facts:
+        if schema.name not in self.facts:
             general = applied(schema.name, sort, schema.places)
             (formula,) = schema.formulas
-            self._facts[schema.name] = sums.define(general, schema.elements, formula)
+            self.facts[schema.name] = sums.define(general, schema.elements, formula)
             changes = _of_changes(schema, sort, sums.weight, sums.sum_of)
-            self._facts[_CHANGE, schema.name] = list(changes)
-        self._facts["sum", sort.name()] = sums.facts(sorts)
+            self.facts[_CHANGE, schema.name] = list(changes)
+        self.facts["sum", sort.name()] = sums.facts(sorts)
         return sums.sum_of(self._used(schema, applied(schema.name, sort, schema.arguments), bound))
 
     def ascending(self, variable: Any, has: Expr) -> Callable[[Expr], Any]:
@@ -193,7 +187,7 @@ class FiniteSets:
         """
         schema = self._schema([variable], has)
         members = self._defined(schema)
-        self._facts["ascending", schema.name] = _of_ascending(schema, members.sort())
+        self.facts["ascending", schema.name] = _of_ascending(schema, members.sort())
         return lambda k: _kth(k, members)
 
     def _take_from(self, variables: Sequence[Any], has: Expr, whole: Whole) -> None:
@@ -203,7 +197,7 @@ class FiniteSets:
         (element,) = schema.elements
         _, fact = self._everything(element, Whole(*ends))
         part = self._set([element], inside)
-        self._facts["whole", schema.name] = [always(schema.places, fact, part)]
+        self.facts["whole", schema.name] = [always(schema.places, fact, part)]
 
     def _everything(self, variable: Any, whole: Whole) -> tuple[Any, Any]:
         """Return the universe as a set term, and the facts about it."""
@@ -219,14 +213,14 @@ class FiniteSets:
         members = self._used(schema, self._defined(schema), bound)
         everything, fact = self._everything(variable, whole)
         name = f"majority of {everything.decl().name()}"
-        self._facts[name] = [
+        self.facts[name] = [
             *_of_majorities(name, variable.sort()),
             _minority_lacks_a_member(name, variable.sort(), whole),
         ]
         part = applied(schema.name, members.sort(), schema.places)
         counted = applied(name, TRUTH, [part]) == (2 * _size(part) > _size(everything))
         key = _IfSized(members.sort().name(), name, schema.name)
-        self._facts[key] = [always(schema.places, counted, part), fact]
+        self.facts[key] = [always(schema.places, counted, part), fact]
         return applied(name, TRUTH, [members])
 
     def choice(self, variables: Sequence[Any], has: Expr, key: Expr = 0) -> list[Any]:
@@ -242,7 +236,7 @@ class FiniteSets:
         inside, own_key = schema.formulas
         pairs = list(zip(schema.elements, chosen(schema.places), strict=True))
         best = both(z3.substitute(inside, pairs), at_most(own_key, z3.substitute(own_key, pairs)))
-        self._facts[schema.name] = [
+        self.facts[schema.name] = [
             z3.ForAll([*schema.places, *schema.elements], implied(inside, best))
         ]
         return chosen(schema.arguments)
@@ -259,7 +253,7 @@ class FiniteSets:
             general, here = (
                 applied(schema.name, members.sort(), a) for a in (schema.places, arguments)
             )
-            self._uses[here.get_id()] = _Use(list(free.values()), general, here)
+            self.uses[here.get_id()] = _Use(list(free.values()), general, here)
         return members
 
     def _set(self, variables: Sequence[Any], has: Expr) -> Any:
@@ -267,10 +261,10 @@ class FiniteSets:
 
     def _defined(self, schema: _Schema) -> Any:
         sort = _sets_of(tuple(each.sort() for each in schema.elements))
-        if schema.name not in self._facts:
+        if schema.name not in self.facts:
             there = _is_in(schema.elements, applied(schema.name, sort, schema.places))
             variables = [*schema.places, *schema.elements]
-            self._facts[schema.name] = [always(variables, there == schema.formulas[0], there)]
+            self.facts[schema.name] = [always(variables, there == schema.formulas[0], there)]
         return applied(schema.name, sort, schema.arguments)
 
     def _schema(self, variables: Sequence[Any], *formulas: Expr) -> _Schema:
@@ -284,6 +278,19 @@ class FiniteSets:
         text = repr([[e.sort().name() for e in (*elements, *places)], [e.sexpr() for e in plain]])
         name = f"set {sha256(text.encode()).hexdigest()[:16]}"
         return _Schema(name, elements, plain, places, arguments)
+
+
+def facts_of(all_: Iterable[FiniteSets]) -> list[Any]:
+    """Return the axioms about all sets that these objects have encoded so far."""
+    found: dict[Hashable, Sequence[Any]] = {}
+    uses: dict[int, _Use] = {}
+    for each in all_:
+        found |= each.facts
+        uses |= each.uses
+    # How a majority and a size go together matters only where there are sizes.
+    wanted = (k for k in found if not isinstance(k, _IfSized) or ("size", k.sort) in found)
+    hints = (one.hint_for(other) for one, other in permutations(uses.values(), 2))
+    return [*(fact for key in wanted for fact in found[key]), *(e for e in hints if e is not True)]
 
 
 class _IfSized(NamedTuple):
@@ -412,20 +419,6 @@ def _of_changes(
         gain = weight(changed, one) - weight(changed, other)
         fact = implied(agree, whole(one) - whole(other) == gain)
         yield always([*schema.places, other], fact, whole(one), whole(other), name=_CHANGE)
-
-
-def _alike(uses: Sequence[_Use]) -> Iterator[Any]:
-    """Yield hints that instantiate similar sets together, such as one before and after a step.
-
-    They constrain nothing, but without them the solver would never consider the other set.
-    """
-    for one, other in permutations(uses, 2):
-        if [e.sort() for e in (one.here, *one.free)] == [
-            e.sort() for e in (other.here, *other.free)
-        ]:
-            there = z3.substitute(other.here, list(zip(other.free, one.free, strict=True)))
-            spoken = applied(f"spoken of {there.sort().name()}", TRUTH, [there])
-            yield always(one.general.children(), spoken, one.general)
 
 
 @cache

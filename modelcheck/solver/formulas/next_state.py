@@ -36,6 +36,7 @@ from modelcheck.solver.formulas.bounds import (
 from modelcheck.solver.formulas.choices import existing
 from modelcheck.solver.formulas.containers import element_at, entry, pick
 from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.renaming import Renaming, renamed, renamed_expr
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import (
@@ -95,7 +96,7 @@ def _is_number(write: Write) -> bool:
 
 def _forget(model: Model, state: list[Sym], lost: Lost, frame: Frame) -> None:
     # A write of the same loop looks up its member, which the loop's own variables would capture.
-    renaming = [(each, z3.FreshConst(each.sort(), "lost")) for each in lost.variables]
+    renaming = [(each, fresh(each.sort(), "lost")) for each in lost.variables]
     lost = lost._replace(
         condition=renamed_expr(lost.condition, renaming),
         variables=tuple(new for _, new in renaming),
@@ -169,7 +170,7 @@ def _another_iteration(write: Write) -> Write:
     """The write with new constants in place of the variables of its loops."""
     if not write.variables:
         return write
-    renaming = [(each, z3.FreshConst(each.sort(), "again")) for each in write.variables]
+    renaming = [(each, fresh(each.sort(), "again")) for each in write.variables]
     return evolve(
         write,
         condition=renamed_expr(write.condition, renaming),

@@ -10,6 +10,7 @@ from modelcheck.model.terms import Arithmetic, Number, Parameter, Size, Term, Un
 from modelcheck.model.types import Bag, Bool, Int, Range, Seq, Set, Sort, Type
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, Expr, applied, at_most, both, less
 from modelcheck.solver.formulas.finite_sets import FiniteSets
+from modelcheck.solver.formulas.names import fresh
 
 
 class Unsupported(Exception):
@@ -47,7 +48,7 @@ def open_sort(name: str) -> Any:
 
 def size_of_sort(name: str) -> Any:
     """Build the term for the number of members of a sort whose size is left open."""
-    return FiniteSets().size([z3.FreshConst(open_sort(name))], True)
+    return FiniteSets().size([fresh(open_sort(name), "x")], True)
 
 
 def solver_sort(type_: Bool | Range | Int | Sort) -> Any:

@@ -48,7 +48,7 @@ def call_once_per_state(function: Function, frame: Frame, body: Callable[[Frame]
 
     `fresh(T)` reads every variable that can hold a `T`, and a finite instance has a step for each
     choice of arguments. Encoding it in each of them took 11 s for the `reconcile` starter.
-    The calls are kept in the `Space` that has the facts about them, and a copy of it starts anew.
+    The calls are kept in the `Space` that has the facts about them.
     """
     if frame.after is not None:
         return body(frame)

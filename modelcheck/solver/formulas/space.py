@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import combinations
 from typing import Any
 
-from attrs import Factory, evolve
+from attrs import Factory
 
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Probed
@@ -18,7 +18,7 @@ from modelcheck.solver.formulas.algebra import (
     less,
     some,
 )
-from modelcheck.solver.formulas.finite_sets import FiniteSets, Whole
+from modelcheck.solver.formulas.finite_sets import FiniteSets, Whole, facts_of
 from modelcheck.solver.formulas.listing import Listing
 from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.symbols import (
@@ -54,10 +54,6 @@ class Space:
     probed: Probed = ()
     calls: dict[tuple[int, ...], tuple[dict[Any, Any], object]] = Factory(dict)
 
-    def copy(self) -> Space:
-        """Return a copy that inherits the axioms so far and keeps its new ones to itself."""
-        return evolve(self, sets=self.sets.copy(), calls={})
-
     def open_sets(self, over: Type, what: str) -> FiniteSets:
         """Return the finite-set axiomatisation, which only a proof for any size may use.
 
@@ -81,7 +77,7 @@ class Space:
 
     def facts(self) -> list[Any]:
         """Return the axioms about the sizes, majorities and greatest members encoded so far."""
-        return self.sets.facts()
+        return facts_of([self.sets])
 
 
 def whole_of(of: Type) -> Whole | None:

@@ -31,8 +31,6 @@ from functools import cached_property, singledispatch
 from itertools import product
 from typing import Any, NamedTuple, TypeAlias, assert_never
 
-import z3
-
 from modelcheck.analysis.members import types_in
 from modelcheck.lazy_attrs import define
 from modelcheck.model.subtypes import join
@@ -67,6 +65,7 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     some,
 )
+from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.scalars import Unsupported as Unsupported
 from modelcheck.solver.formulas.scalars import in_bounds, solver_sort
 
@@ -466,7 +465,7 @@ def same(left: Sym, right: Sym) -> Expr:
 
 def position_in(sequence: Indexed) -> tuple[Any, Expr]:
     """Create a fresh Z3 variable, and the formula that it is a valid index of the sequence."""
-    i = z3.FreshConst(NUMBER, "i")
+    i = fresh(NUMBER, "i")
     return i, both(at_most(1, i), at_most(i, sequence.length))
 
 
@@ -675,7 +674,7 @@ def with_handle(type_: Type, name: str) -> tuple[Any, Sym, Expr]:
 def _shapes(type_: Type, name: str) -> Iterator[tuple[tuple[int, ...], list[Any], Sym, Expr]]:
     match type_:
         case Bool() | Range() | Int() | Sort():
-            variable = z3.FreshConst(solver_sort(type_), name)
+            variable = fresh(solver_sort(type_), name)
             yield (), [variable], variable, in_bounds(type_, variable)
         case Union(_, forms):
             for number, form in enumerate(forms):

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import cached_property
 from typing import Any
 
-import z3
 from attrs import Factory, field
 
 from modelcheck.lazy_attrs import define, frozen
@@ -44,6 +44,7 @@ from modelcheck.solver.formulas.choices import (
 )
 from modelcheck.solver.formulas.containers import contains, is_subset
 from modelcheck.solver.formulas.frame import Frame
+from modelcheck.solver.formulas.names import fresh_name
 from modelcheck.solver.formulas.next_state import state_after
 from modelcheck.solver.formulas.path_condition import INFERRED_BOUND, FailureKind, PathCondition
 from modelcheck.solver.formulas.space import Space
@@ -88,7 +89,7 @@ class Transition:
     result: tuple[Expr, Sym] | None = None
     variables: tuple[Any, ...] = ()
 
-    @property
+    @cached_property
     def taken(self) -> Expr:
         """The formula that the step is enabled and has no runtime error."""
         return both(self.enabled, negated(some(self.errors.values())))
@@ -109,7 +110,7 @@ class System:
     model: Model
     strict: bool = True
     space: Space = Factory(
-        lambda self: Space(_is_open(self.model), probed=self.model.probed), takes_self=True
+        lambda self: Space(is_open(self.model), probed=self.model.probed), takes_self=True
     )
     binds: bool = False
 
@@ -344,7 +345,8 @@ def _without_capacities(part: Any) -> Any:
     return part if isinstance(part, Int | Range) else rebuilt(part, _without_capacities)
 
 
-def _is_open(model: Model) -> bool:
+def is_open(model: Model) -> bool:
+    """Return true if the model has a type of unbounded or open size."""
     types = (t for each in model.variables for t in (each.type, each.owner.key) if t is not None)
     if any(dependence(each) or not is_finite(each) for each in types):
         return True
@@ -363,7 +365,7 @@ def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
         return alternatives(binder, frame)
     whole = frame.value(binder.domain.of)
     assert isinstance(whole, Members) and isinstance(binder.type, Set)
-    label = z3.FreshConst(z3.BoolSort(), binder.name).decl().name()
+    label = fresh_name(binder.name)
     element = whole.element
     chosen = unknown(Set(element), label)
     assert isinstance(chosen, Members)

@@ -53,6 +53,7 @@ from modelcheck.solver.formulas.algebra import (
     total,
 )
 from modelcheck.solver.formulas.listing import Listing
+from modelcheck.solver.formulas.names import fresh, fresh_name
 from modelcheck.solver.formulas.scalars import in_bounds, solver_sort, within_capacity
 from modelcheck.solver.formulas.symbols import (
     Collection,
@@ -146,7 +147,7 @@ def anything(type_: Type) -> Sym:
     """Create an arbitrary symbolic value of a type, as the result of an undefined expression."""
     if isinstance(type_, Nothing):
         raise Unsupported("an element of an empty literal")
-    label = z3.FreshConst(TRUTH, "nothing").decl().name()
+    label = fresh_name("nothing")
     return unknown(_with_empty_sequences(type_), label)
 
 
@@ -183,7 +184,7 @@ _HANDLES: WeakKeyDictionary[Collection, tuple[Type, Any]] = WeakKeyDictionary()
 @with_handle.register(Map)
 def _with_handle(type_: Set | Bag | Seq | Map, name: str) -> tuple[Any, Sym, Expr]:
     label = f"{type(type_).__name__.lower()} {sha256(repr(type_).encode()).hexdigest()[:12]}"
-    handle = z3.FreshConst(z3.DeclareSort(label), name)
+    handle = fresh(z3.DeclareSort(label), name)
     value = unknown(type_, f"of {label}", (handle,))
     assert isinstance(value, Collection)
     _HANDLES[value] = type_, handle

@@ -1,0 +1,223 @@
+"""Encodes each step and each line of a model once, and assembles queries from these pieces.
+
+A piece is stored under a digest of the code that it encodes, which leaves out comments and source
+positions. So all lines of a proof share it, and so do the rounds of `prove --watch` unless an edit
+has changed that code. Each piece keeps its own axioms about finite sets, and a query gets only
+those of the pieces that it uses.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Sequence
+from hashlib import sha256
+from typing import Any, TypeVar
+
+import z3
+from attrs import Factory, evolve
+
+from modelcheck.analysis.fingerprint import Content
+from modelcheck.lazy_attrs import define, frozen
+from modelcheck.model.model import Action, StepProperty
+from modelcheck.model.proof import Proof
+from modelcheck.model.terms import Read, Term
+from modelcheck.model.visit import walk
+from modelcheck.results.query_subject import Subject
+from modelcheck.solver.formulas.algebra import Expr
+from modelcheck.solver.formulas.finite_sets import FiniteSets, facts_of
+from modelcheck.solver.formulas.names import name_scope
+from modelcheck.solver.formulas.space import Space
+from modelcheck.solver.formulas.symbols import Sym
+from modelcheck.solver.formulas.system import System, Transition, is_open, runtime_error
+from modelcheck.solver.instances import allowed_state
+from modelcheck.solver.memory import Memory
+from modelcheck.solver.queries import Query, build_query
+
+_T = TypeVar("_T")
+
+
+@frozen(eq=False)
+class Point:
+    """A symbolic state: an arbitrary one, or the result of a step from an arbitrary one.
+
+    name    distinguishes it from the other states of a query
+    origin  the digest of the action whose step has led to it; "" for an arbitrary state
+    """
+
+    name: str
+    values: Sequence[Sym]
+    origin: str = ""
+
+
+@frozen(eq=False)
+class Step:
+    """A transition with the states before and after it."""
+
+    transition: Transition
+    before: Point
+    after: Point
+
+
+class Encoding:
+    """The pieces that have been encoded for the model of a proof.
+
+    strict  passed to `System`; False for sorts of any size
+    memory  keeps the pieces for later versions of the model
+    """
+
+    def __init__(self, proof: Proof, strict: bool, memory: Memory | None = None) -> None:
+        self.proof, self.strict = proof, strict
+        model = proof.model
+        self._is_open = is_open(model)
+        # These are keyed by `id`, so their values keep the identified objects alive.
+        self._digests: dict[int, tuple[str, object]] = {}
+        self._reads: dict[int, tuple[set[int], Term]] = {}
+        self._pieces: dict[Hashable, tuple[Any, FiniteSets]] = {}
+        if memory is not None:
+            # Any piece may depend on this part of the model. The rest is in the keys of the pieces.
+            common = evolve(model, actions=(), properties=(), stops=None, declared_stops=None)
+            budgets = tuple((each.name, each.counter, each.at_most) for each in model.counters)
+            context = self.digest((common, budgets, self._is_open, strict))
+            self._pieces = memory.latest(("pieces", model.name, proof.name), context, dict)
+
+    def digest(self, code: object) -> str:
+        """Return a text that is equal only for nodes of a model with the same content."""
+        if id(code) not in self._digests:
+            self._digests[id(code)] = sha256(Content(code).text.encode()).hexdigest(), code
+        return self._digests[id(code)][0]
+
+    def reads(self, line: Term) -> set[int]:
+        """Return the positions of the variables that a line reads, also through `let`s."""
+        if id(line) not in self._reads:
+            reads = {each.variable.position for each in walk(line) if isinstance(each, Read)}
+            self._reads[id(line)] = reads, line
+        return self._reads[id(line)][0]
+
+    def piece(
+        self, label: str, code: Hashable, build: Callable[[System], _T]
+    ) -> tuple[_T, FiniteSets]:
+        """Return what `build` gives, with its axioms. It is called only for a new piece.
+
+        label  distinguishes the piece from the others in a query
+        code   the digests of the code that `build` encodes, unless the label has them
+        """
+        if (label, code) not in self._pieces:
+            space = Space(self._is_open, inferred_apart=True, probed=self.proof.model.probed)
+            with name_scope(label):
+                value = build(System(self.proof.model, self.strict, space))
+            self._pieces[label, code] = value, space.sets
+        return self._pieces[label, code]
+
+
+@define(eq=False)
+class Encoder:
+    """Collects the assertions of one query, and the axioms that its formulas need.
+
+    The methods that encode raise Unsupported. Each hypothesis should be an assertion of its own,
+    so that `Memory` can tell which ones an answer rests on.
+    """
+
+    encoding: Encoding
+    _assertions: list[Expr] = Factory(list)
+    _sets: dict[FiniteSets, None] = Factory(dict)
+
+    def copy(self) -> Encoder:
+        """Return an independent encoder that starts with what this one has collected."""
+        return Encoder(self.encoding, list(self._assertions), dict(self._sets))
+
+    def add(self, assertions: Iterable[Expr]) -> None:
+        """Add assertions to the query."""
+        self._assertions += [each for each in assertions if each is not True]
+
+    def query(self, about: Subject, name: str, line: int, violation: Expr) -> Query:
+        """Build the query whether the violation is possible together with the assertions."""
+        return build_query(about, name, line, [*self._assertions, *facts_of(self._sets), violation])
+
+    def _piece(self, label: str, code: Hashable, build: Callable[[System], _T]) -> _T:
+        value, sets = self.encoding.piece(label, code, build)
+        self._sets[sets] = None
+        return value
+
+    # --- states ---
+
+    def state(self, number: int) -> Point:
+        """Return the arbitrary state with this number in a run, and assert its types.
+
+        The axioms read only what no step changes, so they are asserted of the first state alone.
+        """
+        proof, name = self.encoding.proof, f"s{number or ''}"
+        state = self._piece(name, None, lambda system: Point(name, system.state(name)))
+
+        def allowed(system: System) -> list[Expr]:
+            if number > 0:
+                return [system.typed(state.values)]
+            types, *axioms = allowed_state(system, proof, state.values)
+            return [*(types.children() if z3.is_and(types) else [types]), *axioms]  # type: ignore[union-attr]
+
+        code = self.encoding.digest(proof.axioms), self.encoding.digest(proof.numbers)
+        self.add(self._piece(f"{name} allowed", code, allowed))
+        return state
+
+    def is_initial(self, state: Point) -> Expr:
+        """Build the formula that an arbitrary state is initial."""
+        return self._piece(f"{state.name} initial", None, lambda s: s.initial(state.values)[0])
+
+    def init_fails(self, state: Point) -> Expr:
+        """Build the formula that `init` has a runtime error in an arbitrary state."""
+
+        def build(system: System) -> Expr:
+            return runtime_error(evolve(system, strict=True).initial(state.values)[1])
+
+        return self._piece(f"{state.name} init fails", None, build)
+
+    def within_capacities(self, state: Point) -> Expr:
+        """Build `System.within_capacities` of an arbitrary state."""
+        return self._piece(f"{state.name} fits", None, lambda s: s.within_capacities(state.values))
+
+    def holds(self, line: Term, state: Point, assumed: bool = False) -> Expr:
+        """Build `System.holds` of one line of an invariant."""
+        label = f"{state.name} {'assumes' if assumed else 'has'} "
+        digest = self.encoding.digest(line)
+        return self._piece(
+            label + digest[:12],
+            (state.origin, digest),
+            lambda system: system.holds((line,), state.values, assumed),
+        )
+
+    # --- steps ---
+
+    def steps(self, action: Action, state: Point, *, strict: bool = False) -> list[Step]:
+        """Return the steps of an action from an arbitrary state.
+
+        strict  whether they must know every runtime error, even if the encoding is not strict
+        """
+        strict = strict or self.encoding.strict
+        label = f"{state.name} {action.name}{' strict' * strict}"
+        digest = self.encoding.digest(action)
+
+        def build(system: System) -> list[Step]:
+            transitions = evolve(system, strict=strict).steps_of(action, state.values)
+            return [
+                Step(each, state, Point(f"{label} {number}", each.after, digest))
+                for number, each in enumerate(transitions)
+            ]
+
+        return self._piece(label, digest, build)
+
+    def may_change(self, step: Step, line: Term) -> bool:
+        """Return false if the step writes no variable that the line of an invariant reads.
+
+        The line then has the same value, or the same runtime error, before and after the step,
+        because an expression depends on nothing but the variables that it reads and the parameters.
+        `state_after` passes on the very object of each variable that no statement writes.
+        """
+        before, after = step.before.values, step.after.values
+        return any(after[each] is not before[each] for each in self.encoding.reads(line))
+
+    def step_holds(self, each: StepProperty, line: int, step: Step) -> Expr:
+        """Build `System.step_holds`."""
+        digest = self.encoding.digest(each)
+        return self._piece(
+            f"{step.after.name} obeys {digest[:12]} {line}",
+            (step.after.origin, digest),
+            lambda system: system.step_holds(each, line, step.transition, step.before.values),
+        )
