@@ -32,7 +32,7 @@ from modelcheck.model.capacities import LONGEST_RUN, MODERATE, SIZES, Inferred, 
 from modelcheck.model.limits import INTERRUPTION, StopReason
 from modelcheck.model.model import Check, ExpectHolds, Model
 from modelcheck.model.types import Bag, Range, Seq, Set
-from modelcheck.results.expectations import check_expectations, matters
+from modelcheck.results.expectations import matters, with_results
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import NotWithinSteps, Reason, SolverGaveUp, Stopped, Undecided
@@ -257,9 +257,9 @@ class _Sizing:
                 if matters(self.check, each.name):
                     warnings.append(_maybe_not_shortest(each))
             results.append(each)
-        as_expected, unmet = check_expectations(self.check, results, outcome.stats, complete=False)
-        outcome = evolve(outcome, results=tuple(results), complete=False, warnings=tuple(warnings))
-        return evolve(outcome, as_expected=as_expected, unmet_expectations=unmet)
+        return with_results(
+            evolve(outcome, complete=False, warnings=tuple(warnings)), tuple(results)
+        )
 
     def _finished(self, outcome: Outcome, *, still_small: bool = False) -> Outcome:
         """Return the final outcome, in which the model's bounds are no longer marked inferred."""

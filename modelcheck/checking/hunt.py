@@ -30,10 +30,10 @@ from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.options import Hunting, SearchOptions
 from modelcheck.results.expectations import (
     all_decided,
-    check_expectations,
     foresees,
     matters,
     should_hold,
+    with_results,
 )
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
@@ -276,20 +276,11 @@ def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
     if not added:
         return outcome
     results = tuple(added.get(each.name, each) for each in outcome.results)
-    as_expected, unmet = check_expectations(
-        outcome.check, results, outcome.stats, complete=outcome.complete
-    )
     notes = (
         note("maybe-not-shortest", f"a random run found `{name}`; a shorter trace may exist")
         for name in added
     )
-    return evolve(
-        outcome,
-        results=results,
-        as_expected=as_expected,
-        unmet_expectations=unmet,
-        warnings=(*outcome.warnings, *notes),
-    )
+    return evolve(with_results(outcome, results), warnings=(*outcome.warnings, *notes))
 
 
 def _has_many_histories(sampler: Sampler) -> bool:

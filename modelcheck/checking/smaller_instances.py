@@ -141,9 +141,7 @@ def at_any_size(check: Check) -> Check:
 def _shows_a_flaw(outcome: Outcome) -> bool:
     """Return true if the outcome has an unexpected violation, other than an unreachable goal."""
     check = outcome.check
-    unmet = {
-        each.name for each, _ in outcome.unmet_expectations if isinstance(each, ExpectProperty)
-    }
+    unmet = {each.name for each in outcome.unmet_expectations if isinstance(each, ExpectProperty)}
     return any(
         result.verdict in VIOLATED
         and result.kind not in ("reachable", "always possible")

@@ -19,8 +19,6 @@ from functools import cache, cached_property
 from itertools import islice
 from typing import NamedTuple, assert_never
 
-from attrs import evolve
-
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnose.disabled import Attempt, GuardFalse, NoValue, attempts, furthest
 from modelcheck.interpreter.choices import Selector
@@ -38,7 +36,7 @@ from modelcheck.model.terms import Binder, Read, Term
 from modelcheck.model.values import State, Value, misfit
 from modelcheck.model.visit import walk
 from modelcheck.reference.semantics import Semantics, without_budgets
-from modelcheck.results.expectations import check_expectations
+from modelcheck.results.expectations import with_results
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import Stopped
 from modelcheck.results.scenario import Cause, ScenarioEnd
@@ -83,13 +81,7 @@ def _undecided(name: str, stop: Stop) -> PropertyResult:
 
 def with_scenarios(outcome: Outcome, scenarios: Sequence[PropertyResult]) -> Outcome:
     """Add the results of scenarios to the outcome of a search, and compare with the check again."""
-    if not scenarios:
-        return outcome
-    results = (*outcome.results, *scenarios)
-    as_expected, unmet = check_expectations(
-        outcome.check, results, outcome.stats, complete=outcome.complete
-    )
-    return evolve(outcome, results=results, as_expected=as_expected, unmet_expectations=unmet)
+    return with_results(outcome, (*outcome.results, *scenarios)) if scenarios else outcome
 
 
 def matching_attempts(

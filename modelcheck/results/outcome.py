@@ -411,8 +411,8 @@ class Outcome(Result):
                  four runtime errors, then for each scenario
     as_expected  True, False, or None if an expectation is undecided
     unmet_expectations
-                 the unmet expectations, each with the actual result as text; may include `holds`,
-                 which is implied if a check expects no failure
+                 the unmet expectations, root causes first; may include `holds`, which is implied if
+                 a check expects no failure
     warnings     diagnostics that qualify the verdict
     """
 
@@ -422,7 +422,7 @@ class Outcome(Result):
     limits: tuple[Stop, ...]
     results: tuple[PropertyResult, ...]
     as_expected: bool | None
-    unmet_expectations: tuple[tuple[Expectation, str], ...] = ()
+    unmet_expectations: tuple[Expectation, ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
     outside: int = 0
     """The number of states that the constraint cut off."""

@@ -51,8 +51,7 @@ def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
 
 def result_text(outcome: Outcome, bound: int) -> str:
     """Describe the violations, undecided expectations and depth of a bounded search."""
-    mismatches = unmet(outcome)
-    parts = [mismatches] if mismatches else [*met(outcome)]
+    parts = unmet(outcome) or met(outcome)
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))

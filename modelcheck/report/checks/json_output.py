@@ -19,7 +19,7 @@ from modelcheck.model.values import show
 from modelcheck.report.checks import modules, summary
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.checks.unfinished import estimate_of
-from modelcheck.report.checks.words import expectation, mismatch, unexpected_violations
+from modelcheck.report.checks.words import expectation, unexpected_violations, unmet
 from modelcheck.report.json_output import place, run_of
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.report.trace import timeline
@@ -53,9 +53,7 @@ def check(outcome: Outcome) -> dict[str, Any]:
         **({"modules": modules.record(outcome)} if model.summaries else {}),
         "causes": None if outcome.causes is None else [_causes(each) for each in outcome.causes],
         "expected": [expectation(expected) for expected in outcome.check.expectations],
-        "unmet_expectations": [
-            mismatch(expected, came) for expected, came in outcome.unmet_expectations
-        ],
+        "unmet_expectations": unmet(outcome),
         "settings": model.settings.written(),
         "without": list(model.settings.removed_rules),
         "complete": outcome.complete,

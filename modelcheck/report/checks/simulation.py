@@ -74,8 +74,7 @@ def _filled(heading: str, items: Sequence[str]) -> list[str]:
 def result_text(sampled: SimulationResult) -> str:
     """Describe the violations, undecided expectations and number of runs of a simulation."""
     outcome = sampled.outcome
-    mismatches = unmet(outcome)
-    parts = [mismatches] if mismatches else [*met(outcome)]
+    parts = unmet(outcome) or met(outcome)
     parts += [*few(left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))

@@ -114,7 +114,7 @@ def result_text(outcome: Outcome, *, with_others: bool = True) -> str:
     parts: list[str] = []
     results = relevant_results(outcome)
     if mismatches := unmet(outcome):
-        parts.append(mismatches)
+        parts += mismatches
     elif text := ", ".join(finding(each) for each in results if _is_reported(each, outcome)):
         parts.append(text + (_AS_EXPECTED if outcome.as_expected else ""))
     # An incomplete search explains why properties are undecided, but a scenario has its own reason.

@@ -17,7 +17,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.view import outermost
 from modelcheck.report.reasons import reason_text
-from modelcheck.results.expectations import is_listed, matters
+from modelcheck.results.expectations import is_listed, matters, subject
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict, by_cause
 from modelcheck.text import plural
 
@@ -80,17 +80,12 @@ def few(phrases: Sequence[str]) -> list[str]:
     return [*phrases[:kept], f"and {len(phrases) - kept} more"]
 
 
-def mismatch(expected: Expectation, actual: str) -> str:
-    """Format an unmet expectation in source syntax, for JSON: `expected ..., got ...`."""
-    return f"expected {expectation(expected)}, got {actual}"
-
-
-def unmet(outcome: Outcome) -> str:
-    """Describe each unmet expectation of a check with the actual result; "" if there is none.
+def unmet(outcome: Outcome) -> list[str]:
+    """Describe each unmet expectation of a check with the actual result.
 
     Example: `expected to hold, but OneLeader fails after 2 steps`
     """
-    return "; ".join(_unmet(expected, outcome) for expected, _ in outcome.unmet_expectations)
+    return [_unmet(expected, outcome) for expected in outcome.unmet_expectations]
 
 
 def _unmet(expected: Expectation, outcome: Outcome) -> str:
@@ -203,11 +198,6 @@ def most_relevant(outcome: Outcome) -> list[PropertyResult]:
 
 def _is_expected(result: PropertyResult, outcome: Outcome) -> bool:
     """Return true if the check expects this violation, with this number of steps."""
-    unmet = [expected for expected, _ in outcome.unmet_expectations]
-    for expected in outcome.check.expectations:
-        match expected:
-            case ExpectProperty(name) | ExpectError(name) if name == result.name:
-                return expected not in unmet
-            case _:
-                pass
-    return False
+    listed = (each for each in outcome.check.expectations if subject(each) == result.name)
+    expected = next(listed, None)
+    return expected is not None and expected not in outcome.unmet_expectations

@@ -134,7 +134,8 @@ def test_fails_covers_both_ways_in_which_liveness_fails():
     assert run(model, ExpectProperty("P", "fails")).as_expected
     assert run(model, ExpectProperty("P", "blocks", 1)).as_expected
     outcome = run(model, ExpectProperty("P", "livelocks"))
-    assert outcome.unmet_expectations == ((ExpectProperty("P", "livelocks"), "P blocks in 1 step"),)
+    assert outcome.unmet_expectations == (ExpectProperty("P", "livelocks"),)
+    assert (outcome["P"].verdict.value, outcome["P"].steps) == ("blocks", 1)
 
 
 def test_holds_is_about_every_property():
@@ -142,4 +143,5 @@ def test_holds_is_about_every_property():
     model = b.model(Reachable("Five", (eq(read(x), 5),)), stops=lit(True))
     outcome = run(model)
     assert outcome.as_expected is False
-    assert outcome.unmet_expectations == ((ExpectHolds(), "Five fails"),)
+    assert outcome.unmet_expectations == (ExpectHolds(),)
+    assert outcome["Five"].verdict.value == "fails"

@@ -7,6 +7,7 @@ import pytest
 from modelcheck.model.model import (
     ExpectCount,
     ExpectError,
+    ExpectHolds,
     ExpectProperty,
     Invariant,
     Reachable,
@@ -154,7 +155,8 @@ def test_an_error_is_not_as_expected_where_no_failure_is_listed():
     b.action("up", add(x, 1))
     outcome = run(b.model(), ExpectCount("distinct", 2))
     assert outcome.as_expected is False
-    assert [came for _, came in outcome.unmet_expectations] == ["range after 2 steps"]
+    assert outcome.unmet_expectations == (ExpectHolds(),)
+    assert outcome["range"].steps == 2
 
 
 def one_over(variable):
@@ -245,9 +247,8 @@ def test_a_check_that_expects_counts_searches_everything():
 def test_a_wrong_number_of_steps_is_not_as_expected():
     outcome = run(counter(9, properties=below(3)), ExpectProperty("Below", "fails", 4))
     assert outcome.as_expected is False
-    assert outcome.unmet_expectations == (
-        (ExpectProperty("Below", "fails", 4), "Below fails in 3 steps"),
-    )
+    assert outcome.unmet_expectations == (ExpectProperty("Below", "fails", 4),)
+    assert outcome["Below"].steps == 3
 
 
 def test_a_state_limit_ends_at_a_level_with_true_counts():

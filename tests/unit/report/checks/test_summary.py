@@ -61,7 +61,7 @@ def test_an_expected_failure_is_one_line_whatever_else_was_left_open() -> None:
 
 def test_a_violation_in_another_number_of_steps_is_not_as_expected() -> None:
     in_8 = ExpectProperty("NoLostUpdate", "fails", 8)
-    unmet = ((in_8, "NoLostUpdate fails in 9 steps"),)
+    unmet = (in_8,)
     result = outcome(NO_LOST_UPDATE, expect=(in_8,), as_expected=False, unmet_expectations=unmet)
     assert summary.result_text(result) == (
         "expected NoLostUpdate to fail after 8 steps, but it fails after 9 steps"
@@ -77,7 +77,7 @@ def test_what_breaks_beside_a_listed_failure_is_named() -> None:
 
 def test_what_breaks_unlisted_where_no_failure_is_listed_is_not_as_expected() -> None:
     count = ExpectCount("distinct", 9)
-    unmet = ((HOLDS, "NoLostUpdate fails in 9 steps"), (count, "distinct 1080"))
+    unmet = (HOLDS, count)
     result = outcome(NO_LOST_UPDATE, expect=(count,), as_expected=False, unmet_expectations=unmet)
     assert summary.result_text(result) == (
         "expected to hold, but NoLostUpdate fails after 9 steps; "
@@ -90,7 +90,7 @@ def test_causes_come_first() -> None:
     stuck = PropertyResult("deadlock", "deadlock", Verdict.FAILS, 2, TRACE)
     error = PropertyResult("capacity", "capacity", Verdict.FAILS, 3, TRACE)
     result = outcome(
-        blocks, NO_LOST_UPDATE, stuck, error, as_expected=False, unmet_expectations=((HOLDS, ""),)
+        blocks, NO_LOST_UPDATE, stuck, error, as_expected=False, unmet_expectations=(HOLDS,)
     )
     assert summary.result_text(result).startswith(
         "expected to hold, but there is a capacity error after 3 steps, "
@@ -149,8 +149,7 @@ def test_room_is_kept_for_how_soon_something_is_reached() -> None:
 
 def test_of_many_surprises_the_first_are_named() -> None:
     broken = [PropertyResult(f"P{i}", "invariant", Verdict.FAILS, 1, TRACE) for i in range(6)]
-    came = ", ".join(f"P{i} fails in 1 step" for i in range(6))
-    result = outcome(*broken, as_expected=False, unmet_expectations=((HOLDS, came),))
+    result = outcome(*broken, as_expected=False, unmet_expectations=(HOLDS,))
     assert summary.result_text(result) == (
         "expected to hold, but P0 fails after 1 step, P1 fails after 1 step, "
         "P2 fails after 1 step, and 3 more"
