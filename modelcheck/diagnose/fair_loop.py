@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck.model.model import Action
 from modelcheck.model.stuttering import counts_for_fairness, is_stuttering
 from modelcheck.reference.fair_loop import loop_fairness
 from modelcheck.reference.semantics import Semantics
@@ -27,31 +26,14 @@ def _with_evidence(semantics: Semantics, result: PropertyResult) -> PropertyResu
     return evolve(result, loop_fairness=loop_fairness(semantics, result.trace))
 
 
-def put_off(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
-    """Return the actions without fairness that are enabled on a loop but never taken; no faults.
+def left_out(semantics: Semantics, trace: Trace) -> tuple[list[str], list[str]]:
+    """Name the actions that a loop never takes although it could, in file order; no faults.
 
-    Cost: as `loop_fairness`.
+    The first list has those without fairness. The second has those that would change only ghost
+    variables, which fairness does not force. Cost: as `loop_fairness`.
     """
     assert trace.loop is not None, "the trace of a livelock has a loop"
-    taken = {step.action.name for step in trace.steps[trace.loop :]}
-    could = {
-        each.action.name
-        for state in trace.states[trace.loop :]
-        for each in semantics.progress_steps(state)
-    }
-    return tuple(
-        action
-        for action in semantics.model.actions
-        if action.name in could - taken and action.fairness is None and not action.fault
-    )
-
-
-def changing_only_ghosts(semantics: Semantics, trace: Trace) -> tuple[Action, ...]:
-    """Return the actions that a loop never takes, and that would change only ghost variables.
-
-    Fairness does not force these. Faults are left out. Cost: as `loop_fairness`.
-    """
-    assert trace.loop is not None, "the trace of a livelock has a loop"
+    model = semantics.model
     taken = {step.action.name for step in trace.steps[trace.loop :]}
     changing = set[str]()
     progressing = set[str]()
@@ -60,8 +42,9 @@ def changing_only_ghosts(semantics: Semantics, trace: Trace) -> tuple[Action, ..
             if each.after is None or each.after == state or each.action.fault:
                 continue
             changing.add(each.action.name)
-            is_forced = counts_for_fairness(semantics.model, each.action, state, each.after)
-            if is_forced or not is_stuttering(semantics.model, state, each.after):
+            is_forced = counts_for_fairness(model, each.action, state, each.after)
+            if is_forced or not is_stuttering(model, state, each.after):
                 progressing.add(each.action.name)
-    names = changing - progressing - taken
-    return tuple(action for action in semantics.model.actions if action.name in names)
+    possible = [each for each in model.actions if each.name in changing - taken]
+    unfair = [each.name for each in possible if each.name in progressing and not each.fairness]
+    return unfair, [each.name for each in possible if each.name not in progressing]

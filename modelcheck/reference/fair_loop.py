@@ -13,7 +13,7 @@ from modelcheck.model.model import Action, Model
 from modelcheck.model.stuttering import counts_for_fairness
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.trace import Disabled, How, LoopFairness, Taken, Trace
+from modelcheck.results.trace import LoopFairness, Trace
 
 _Key: TypeAlias = tuple[int, tuple[Value, ...]]
 """A fairness instance: the action's index, and values for the parameters it is fair for."""
@@ -38,20 +38,14 @@ def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...
         number, arguments = key
         action = actions[number]
         idle = [state for state, there in zip(loop, enabled, strict=True) if key not in there]
-        how = _how(action, taken.get(key), idle)
-        if how is None:
+        assert action.fairness is not None
+        if key in taken:
+            evidence.append(LoopFairness(action, arguments, taken[key], None))
+        elif idle and not action.fairness.strong:
+            evidence.append(LoopFairness(action, arguments, None, idle[0]))
+        else:
             raise UnfairLoop(f"the loop is unfair to `{action.name}` with {arguments}")
-        evidence.append(LoopFairness(action, arguments, how))
     return tuple(evidence)
-
-
-def _how(action: Action, taken: int | None, idle: list[int]) -> How | None:
-    assert action.fairness is not None
-    if taken is not None:
-        return Taken(taken)
-    if action.fairness.strong or not idle:
-        return None
-    return Disabled(idle[0])
 
 
 def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:

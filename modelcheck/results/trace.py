@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TypeAlias
-
 from attrs import field
 
 from modelcheck.lazy_attrs import frozen
@@ -53,35 +51,17 @@ class Trace:
     mapped: tuple[State, ...] = field(default=(), repr=False)
 
 
-# --- how a loop is fair ------------------------------------------------------------
-
-
-@frozen
-class Taken:
-    """Evidence that a loop is fair to an action instance: it is taken in step `step`, from 1."""
-
-    step: int
-
-
-@frozen
-class Disabled:
-    """Evidence that a loop is weakly fair to an action instance: disabled in `states[state]`."""
-
-    state: int
-
-
 @frozen
 class LoopFairness:
     """The evidence that a livelock's loop is fair to one action instance that is enabled on it.
 
     arguments  the values of the parameters that the action is fair for, in declaration order
-    how        always Taken for strong fairness; being disabled at times only satisfies weak
-               fairness
+    taken      the first step of the loop that takes it, from 1; None if there is none
+    disabled   if it is not taken, the index of the loop's first state that disables it, which only
+               satisfies weak fairness; otherwise None
     """
 
     action: Action
     arguments: tuple[Value, ...]
-    how: How
-
-
-How: TypeAlias = Taken | Disabled
+    taken: int | None
+    disabled: int | None

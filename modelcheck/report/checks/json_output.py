@@ -36,7 +36,7 @@ from modelcheck.results.outcome import (
     Proposal,
     SmallerInstances,
 )
-from modelcheck.results.trace import Disabled, LoopFairness, Taken
+from modelcheck.results.trace import LoopFairness
 
 
 def check(outcome: Outcome) -> dict[str, Any]:
@@ -236,7 +236,6 @@ def _vacuous(model: Model, result: PropertyResult) -> list[dict[str, Any]]:
 def _loop_fairness(loop_fairness: LoopFairness) -> dict[str, Any]:
     """Convert a `LoopFairness` to JSON data; exactly one of `taken` and `disabled` is a number."""
     action = loop_fairness.action
-    how = loop_fairness.how
     assert action.fairness is not None
     binders = [action.binders[position] for position in action.fairness.per]
     pairs = zip(binders, loop_fairness.arguments, strict=True)
@@ -244,8 +243,8 @@ def _loop_fairness(loop_fairness: LoopFairness) -> dict[str, Any]:
         "action": " or ".join(action.fair_with),
         "arguments": {binder.name: encode(binder.type, value) for binder, value in pairs},
         "strong": action.fairness.strong,
-        "taken": how.step if isinstance(how, Taken) else None,
-        "disabled": how.state if isinstance(how, Disabled) else None,
+        "taken": loop_fairness.taken,
+        "disabled": loop_fairness.disabled,
     }
 
 

@@ -9,12 +9,11 @@ Instances of one action that have the same explanation share a line.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import assert_never
 
 from modelcheck.model.values import show
 from modelcheck.report.trace.cells import call
 from modelcheck.results.outcome import PropertyResult
-from modelcheck.results.trace import Disabled, How, LoopFairness, Taken
+from modelcheck.results.trace import LoopFairness
 from modelcheck.text import visible
 
 _MOST_INSTANCES = 3  # of an action that are named in a line
@@ -28,10 +27,10 @@ def fair_loop(result: PropertyResult, most: int = _MOST_LINES) -> list[str]:
     """
     if not result.has_fair_loop:
         return []
-    groups: dict[tuple[str, How], list[LoopFairness]] = {}
+    groups: dict[tuple[str, str], list[LoopFairness]] = {}
     for each in result.loop_fairness:
-        groups.setdefault((each.action.name, each.how), []).append(each)
-    lines = [f"fair to {_names(group)}: {_how(how)}" for (_, how), group in groups.items()]
+        groups.setdefault((each.action.name, _how(each)), []).append(each)
+    lines = [f"fair to {_names(group)}: {how}" for (_, how), group in groups.items()]
     if len(lines) > most:
         left = lines[most - 1 :]
         lines[most - 1 :] = [f"fair to {len(left)} more groups; --format json lists them"]
@@ -60,13 +59,8 @@ def _name(loop_fairness: LoopFairness) -> str:
     return " or ".join(visible(f"{name}({named})") if named else name for name in action.fair_with)
 
 
-def _how(how: How) -> str:
-    match how:
-        case Taken(step):
-            return f"taken in step {step}"
-        case Disabled(0):
-            return "disabled in the initial state"
-        case Disabled(state):
-            return f"disabled after step {state}"
-        case _:
-            assert_never(how)
+def _how(evidence: LoopFairness) -> str:
+    if evidence.taken is not None:
+        return f"taken in step {evidence.taken}"
+    state = evidence.disabled
+    return f"disabled after step {state}" if state else "disabled in the initial state"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 
 from modelcheck.diagnose.blocked import predicate
-from modelcheck.diagnose.fair_loop import changing_only_ghosts, put_off
+from modelcheck.diagnose.fair_loop import left_out
 from modelcheck.diagnose.message import bound_names, violated_obligation
 from modelcheck.diagnostics import listing
 from modelcheck.model.model import Liveness, Model, Obligation
@@ -51,10 +51,10 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
         avoids = f"{it}the goal stays reachable, but this fair run avoids it forever"
     if trace is None or trace.loop is None:
         return (avoids,)
-    semantics = Semantics(model)
-    idle = [each.name for each in put_off(semantics, trace)]
+    idle, stuttering = left_out(Semantics(model), trace)
     are = f"{'is' if len(idle) == 1 else 'are'} not `fair`"
-    ghosts = _ghost_notes(semantics, trace)
+    unforced = "would change only ghost variables there, and fairness does not force such a step"
+    ghosts = (f"{listing(stuttering)} {unforced}",) if stuttering else ()
     if trace.loop == len(trace.states) - 1:
         since = f", since {listing(idle)} {are}" if idle else ""
         return (f"{it}the run may stay in the last state forever{since}", *ghosts)
@@ -62,15 +62,6 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
         return (f"{it}the goal is reached again and again, and step {undone} undoes it",)
     unfair = (f"{listing(idle)} could be taken on the loop, but {are}",) if idle else ()
     return (avoids, *unfair, *ghosts)
-
-
-def _ghost_notes(semantics: Semantics, trace: Trace) -> tuple[str, ...]:
-    """A note on the actions that the loop may ignore, `fair` or not; none if there are none."""
-    names = [each.name for each in changing_only_ghosts(semantics, trace)]
-    if not names:
-        return ()
-    reason = "fairness does not force such a step"
-    return (f"{listing(names)} would change only ghost variables there, and {reason}",)
 
 
 def _undone(obligation: Obligation, result: PropertyResult, trace: Trace) -> int | None:

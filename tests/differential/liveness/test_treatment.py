@@ -15,7 +15,7 @@ from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.trace.violation import report
 from modelcheck.results.outcome import Verdict
-from modelcheck.results.trace import Disabled, Step, Taken, Trace
+from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Source
 
 from .check_lasso import _unfair
@@ -62,11 +62,11 @@ def test_each_instance_that_is_enabled_on_the_loop_is_taken_or_disabled(engine):
     assert found.verdict is Verdict.LIVELOCKS
     # Round without looking: the two that may look are disabled where the ring is elsewhere, and
     # nothing is ever seen that could be forgotten.
-    said = [(each.action.name, each.arguments, each.how) for each in found.loop_fairness]
+    said = [(e.action.name, e.arguments, e.taken, e.disabled) for e in found.loop_fairness]
     assert said == [
-        ("forward", (), Taken(1)),
-        ("look", (2,), Disabled(0)),
-        ("look", (3,), Disabled(0)),
+        ("forward", (), 1, None),
+        ("look", (2,), None, 0),
+        ("look", (3,), None, 0),
     ]
 
 
@@ -169,14 +169,14 @@ def random_lasso(semantics, chance: random.Random) -> Trace:
 
 def assert_true(semantics, trace: Trace, each) -> None:
     """What is said of an instance is so in the step, or in the state, that it names."""
-    match each.how:
-        case Taken(step):
+    match each.taken, each.disabled:
+        case step, None:
             taken = trace.steps[step - 1]
             asked = tuple(taken.arguments[i] for i in each.action.fairness.per)
             assert step > trace.loop
             assert (taken.action.name, asked) == (each.action.name, each.arguments)
             assert trace.states[step - 1] != trace.states[step]
-        case Disabled(state):
+        case _, state:
             assert state >= trace.loop
             assert not any(
                 (move.action.name, tuple(move.arguments[i] for i in each.action.fairness.per))
