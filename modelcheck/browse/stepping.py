@@ -103,7 +103,7 @@ class ManualStepper:
         if best.enabled:
             return None
         text = call(action.name, action.binders, best.arguments)
-        return {"text": text, "fault": action.fault, "detail": obstacle(best.answer, state)}
+        return {"text": text, "fault": action.fault, "detail": obstacle(best, state)}
 
     def broken(self, trace: Trace) -> Iterator[PropertyResult]:
         """Yield the runtime errors, invariants and step properties violated at a trace's end.

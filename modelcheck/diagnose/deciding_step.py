@@ -19,6 +19,7 @@ from typing import TypeAlias
 
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnose.differences import Difference, agree, differences, have_same_variables
+from modelcheck.diagnose.disabled import BudgetSpent, spent_budget
 from modelcheck.diagnose.watched_step import Condition, NotOffered, Watcher
 from modelcheck.diagnostics import SpecError
 from modelcheck.interpreter.frame import Failed, Frame
@@ -42,17 +43,10 @@ _MOST_STATES = 200
 
 
 @frozen
-class OverBudget:
-    """The step is a fault that may happen only `most` times in the baseline."""
-
-    most: int
-
-
-@frozen
 class Impossible:
     """The baseline does not allow the step, or the initial state; `why` is None if unknown."""
 
-    why: Condition | NotOffered | OverBudget | Failure | None
+    why: Condition | NotOffered | BudgetSpent | Failure | None
 
 
 @frozen
@@ -251,7 +245,7 @@ class _Comparison:
         obstacle = watcher.obstacle(action, step.arguments, state)
         if taken is not None and taken.after is not None:
             return self._other_result(number, taken.after, watcher, action)
-        why = (_over_budget(action, state) or obstacle) if taken is None else taken.failure
+        why = (spent_budget(action, state) or obstacle) if taken is None else taken.failure
         return self._found(number, Impossible(why), watcher, action)
 
     def _other_result(
@@ -315,12 +309,6 @@ class _Comparison:
         else:
             place = _place_of_rule(self._places, watcher.passed, code)
         return DecidingStep(number, self._setting, place, effect)
-
-
-def _over_budget(action: Action, state: State) -> OverBudget | None:
-    if action.at_most is None or action.counter is None:
-        return None
-    return OverBudget(action.at_most) if state[action.counter] == action.at_most else None
 
 
 def _place_of_rule(

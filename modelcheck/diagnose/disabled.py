@@ -7,9 +7,10 @@ choices that fail are reported too.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from enum import Enum, auto
 from typing import TypeAlias
 
-from attrs import field
+from attrs import evolve, field
 
 from modelcheck.analysis.equations import variables_read
 from modelcheck.diagnose.blame import Blame, blame
@@ -17,14 +18,14 @@ from modelcheck.interpreter.choices import Selector, acceptance, selected_values
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.failure import Failure
-from modelcheck.model.model import Action
+from modelcheck.model.model import Action, Model
 from modelcheck.model.statements import Bind, Guard
 from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.terms import Binder
 from modelcheck.model.values import State, Value
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import conjuncts
-from modelcheck.reference.semantics import Semantics
+from modelcheck.reference.semantics import Instance, Semantics
 
 
 @frozen
@@ -74,46 +75,15 @@ class GuardFalse:
         return blame(self.guard.condition, Frame(state, dict(self.names)), private=self.private)
 
 
-@frozen
-class NoValue:
-    """Reason why an action is disabled: a runtime error in its parameters or guards."""
+class Changes(Enum):
+    """Result of trying an action that is enabled: what its step changes."""
 
-    failure: Failure
-
-
-@frozen
-class NotTaken:
-    """Result of trying an action: it is enabled, but its updates raise a runtime error."""
-
-    failure: Failure
+    NOTHING = auto()
+    ONLY_GHOSTS = auto()
+    THE_STATE = auto()
 
 
-@frozen
-class ChangesNothing:
-    """Result of trying an action: it is enabled, but its step leaves the state unchanged."""
-
-
-@frozen
-class ChangesOnlyGhosts:
-    """Result of trying an action: it is enabled, but changes only ghost variables (stutters)."""
-
-
-@frozen
-class Changes:
-    """Result of trying an action: it is enabled, and its step changes the state."""
-
-
-Answer: TypeAlias = (
-    BudgetSpent
-    | Elsewhere
-    | NothingToChoose
-    | GuardFalse
-    | NoValue
-    | NotTaken
-    | ChangesNothing
-    | ChangesOnlyGhosts
-    | Changes
-)
+Answer: TypeAlias = BudgetSpent | Elsewhere | NothingToChoose | GuardFalse | Failure | Changes
 
 
 @frozen
@@ -122,16 +92,23 @@ class Attempt:
 
     arguments  the arguments that were chosen before the attempt ended
     passed     how far it got: the number of parameters chosen plus guard conjuncts that hold
+    answer     a runtime error is in the updates if `enabled`, and else in the parameters or guards
+    enabled    true if all guards of the action hold for these arguments
     """
 
     arguments: tuple[Value, ...]
     passed: int
     answer: Answer
+    enabled: bool = False
 
-    @property
-    def enabled(self) -> bool:
-        """True if all guards of the action hold for these arguments."""
-        return isinstance(self.answer, NotTaken | ChangesNothing | ChangesOnlyGhosts | Changes)
+
+def spent_budget(action: Action, state: State) -> BudgetSpent | None:
+    """Return the budget of a fault that cannot happen any more in a state; otherwise None."""
+    if action.at_most is None or action.counter is None:
+        return None
+    used = state[action.counter]
+    assert isinstance(used, int)
+    return BudgetSpent(action.at_most) if used >= action.at_most else None
 
 
 def attempts(
@@ -141,33 +118,25 @@ def attempts(
 
     select  restricts the arguments that are tried
     """
-    if action.at_most is not None:
-        assert action.counter is not None
-        used = state[action.counter]
-        assert isinstance(used, int)
-        if used >= action.at_most:
-            yield Attempt((), 0, BudgetSpent(action.at_most))
-            return
-    results: dict[tuple[Value, ...], tuple[State | None, Failure | None]] = {}
+    if spent := spent_budget(action, state):
+        yield Attempt((), 0, spent)
+        return
+    # The enabled instances come in the same order as the attempts that pass all guards.
+    instances = (each for each in semantics.steps_of(action.name, state, select) if each.enabled)
     for attempt in _choose(semantics, action, Frame(state, {}), 0, select):
-        if not isinstance(attempt.answer, Changes):
+        if attempt.enabled:
+            yield evolve(attempt, answer=_effect(semantics.model, state, next(instances)))
+        else:
             yield attempt
-            continue
-        if not results:  # computed lazily, because it takes every step from the state
-            results = {
-                each.arguments: (each.after, each.failure)
-                for each in semantics.steps_of(action.name, state, select)
-                if each.enabled
-            }
-        after, failure = results[attempt.arguments]
-        answer: Answer = attempt.answer
-        if failure is not None:
-            answer = NotTaken(failure)
-        elif after == state:
-            answer = ChangesNothing()
-        elif after is not None and is_stuttering(semantics.model, state, after):
-            answer = ChangesOnlyGhosts()
-        yield Attempt(attempt.arguments, attempt.passed, answer)
+
+
+def _effect(model: Model, state: State, instance: Instance) -> Failure | Changes:
+    if instance.after is None:
+        assert instance.failure is not None
+        return instance.failure
+    if instance.after == state:
+        return Changes.NOTHING
+    return Changes.ONLY_GHOSTS if is_stuttering(model, state, instance.after) else Changes.THE_STATE
 
 
 def _choose(
@@ -197,13 +166,13 @@ def _choose(
                 fits = accept is None or bool(accept(frame))
             except Failed as failed:
                 accepted = True
-                yield Attempt((*arguments, value), depth, NoValue(failed.failure))
+                yield Attempt((*arguments, value), depth, failed.failure)
                 continue
             if fits:
                 accepted = True
                 yield from _choose(semantics, action, frame, depth + 1, select)
     except Failed as failed:
-        yield Attempt(arguments, depth, NoValue(failed.failure))
+        yield Attempt(arguments, depth, failed.failure)
         return
     if not accepted:
         yield Attempt(arguments, depth, NothingToChoose(binder, ruled_out=offered))
@@ -229,8 +198,8 @@ def _guards(
                 case _:
                     raise AssertionError("a guard stands before every update")
     except Failed as failed:
-        return Attempt(arguments, passed, NoValue(failed.failure))
-    return Attempt(arguments, passed, Changes())
+        return Attempt(arguments, passed, failed.failure)
+    return Attempt(arguments, passed, Changes.THE_STATE, enabled=True)
 
 
 def furthest(tried: list[Attempt]) -> Attempt:

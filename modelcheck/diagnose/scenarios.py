@@ -20,7 +20,7 @@ from itertools import islice
 from typing import NamedTuple, assert_never
 
 from modelcheck.analysis.exceeded import too_small
-from modelcheck.diagnose.disabled import Attempt, GuardFalse, NoValue, attempts, furthest
+from modelcheck.diagnose.disabled import Attempt, GuardFalse, attempts, furthest
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed
 from modelcheck.linearizability.numbering import with_new_history
@@ -285,8 +285,8 @@ class _Runner:
         if self._has_impossible_argument(action, arguments):
             raise _Fails(Cause.NOT_A_VALUE, run, arguments)
         for each in matching_attempts(self.unbudgeted, action.name, state, arguments):
-            if isinstance(each.answer, NoValue):
-                raise _Fails(Cause.RUNTIME_ERROR, run, failure=each.answer.failure)
+            if isinstance(each.answer, Failure) and not each.enabled:
+                raise _Fails(Cause.RUNTIME_ERROR, run, failure=each.answer)
             if each.enabled:
                 within_budget = any(self.semantics.argument_choices(action.name, state))
                 cause = Cause.ENABLED if within_budget else Cause.ONLY_A_BUDGET

@@ -25,7 +25,7 @@ def picture_of_departure(model: Model, departure: Departure, only: Collection[st
     assert departure.trace is not None
     notes = [str(departure)]
     if (disabled := departure.disabled) is not None:
-        notes.append(obstacle(furthest(disabled.attempts).answer, disabled.state))
+        notes.append(obstacle(furthest(disabled.attempts), disabled.state))
     finding = Finding(
         "The record no longer fits the model", False, notes=tuple(map(visible, notes))
     )

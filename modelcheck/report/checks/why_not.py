@@ -11,21 +11,11 @@ disabled: acquire(n1), acquire(n2)
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterator, Sequence
-from typing import Any, assert_never
+from typing import Any
 
 from modelcheck.diagnose.blame import quoted
-from modelcheck.diagnose.disabled import (
-    Attempt,
-    BudgetSpent,
-    Changes,
-    ChangesNothing,
-    ChangesOnlyGhosts,
-    Elsewhere,
-    GuardFalse,
-    NothingToChoose,
-    NotTaken,
-    NoValue,
-)
+from modelcheck.diagnose.disabled import Attempt, Changes, Elsewhere, GuardFalse, NothingToChoose
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action
 from modelcheck.model.terms import Function
 from modelcheck.model.values import State
@@ -33,7 +23,7 @@ from modelcheck.report.json_output import place
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.trace.cells import call
 from modelcheck.report.trace.disabled import obstacle
-from modelcheck.report.trace.violation import explanation_of
+from modelcheck.report.trace.violation import excerpt_of, explanation_of
 from modelcheck.results.itf import encode
 from modelcheck.source import Span, one_line
 from modelcheck.text import plural, prose
@@ -61,52 +51,29 @@ def reasons(action: Action, state: State, tried: Sequence[Attempt], width: int) 
 
 def _key(attempt: Attempt, state: State) -> Hashable:
     """Return the key by which attempts with the same reason are grouped into one excerpt."""
-    match attempt.answer:
-        case GuardFalse(guard):
-            span = attempt.answer.blame(state).span
-            return (span.start, span.end) if span is not None else id(guard)
-        case Elsewhere():
-            return obstacle(attempt.answer, state)
-        case NothingToChoose(binder, ruled_out):
-            return binder.name, ruled_out
-        case NoValue(failure) | NotTaken(failure):
-            return failure
-        case BudgetSpent() | ChangesNothing() | ChangesOnlyGhosts() | Changes():
-            return type(attempt.answer).__name__
-        case _:
-            assert_never(attempt.answer)
+    if isinstance(attempt.answer, GuardFalse):  # its values may differ
+        return attempt.answer.blame(state).span or id(attempt.answer.guard)
+    return obstacle(attempt, state), hindrance(attempt, state)
 
 
 def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) -> str:
-    first = group[0]
+    first, answer = group[0], group[0].answer
     word = "enabled" if first.enabled else "disabled"
     headline = f"{word}: {_names(action, group)}"
-    match first.answer:
-        case GuardFalse(guard):
-            why = first.answer.blame(state)
-            explanation = explanation_of(headline, why, guard.condition.span)
-            notes = list(explanation.all_notes)
-            if len({_values(each, state) for each in group}) > 1:
-                of = call(action.name, action.binders, first.arguments)
-                notes.append(f"the values shown are for {of}")
-            footers = [("note", note) for note in notes]
-            if why.waiting is not None:
-                footers += _about_waiting(why.waiting)
-            return excerpt(
-                headline, explanation.marks, footers, at=explanation.at, hanging=True, width=width
-            )
-        case Elsewhere(guard):
-            return _plain(headline, obstacle(first.answer, state), guard.span, width)
-        case NothingToChoose(binder):
-            text = obstacle(first.answer, state)
-            return _plain(headline, text, binder.domain.span or binder.span, width)
-        case NoValue(failure) | NotTaken(failure):
-            return _plain(headline, failure.reason, failure.span, width)
-        case BudgetSpent() | ChangesNothing() | ChangesOnlyGhosts() | Changes():
-            span = None if action.span is None else one_line(action.span)
-            return _plain(headline, obstacle(first.answer, state), span, width)
-        case _:
-            assert_never(first.answer)
+    if not isinstance(answer, GuardFalse):
+        text = answer.reason if isinstance(answer, Failure) else obstacle(first, state)
+        if (span := hindrance(first, state)[1] or action.span) is None:
+            return f"{headline}: {text}"
+        return excerpt(headline, [Mark(one_line(span), text)], width=width)
+    why = answer.blame(state)
+    explanation = explanation_of(headline, why, answer.guard.condition.span)
+    footers = [("note", note) for note in explanation.notes]
+    if len({_values(each, state) for each in group}) > 1:
+        of = call(action.name, action.binders, first.arguments)
+        footers.append(("note", f"the values shown are for {of}"))
+    if why.waiting is not None:
+        footers += _about_waiting(why.waiting)
+    return excerpt_of(explanation, footers, width)
 
 
 def _about_waiting(guard: Function) -> Iterator[tuple[str, str]]:
@@ -124,12 +91,6 @@ def _values(attempt: Attempt, state: State) -> Hashable:
     assert isinstance(answer, GuardFalse)
     why = answer.blame(state)
     return tuple(part.value for part in why.parts), why.witnesses, why.choices
-
-
-def _plain(headline: str, text: str, span: Span | None, width: int) -> str:
-    if span is None:
-        return f"{headline}: {text}"
-    return excerpt(headline, [Mark(one_line(span), text)], at=span, width=width)
 
 
 def _names(action: Action, group: Sequence[Attempt]) -> str:
@@ -152,7 +113,7 @@ def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, 
     return {
         "arguments": {binder.name: encode(binder.type, value) for binder, value in pairs},
         "enabled": attempt.enabled,
-        "reason": obstacle(attempt.answer, state),
+        "reason": obstacle(attempt, state),
         "place": None if span is None else place(span),
     }
 
@@ -171,17 +132,13 @@ def hindrance(attempt: Attempt, state: State) -> tuple[str, Span | None]:
         case Elsewhere(guard):
             return "its process is not at this action", guard.span
         case NothingToChoose(binder):
-            return obstacle(attempt.answer, state), binder.domain.span
-        case NoValue(failure):
-            return "a guard is undefined", failure.span
-        case BudgetSpent():
-            return obstacle(attempt.answer, state), None
-        case NotTaken(failure):
-            return f"it raises a runtime error: {failure.reason}", failure.span
-        case ChangesNothing() | ChangesOnlyGhosts() | Changes():
+            return obstacle(attempt, state), binder.domain.span or binder.span
+        case Failure(span=span):
+            return obstacle(attempt, state) if attempt.enabled else "a guard is undefined", span
+        case Changes():
             return "it can be taken", None
         case _:
-            assert_never(attempt.answer)
+            return obstacle(attempt, state), None
 
 
 def shares(counted: Sequence[tuple[str, int]], total: int, *, everything: bool) -> list[str]:

@@ -18,10 +18,10 @@ from modelcheck.diagnose.deciding_step import (
     Exit,
     Impossible,
     OtherResult,
-    OverBudget,
     deciding_step,
 )
 from modelcheck.diagnose.differences import Difference
+from modelcheck.diagnose.disabled import BudgetSpent
 from modelcheck.diagnose.watched_step import Condition, NotOffered
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Check
@@ -108,7 +108,7 @@ def _baseline(found: DecidingStep) -> str:
     return "With the rule"
 
 
-def _obstacle(why: Condition | NotOffered | OverBudget | Failure | None) -> str:
+def _obstacle(why: Condition | NotOffered | BudgetSpent | Failure | None) -> str:
     match why:
         case Condition():
             return _condition(why)
@@ -116,7 +116,7 @@ def _obstacle(why: Condition | NotOffered | OverBudget | Failure | None) -> str:
             span = binder.domain.span
             domain = "its domain" if span is None else quoted(span)
             return f"{binder.name} = {show(binder.type, value)} is not in {domain}"
-        case OverBudget(most):
+        case BudgetSpent(most):
             return f"it can happen at most {plural(most, 'time')}" if most else "it cannot happen"
         case Failure():
             return why.reason

@@ -10,20 +10,17 @@ from typing import assert_never
 from modelcheck.diagnose.blame import blame_message
 from modelcheck.diagnose.blocked import Goal, blocked_goal, helpful_faults
 from modelcheck.diagnose.disabled import (
-    Answer,
+    Attempt,
     BudgetSpent,
     Changes,
-    ChangesNothing,
-    ChangesOnlyGhosts,
     Elsewhere,
     GuardFalse,
     NothingToChoose,
-    NotTaken,
-    NoValue,
     attempts,
     furthest,
 )
 from modelcheck.diagnostics import listing
+from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Model
 from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.values import State, Value, key_positions, show
@@ -42,9 +39,9 @@ def why_disabled(semantics: Semantics, action: Action, state: State) -> str:
     """
     attempt = furthest(list(attempts(semantics, action, state)))
     if isinstance(attempt.answer, NothingToChoose):
-        return f"`{action.name}`: {obstacle(attempt.answer, state)}"
+        return f"`{action.name}`: {obstacle(attempt, state)}"
     shown = call(action.name, action.binders, attempt.arguments)
-    return f"`{shown}`: {obstacle(attempt.answer, state)}"
+    return f"`{shown}`: {obstacle(attempt, state)}"
 
 
 def only_faults(model: Model, state: State, is_goal: Goal, effect: str) -> tuple[str, ...]:
@@ -74,8 +71,9 @@ def blocked_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
     return notes
 
 
-def obstacle(answer: Answer, state: State) -> str:
+def obstacle(attempt: Attempt, state: State) -> str:
     """Describe in a phrase why an attempt to take an action failed, or that it succeeded."""
+    answer = attempt.answer
     match answer:
         case BudgetSpent(0):
             return "its fault budget is 0"
@@ -89,15 +87,13 @@ def obstacle(answer: Answer, state: State) -> str:
             return f"there is no `{binder.name}` to choose"
         case GuardFalse():
             return blame_message(answer.blame(state))
-        case NoValue(failure):
-            return failure.reason
-        case NotTaken(failure):
-            return f"it raises a runtime error: {failure.reason}"
-        case ChangesNothing():
+        case Failure(reason=reason):
+            return f"it raises a runtime error: {reason}" if attempt.enabled else reason
+        case Changes.NOTHING:
             return "it changes nothing"
-        case ChangesOnlyGhosts():
+        case Changes.ONLY_GHOSTS:
             return "it changes only ghost variables"
-        case Changes():
+        case Changes.THE_STATE:
             return "it can be taken"
         case _:
             assert_never(answer)

@@ -107,4 +107,4 @@ def _obstacle(result: PropertyResult, end: ScenarioEnd) -> str:
             if attempt.answer.ruled_out:
                 return f"{value} does not satisfy the `where` of `{binder.name}`"
             return f"{value} is not in {quoted(binder.domain.span)}"
-    return obstacle(attempt.answer, result.trace.states[-1])
+    return obstacle(attempt, result.trace.states[-1])
