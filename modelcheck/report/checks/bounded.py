@@ -9,11 +9,8 @@ from __future__ import annotations
 from typing import Any
 
 from modelcheck.report.checks import json_output
-from modelcheck.report.checks.simulation import left_open, met
-from modelcheck.report.checks.summary import also, remarks
-from modelcheck.report.checks.words import few, unmet
-from modelcheck.report.reasons import reason_text, stopped_by
-from modelcheck.report.status import result_line
+from modelcheck.report.checks.simulation import partial_verdict
+from modelcheck.report.reasons import reason_text
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import NotWithinSteps, Reason, Undecided
 from modelcheck.text import plural
@@ -38,27 +35,10 @@ def _short_of(outcome: Outcome, bound: int) -> Reason | None:
     return next((each for each in reasons if each not in inherent), None)
 
 
-def line(outcome: Outcome, bound: int, width: int | None = None) -> str:
-    """Format the result line of a bounded search, with its warnings; no trailing newline.
-
-    width  the column at which to wrap; None for no wrapping
-    """
-    status, instance = outcome.status, str(outcome.check.model.settings)
-    verdict = result_text(outcome, bound)
-    text = result_line(status, outcome.check.name, verdict, instance, width=width)
-    return "\n".join([text, *remarks(outcome)])
-
-
 def result_text(outcome: Outcome, bound: int) -> str:
     """Describe the violations, undecided expectations and depth of a bounded search."""
-    parts = unmet(outcome) or met(outcome)
-    parts += [*few(left_open(outcome)), *also(outcome)]
-    if outcome.limits:
-        parts.append(stopped_by(outcome.limits))
-    parts.append(
-        reason_text(_short_of(outcome, bound)) or f"searched up to {plural(bound, 'step')}"
-    )
-    return "; ".join(parts)
+    short = reason_text(_short_of(outcome, bound))
+    return partial_verdict(outcome, short or f"searched up to {plural(bound, 'step')}")
 
 
 def record(outcome: Outcome, bound: int) -> dict[str, Any]:

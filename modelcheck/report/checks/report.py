@@ -71,15 +71,17 @@ def simulation_report(
     result: SimulationResult, options: ReportOptions, path: str, command: Reproduce
 ) -> Report:
     """Build the report of a simulation, with the trace of each violation that matters."""
+    outcome, verdict = result.outcome, simulation.result_text(result)
+    line = summary.line(outcome, width=options.line_width, text=verdict)
     return _assemble(
         result,
-        result.outcome,
+        outcome,
         options,
         path,
         command,
-        verdict=simulation.result_text(result),
-        line=simulation.line(result, options.line_width),
-        shown=_violations(result.outcome),
+        verdict=verdict,
+        line="\n".join([line, *simulation.action_lines(result), *summary.remarks(outcome)]),
+        shown=_violations(outcome),
         entry=lambda: simulation.record(result),
     )
 
@@ -88,14 +90,16 @@ def bounded_report(
     outcome: Outcome, bound: int, options: ReportOptions, path: str, command: str
 ) -> Report:
     """Build the report of a search of at most `bound` steps, which `command` repeats."""
+    verdict = bounded.result_text(outcome, bound)
+    line = summary.line(outcome, width=options.line_width, text=verdict)
     return _assemble(
         outcome,
         outcome,
         options,
         path,
         lambda _: command,
-        verdict=f"{bounded.verdict(outcome, bound)}: {bounded.result_text(outcome, bound)}",
-        line=bounded.line(outcome, bound, options.line_width),
+        verdict=f"{bounded.verdict(outcome, bound)}: {verdict}",
+        line="\n".join([line, *summary.remarks(outcome)]),
         shown=_violations(outcome),
         entry=lambda: bounded.record(outcome, bound),
     )

@@ -6,7 +6,6 @@ PASS  read_before_fence  NoLostUpdate fails after 9 steps, as expected; ...
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Any
 
 from modelcheck.model.model import (
@@ -18,7 +17,7 @@ from modelcheck.model.model import (
     ExpectScenario,
 )
 from modelcheck.report.checks import json_output
-from modelcheck.report.checks.summary import also, remarks
+from modelcheck.report.checks.summary import also
 from modelcheck.report.checks.words import (
     beside,
     expectation,
@@ -28,26 +27,15 @@ from modelcheck.report.checks.words import (
     unmet,
 )
 from modelcheck.report.reasons import stopped_by
-from modelcheck.report.status import INDENT, result_line
+from modelcheck.report.status import INDENT
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import Undecided
 from modelcheck.results.sample import SimulationResult
-from modelcheck.text import plural, visible
+from modelcheck.text import plural, visible, wrap_values
 
 _NOT_CHECKED = ("always possible", "refines")
 _COLUMNS = 80
-
-
-def line(sampled: SimulationResult, width: int | None = None) -> str:
-    """Format the result line of a simulation, with its warnings; no trailing newline.
-
-    width  the column at which to wrap; None for no wrapping
-    """
-    outcome = sampled.outcome
-    status, instance = outcome.status, str(outcome.check.model.settings)
-    text = result_line(status, outcome.check.name, result_text(sampled), instance, width=width)
-    return "\n".join([text, *action_lines(sampled), *remarks(outcome)])
 
 
 def action_lines(sampled: SimulationResult) -> list[str]:
@@ -57,39 +45,31 @@ def action_lines(sampled: SimulationResult) -> list[str]:
     counts = sorted(sampled.taken, key=lambda each: -each[1])
     taken = [f"{visible(name)} {count:,}" for name, count in counts if count]
     never = [visible(name) for name, count in counts if not count]
-    return [*_filled("taken:", taken), *_filled("never taken:", never)]
-
-
-def _filled(heading: str, items: Sequence[str]) -> list[str]:
-    """Format a list after a heading, and break lines only between its items."""
-    lines = [INDENT + heading] if items else []
-    for number, item in enumerate(items, 1):
-        text = item if number == len(items) else f"{item},"
-        if number > 1 and len(lines[-1]) + 1 + len(text) > _COLUMNS:
-            lines.append(f"{INDENT} ")
-        lines[-1] += f" {text}"
-    return lines
+    lists = {"taken": taken, "never taken": never}
+    texts = (f"{INDENT}{heading}: {', '.join(items)}" for heading, items in lists.items() if items)
+    return [line for text in texts for line in wrap_values(text, _COLUMNS, f"{INDENT}  ")]
 
 
 def result_text(sampled: SimulationResult) -> str:
-    """Describe the violations, undecided expectations and number of runs of a simulation."""
-    outcome = sampled.outcome
-    parts = unmet(outcome) or met(outcome)
-    parts += [*few(left_open(outcome)), *also(outcome)]
+    """Describe the verdict of a simulation, and its extent: `50 runs, 49,011 steps, ...`."""
+    runs, steps = plural(sampled.runs, "run"), plural(sampled.steps, "step")
+    return partial_verdict(
+        sampled.outcome, f"{runs}, {steps}, at most {sampled.longest:,} in a run"
+    )
+
+
+def partial_verdict(outcome: Outcome, extent: str) -> str:
+    """Describe the violations and undecided expectations of a simulation or bounded search.
+
+    extent  the last phrase, which says how much was examined
+    """
+    parts = [*(unmet(outcome) or _met(outcome)), *few(_left_open(outcome)), *also(outcome)]
     if outcome.limits:
         parts.append(stopped_by(outcome.limits))
-    parts.append(walked(sampled))
-    return "; ".join(parts)
+    return "; ".join([*parts, extent])
 
 
-def walked(sampled: SimulationResult) -> str:
-    """Describe the extent of a simulation: `50 runs, 49,011 steps, at most 1,000 in a run`."""
-    runs = plural(sampled.runs, "run")
-    steps = plural(sampled.steps, "step")
-    return f"{runs}, {steps}, at most {sampled.longest:,} in a run"
-
-
-def met(outcome: Outcome) -> list[str]:
+def _met(outcome: Outcome) -> list[str]:
     """Describe the decided results of a simulation or bounded search, in at most one phrase."""
     about = relevant_results(outcome)
     settled = [f for f in about if f.verdict in VIOLATED]
@@ -100,7 +80,7 @@ def met(outcome: Outcome) -> list[str]:
     return [text + (", as expected" if outcome.as_expected else "")]
 
 
-def left_open(outcome: Outcome) -> list[str]:
+def _left_open(outcome: Outcome) -> list[str]:
     """Return a phrase for each expectation that a simulation or bounded search left undecided."""
     phrases: list[str] = []
     named = {each.name: each for each in outcome.results}
@@ -116,18 +96,17 @@ def left_open(outcome: Outcome) -> list[str]:
                 ]
             case ExpectCount():
                 phrases.append(f"{expectation(expected)} is not decided")
+            case ExpectScenario(name) if named[name].verdict is Verdict.UNDECIDED:
+                phrases.append(f"{name} is not decided")
+            case ExpectProperty(name) | ExpectError(name) if (
+                named[name].verdict is Verdict.UNDECIDED
+            ):
+                phrases.append(_undecided(named[name]))
             case ExpectProperty(name, verdict, steps):
-                if named[name].verdict is Verdict.UNDECIDED:
-                    phrases.append(_undecided(named[name]))
-                elif verdict in ("blocks", "livelocks") and named[name].verdict is Verdict.FAILS:
+                if verdict in ("blocks", "livelocks") and named[name].verdict is Verdict.FAILS:
                     phrases.append(f"whether {name} {verdict} is not decided")
                 elif steps is not None and (named[name].steps or 0) >= steps:
                     phrases.append(f"{expectation(expected)}: the number of steps is not decided")
-            case ExpectScenario(name) if named[name].verdict is Verdict.UNDECIDED:
-                phrases.append(f"{name} is not decided")
-            case ExpectError(kind):
-                if named[kind].verdict is Verdict.UNDECIDED:
-                    phrases.append(_undecided(named[kind]))
     return phrases
 
 

@@ -87,13 +87,16 @@ def _predicted_text(expected: Expectation, reachable: Collection[str]) -> str:
             return ""
 
 
-def line(outcome: Outcome, columns: Columns = UNALIGNED, width: int | None = None) -> str:
+def line(
+    outcome: Outcome, columns: Columns = UNALIGNED, width: int | None = None, text: str = ""
+) -> str:
     """Format the result line of a check, without a trailing newline.
 
     width  the column at which to wrap; None for a single line
+    text   the verdict, if it is not that of an exhaustive search
     """
-    status, instance = outcome.status, str(outcome.check.model.settings)
-    return result_line(status, outcome.check.name, result_text(outcome), instance, columns, width)
+    text, instance = text or result_text(outcome), str(outcome.check.model.settings)
+    return result_line(outcome.status, outcome.check.name, text, instance, columns, width)
 
 
 def stopped_line(outcome: Outcome, width: int | None = None) -> str:
