@@ -220,17 +220,11 @@ class _Search:
     def _parts(self, term: Term, frame: Frame) -> Iterator[Part]:
         """Yield the operands of the comparisons in `term` with their values, except constants."""
         match term:
-            case Equal(left, right) | Subset(left, right):
+            case Equal(left, right) | Subset(left, right) | In(left, right):
                 yield from self._values((left, right), frame)
             case Compare(_, left_, right_):
                 yield from self._values((*left_, *right_), frame)
-            case In(element, collection):
-                yield from self._values((element, collection), frame)
-            case IsForm(subject):
-                yield from self._values((subject,), frame)
-            case IsPresent(option):
-                yield from self._values((option,), frame)
-            case IsEmpty(inner) | Majority(inner):
+            case IsForm(inner) | IsPresent(inner) | IsEmpty(inner) | Majority(inner):
                 yield from self._values((inner,), frame)
             case And(operands) | Or(operands):
                 for operand in operands:

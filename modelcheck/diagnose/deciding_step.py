@@ -221,9 +221,9 @@ class _Comparison:
 
     def _is_violated(self, state: State) -> bool:
         """Return true if the trace's property is an invariant that a baseline's state violates."""
-        claims = (each for each in self._baseline.model.properties if each.name == self._violated)
-        parts = (part for each in claims if isinstance(each, Invariant) for part in each.parts)
+        claim = self._baseline.model.find_property(self._violated)
         with contextlib.suppress(Failed):
+            parts = claim.parts if isinstance(claim, Invariant) else ()
             return not all(self._baseline.evaluate(part, state) for part in parts)
         return False
 

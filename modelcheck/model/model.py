@@ -422,12 +422,15 @@ class Model:
         """
         return action.group or (self.owners[0].name if self.owners else "")
 
+    def find_property(self, name: str) -> Property | None:
+        """The property called `name`; None if there is none, as for `deadlock`."""
+        return next((each for each in self.properties if each.name == name), None)
+
     def property(self, name: str) -> Property:
         """The property called `name`; KeyError if there is none."""
-        for each in self.properties:
-            if each.name == name:
-                return each
-        raise KeyError(name)
+        if (found := self.find_property(name)) is None:
+            raise KeyError(name)
+        return found
 
 
 # --- checks ------------------------------------------------------------------------

@@ -13,7 +13,7 @@ from modelcheck.analysis.antecedent import lines_of
 from modelcheck.analysis.fairness_instances import checks_liveness, promises
 from modelcheck.diagnose.message import message_of
 from modelcheck.diagnose.proof_variables import with_proof_variables
-from modelcheck.model.model import Check, Model, Refinement
+from modelcheck.model.model import Check, Model
 from modelcheck.model.stopping import if_time_allows
 from modelcheck.model.values import show
 from modelcheck.report.checks import modules, summary
@@ -23,7 +23,7 @@ from modelcheck.report.checks.words import expectation, unexpected_violations, u
 from modelcheck.report.json_output import place, run_of
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.report.trace import timeline
-from modelcheck.report.trace.violation import explained, timeline_of, violation_id
+from modelcheck.report.trace.violation import abstract_of, explained, timeline_of, violation_id
 from modelcheck.results.expectations import matters
 from modelcheck.results.itf import encode
 from modelcheck.results.outcome import (
@@ -169,14 +169,7 @@ def _promises(model: Model) -> int | None:
 
 def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
     model, trace = result.model_of_trace(check.model), result.trace
-    abstract = next(
-        (
-            p.abstract
-            for p in model.properties
-            if isinstance(p, Refinement) and p.name == result.name
-        ),
-        None,
-    )
+    abstract = abstract_of(model, result.name)
     failure = result.failure
     return {
         "name": result.name,
@@ -218,7 +211,7 @@ def _listed(_: object, __: object, value: Any) -> Any:
 
 def _vacuous(model: Model, result: PropertyResult) -> list[dict[str, Any]]:
     """List the vacuous lines of a property in this check as JSON data, numbered from 1."""
-    prop = next((each for each in model.properties if each.name == result.name), None)
+    prop = model.find_property(result.name)
     lines = () if prop is None else lines_of(prop)
     return [
         {

@@ -17,21 +17,29 @@ from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.trace import Trace
 from modelcheck.text import visible
 
+_NEVER = {
+    "leads to": "never true after that",
+    "always eventually": "eventually stays false forever",
+    "eventually": "never true",
+    "eventually always": "never stays true forever",
+}
+"""The label of a missed goal, by the kind of its obligation."""
+
 
 def broken_promise(
     model: Model, prop: Liveness, result: PropertyResult
 ) -> tuple[tuple[Mark, ...], tuple[str, ...]]:
     """Return the source marks and the notes that explain a violated liveness property."""
     obligation = violated_obligation(prop, result)
-    notes = []
     bound = ", ".join(f"{name} = {visible(show(t, value))}" for name, t, value in result.binding)
-    if bound:
-        notes.append(f"with {bound}")
-    notes += manner(model, obligation, result)
-    if obligation is None:
-        marks = () if prop.span is None else (Mark(prop.span),)
-        return marks, tuple(notes)
-    return _marks(obligation, result), tuple(notes)
+    notes = (*([f"with {bound}"] if bound else []), *manner(model, obligation, result))
+    if obligation is None or obligation.goal.span is None:
+        whole = (obligation or prop).span
+        return () if whole is None else (Mark(whole),), notes
+    marks = [Mark(obligation.goal.span, _NEVER[obligation.kind])]
+    if (premise := obligation.premise) is not None and premise.span is not None:
+        marks.append(Mark(premise.span, _since(obligation, result), primary=False))
+    return tuple(marks), notes
 
 
 def manner(model: Model, obligation: Obligation | None, result: PropertyResult) -> tuple[str, ...]:
@@ -71,22 +79,6 @@ def _undone(obligation: Obligation, result: PropertyResult, trace: Trace) -> int
     met = map(predicate([obligation.goal], bound_names(obligation, result)), seen[loop:])
     changes = enumerate(pairwise(met), loop + 1)
     return next((step for step, change in changes if change == (True, False)), None)
-
-
-def _marks(obligation: Obligation, result: PropertyResult) -> tuple[Mark, ...]:
-    goal = obligation.goal.span
-    if goal is None:
-        return () if obligation.span is None else (Mark(obligation.span),)
-    never = {
-        "leads to": "never true after that",
-        "always eventually": "eventually stays false forever",
-        "eventually": "never true",
-        "eventually always": "never stays true forever",
-    }
-    marks = [Mark(goal, never[obligation.kind])]
-    if obligation.premise is not None and obligation.premise.span is not None:
-        marks.append(Mark(obligation.premise.span, _since(obligation, result), primary=False))
-    return tuple(marks)
 
 
 def _since(obligation: Obligation, result: PropertyResult) -> str:

@@ -213,10 +213,8 @@ def _witness(result: PropertyResult) -> str:
 
 def abstract_of(model: Model, name: str) -> Model | None:
     """Return the abstract model of the refinement property `name`; None for other properties."""
-    for each in model.properties:
-        if isinstance(each, Refinement) and each.name == name:
-            return each.abstract
-    return None
+    prop = model.find_property(name)
+    return prop.abstract if isinstance(prop, Refinement) else None
 
 
 def violation_id(result: PropertyResult) -> str:
@@ -259,69 +257,53 @@ def _explained(model: Model, result: PropertyResult) -> Explanation:
         return _scenario(result)
     if result.failure is not None:
         return _failure(result)
-    try:
-        prop = model.property(result.name)
-    except KeyError:
+    if (prop := model.find_property(result.name)) is None:
         return Explanation(f"violated[{violation_id(result)}]: {result.name}")
     explanation = _property(model, prop, result)
-    line = timeline_of(model, result)
-    return (
-        explanation
-        if line is None
-        else evolve(explanation, notes=(*explanation.notes, *why_unplaced(line)))
-    )
+    if (line := timeline_of(model, result)) is None:
+        return explanation
+    return evolve(explanation, notes=(*explanation.notes, *why_unplaced(line)))
 
 
 # --- properties ----------------------------------------------------------------------
 
 
 def _property(model: Model, prop: Property, result: PropertyResult) -> Explanation:
-    kind = violation_id(result)
-    trace = result.trace
-    whole = prop.span
+    head = f"violated[{violation_id(result)}]: {result.name}"
+    trace, whole = result.trace, prop.span
     match prop:
-        case Invariant(name, parts):
-            headline = f"violated[{kind}]: {name}, {_after(result)}"
-            if trace is None:
-                return _plain(headline, whole)
-            return _with_values(headline, result, parts, Frame(trace.states[-1], {}), whole)
-        case StepProperty(name, _, parts):
-            headline = f"violated[{kind}]: {name}, {_in_step(result)}"
-            if trace is None or len(trace.states) != len(trace.steps) + 1:
-                return _plain(headline, whole)
+        case Invariant(_, parts) if trace is not None:
+            frame = Frame(trace.states[-1], {})
+            return _with_values(f"{head}, {_after(result)}", result, parts, frame, whole)
+        case StepProperty(_, _, parts) if trace and len(trace.states) == len(trace.steps) + 1:
             frame = last_step_frame(prop, trace)
-            explanation = _with_values(headline, result, parts, frame, whole)
+            explanation = _with_values(f"{head}, {_in_step(result)}", result, parts, frame, whole)
             return evolve(explanation, step=trace.steps[-1])
-        case Reachable(name, parts):
-            return _plain(
-                f"violated[{kind}]: {name}, not reached in any state", _span_of(parts, whole)
-            )
-        case AlwaysPossible(name, parts):
-            headline = f"violated[{kind}]: {name}, unreachable {_after(result)}"
-            note = "no sequence of actions can make it true again"
-            more = blocked_notes(model, result)
-            return evolve(_plain(headline, _span_of(parts, whole)), notes=(note, *more))
-        case Liveness(name):
-            headline = f"violated[{kind}]: {name} {result.verdict.value}"
-            marks, notes = broken_promise(model, prop, result)
-            if result.verdict is Verdict.BLOCKS:
-                headline += f" {_after(result)}"
+        case Reachable(_, parts):
+            return _plain(f"{head}, not reached in any state", _span_of(parts, whole))
+        case AlwaysPossible(_, parts):
+            notes = "no sequence of actions can make it true again", *blocked_notes(model, result)
+            return _plain(f"{head}, unreachable {_after(result)}", _span_of(parts, whole), notes)
+        case Liveness():
+            marks, remarks = broken_promise(model, prop, result)
             at = marks[0].span if marks else None
-            return Explanation(headline, at, marks, notes)
-        case Refinement(name) if result.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS):
-            headline = f"violated[{kind}]: {name} {result.verdict.value}"
-            if result.verdict is Verdict.BLOCKS:
-                headline += f" {_after(result)}"
+            return Explanation(f"{head} {_missed(result)}", at, marks, remarks)
+        case Refinement() if result.verdict in (Verdict.BLOCKS, Verdict.LIVELOCKS):
             obligation = result.part if isinstance(result.part, Obligation) else None
-            return evolve(_plain(headline, whole), notes=manner(model, obligation, result))
-        case Refinement(name):
-            return _plain(f"violated[{kind}]: {name}, {_in_step(result)}", whole)
+            return _plain(f"{head} {_missed(result)}", whole, manner(model, obligation, result))
+        case StepProperty() | Refinement():
+            return _plain(f"{head}, {_in_step(result)}", whole)
         case _:
-            return _plain(f"violated[{kind}]: {result.name}, {_after(result)}", whole)
+            return _plain(f"{head}, {_after(result)}", whole)
 
 
-def _plain(headline: str, span: Span | None) -> Explanation:
-    return Explanation(headline, span, () if span is None else (Mark(span),))
+def _missed(result: PropertyResult) -> str:
+    """Say how a goal is missed: `livelocks`, or `blocks after step 3`."""
+    return f"blocks {_after(result)}" if result.verdict is Verdict.BLOCKS else result.verdict.value
+
+
+def _plain(headline: str, span: Span | None, notes: tuple[str, ...] = ()) -> Explanation:
+    return Explanation(headline, span, () if span is None else (Mark(span),), notes)
 
 
 def _span_of(parts: tuple[Term, ...], otherwise: Span | None) -> Span | None:
@@ -378,7 +360,7 @@ def _scenario(result: PropertyResult) -> Explanation:
     if result.failure is not None:
         inner = _failure(result)
     elif result.trace is None:
-        return Explanation(headline, at, () if at is None else (Mark(at),))
+        return _plain(headline, at)
     else:
         headline = f"{headline}, {_after(result)}"
         why = false_condition(result)
@@ -409,7 +391,7 @@ def _deadlock(model: Model, result: PropertyResult) -> Explanation:
     notes = (*lines, *help_)
     if model.stops is None:
         notes += (
-            ("if the protocol may stop here, add `stops when ...` or `expect holds, deadlock`"),
+            "if the protocol may stop here, add `stops when ...` or `expect holds, deadlock`",
         )
     return Explanation(headline, notes=notes)
 
