@@ -23,7 +23,7 @@ from modelcheck.diagnose.disabled import BudgetSpent, spent_budget
 from modelcheck.diagnose.watched_step import Condition, NotOffered, Watcher
 from modelcheck.diagnostics import SpecError
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.lazy_attrs import frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.capacities import AMPLE
 from modelcheck.model.failure import Failure, Overflow
 from modelcheck.model.model import Action, Check, Invariant, Model
@@ -124,12 +124,11 @@ def _is_only_a_bound(effect: Effect) -> bool:
     return isinstance(why, Failure) and why.overflow is not None
 
 
+@define(eq=False)
 class _TooSmall(Exception):
     """A value exceeds a bound that was inferred for the baseline, and that its file lacks."""
 
-    def __init__(self, overflow: Overflow) -> None:
-        super().__init__(overflow.place)
-        self.overflow = overflow
+    overflow: Overflow
 
 
 def _compared(

@@ -10,9 +10,9 @@ from attrs import evolve
 
 from modelcheck.model.model import Model
 from modelcheck.model.stopping import if_time_allows
-from modelcheck.model.values import State
+from modelcheck.reference.replay import instance_of
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.trace import Step, Trace
+from modelcheck.results.trace import Trace
 
 
 def with_proof_variables(model: Model, trace: Trace) -> tuple[Model, Trace]:
@@ -37,13 +37,8 @@ def _computed(model: Model, trace: Trace) -> tuple[Model, Trace]:
     if semantics.initial_state(semantics.choices_in(states[0])) != states[0]:
         return model, trace
     for step in trace.steps[: len(trace.states) - 1]:
-        after = _after(semantics, states[-1], step)
-        if after is None:
+        taken = instance_of(semantics, states[-1], step)
+        if taken is None or taken.after is None:
             return model, trace
-        states.append(after)
+        states.append(taken.after)
     return evolve(model, actions_with_proof_updates=None), evolve(trace, states=tuple(states))
-
-
-def _after(semantics: Semantics, state: State, step: Step) -> State | None:
-    instances = semantics.steps_of(step.action.name, state)
-    return next((each.after for each in instances if each.arguments == step.arguments), None)

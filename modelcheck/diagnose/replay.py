@@ -16,7 +16,7 @@ from modelcheck.diagnose.blocked import blocked_goal, is_stuck, is_within_reach
 from modelcheck.diagnose.disabled import Attempt, attempts
 from modelcheck.diagnostics import SpecError
 from modelcheck.interpreter.frame import Failed
-from modelcheck.lazy_attrs import frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.capacities import AMPLE, Inferred
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Check, Liveness, Model, Refinement
@@ -54,6 +54,7 @@ class DisabledStep:
     attempts: list[Attempt]
 
 
+@define(eq=False)
 class Departure(Exception):
     """Raised when a recorded run is no longer possible in the model, or no longer has its verdict.
 
@@ -63,18 +64,10 @@ class Departure(Exception):
     trace     the run as far as it could be followed; None if it has not even an initial state
     """
 
-    def __init__(
-        self,
-        step: int,
-        reason: str,
-        disabled: DisabledStep | None = None,
-        trace: Trace | None = None,
-    ) -> None:
-        super().__init__(reason)
-        self.step = step
-        self.reason = reason
-        self.disabled = disabled
-        self.trace = trace
+    step: int
+    reason: str
+    disabled: DisabledStep | None = None
+    trace: Trace | None = None
 
     def __str__(self) -> str:
         return f"step {self.step}: {self.reason}" if self.step else self.reason

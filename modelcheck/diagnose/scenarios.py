@@ -14,15 +14,15 @@ The symmetry of sorts is not used, because a scenario names their members.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from functools import cache, cached_property
 from itertools import islice
 from typing import NamedTuple, assert_never
 
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnose.disabled import Attempt, GuardFalse, attempts, furthest
-from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed
+from modelcheck.lazy_attrs import define
 from modelcheck.linearizability.numbering import with_new_history
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.deadline import Deadline
@@ -32,9 +32,10 @@ from modelcheck.model.memory_watch import MemoryWatch
 from modelcheck.model.model import Action, Check, ExpectScenario, Model
 from modelcheck.model.scenario import Cannot, NoSuchMember, Scenario, ScenarioLine, Take, Then
 from modelcheck.model.stopping import OutOfTime, current_condition, polling, stopping_when
-from modelcheck.model.terms import Binder, Read, Term
+from modelcheck.model.terms import Read, Term
 from modelcheck.model.values import State, Value, misfit
 from modelcheck.model.visit import walk
+from modelcheck.reference.replay import selector
 from modelcheck.reference.semantics import Semantics, without_budgets
 from modelcheck.results.expectations import with_results
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
@@ -89,7 +90,7 @@ def matching_attempts(
 ) -> list[Attempt]:
     """Try the action `name` with each choice that matches `arguments`; there is at least one."""
     action = _action(semantics.model, name)
-    return list(attempts(semantics, action, state, _selector(action, arguments)))
+    return list(attempts(semantics, action, state, selector(action, arguments)))
 
 
 class _Runners:
@@ -140,27 +141,21 @@ class _Run(NamedTuple):
         return Trace(states, tuple(each.step for each in reversed(runs) if each.step is not None))
 
 
+@define(eq=False)
 class _Fails(Exception):
     """Ends a scenario that fails, with the run that shows it."""
 
-    def __init__(
-        self,
-        cause: Cause,
-        run: _Run | None,
-        arguments: Sequence[Value | None] = (),
-        failure: Failure | None = None,
-    ) -> None:
-        self.cause = cause
-        self.run = run
-        self.arguments = tuple(arguments)
-        self.failure = failure
+    cause: Cause
+    run: _Run | None
+    arguments: Sequence[Value | None] = ()
+    failure: Failure | None = None
 
 
+@define(eq=False)
 class _TooLarge(Exception):
     """Ends a scenario that has reached the limit on states or on memory."""
 
-    def __init__(self, stop: Stop) -> None:
-        self.stop = stop
+    stop: Stop
 
 
 class _Runner:
@@ -189,7 +184,7 @@ class _Runner:
             for line in scenario.lines:
                 self._follow(line)
         except _Fails as fails:
-            end = ScenarioEnd(self.model, fails.cause, line, fails.arguments)
+            end = ScenarioEnd(self.model, fails.cause, line, tuple(fails.arguments))
             verdict, run, failure = Verdict.FAILS, fails.run, fails.failure
         else:
             end = ScenarioEnd(self.model)
@@ -204,9 +199,6 @@ class _Runner:
 
     def _first_run(self) -> _Run:
         return next(iter(self.runs.values()))
-
-    def _each_run(self) -> Iterator[tuple[State, _Run]]:
-        yield from polling(self.runs.items())
 
     def _start(self) -> None:
         self.runs = {}
@@ -230,10 +222,10 @@ class _Runner:
             case Take():
                 self._take(line)
             case Cannot():
-                for state, run in self._each_run():
+                for state, run in polling(self.runs.items()):
                     self._cannot(line, state, run)
             case Then(condition):
-                for state, run in self._each_run():
+                for state, run in polling(self.runs.items()):
                     if not self._value(condition, state, run):
                         raise _Fails(Cause.FALSE, run)
             case NoSuchMember():
@@ -253,22 +245,21 @@ class _Runner:
     def _take(self, line: Take) -> None:
         action = _action(self.model, line.action)
         following: dict[State, _Run] = {}
-        expanded = [each for each in self._each_run() if self._is_expanded(each[0])]
+        expanded = [
+            e for e in polling(self.runs.items()) if self.semantics.is_within_constraint(e[0])
+        ]
         if not expanded:
             raise _Fails(Cause.OUTSIDE_CONSTRAINT, self._first_run())
         for state, run in polling(expanded):
-            select = _selector(action, self._arguments(line, state, run))
+            select = selector(action, self._arguments(line, state, run))
             for each in self.semantics.steps_of(action.name, state, select):
-                step = Step(action, each.arguments, each.process, each.result)
+                step = each.step
                 if each.after is None:
                     raise _Fails(Cause.RUNTIME_ERROR, _Run(None, step, run), failure=each.failure)
                 self._keep(following, each.after, _Run(each.after, step, run))
         if not following:
             raise self._disabled(line, islice(expanded, _MOST_COMPARED))
         self.runs = following
-
-    def _is_expanded(self, state: State) -> bool:
-        return self.semantics.is_within_constraint(state)
 
     def _disabled(self, line: Take, runs: Iterable[tuple[State, _Run]]) -> _Fails:
         """Build the failure for a step that no run can take, with the run that comes closest."""
@@ -307,16 +298,3 @@ class _Runner:
 
 def _action(model: Model, name: str) -> Action:
     return next(each for each in model.actions if each.name == name)
-
-
-def _selector(action: Action, arguments: Sequence[Value | None]) -> Selector:
-    """Build the selector that offers each parameter only its argument, if that is given."""
-    given = {binder.name: each for binder, each in zip(action.binders, arguments, strict=True)}
-
-    def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:
-        value = given[binder.name]
-        if value is None:
-            return values
-        return (value,) if value in values else ()
-
-    return select

@@ -8,7 +8,9 @@ from itertools import islice
 from attrs import evolve
 
 from modelcheck.analysis.unread_ghosts import unread_ghosts
-from modelcheck.model.model import Model
+from modelcheck.interpreter.choices import Selector
+from modelcheck.model.arguments import Wanted
+from modelcheck.model.model import Action, Model
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Binder
 from modelcheck.model.values import State, Value
@@ -82,16 +84,24 @@ def _replay_step(
 
 def instance_of(semantics: Semantics, state: State, step: Step) -> Instance | None:
     """Return the instance with the step's action and arguments, if it is enabled in the state."""
-    wanted = dict(zip((each.name for each in step.action.binders), step.arguments, strict=False))
+    if len(step.arguments) != len(step.action.binders):
+        return None
+    instances = semantics.steps_of(step.action.name, state, selector(step.action, step.arguments))
+    return next((e for e in instances if e.enabled and e.arguments == step.arguments), None)
 
-    def select(binder: Binder, values: Iterable[Value]) -> tuple[Value, ...]:
-        value = wanted.get(binder.name)
+
+def selector(action: Action, arguments: Wanted) -> Selector:
+    """Build the selector that offers each parameter only its argument, if that is given."""
+    given = {binder.name: each for binder, each in zip(action.binders, arguments, strict=True)}
+
+    def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:
+        if (value := given.get(binder.name)) is None:
+            return values
         if isinstance(values, range):  # it may be far too long to go through
             return (value,) if isinstance(value, int) and value in values else ()
         return tuple(islice((each for each in polling(values) if each == value), 1))
 
-    instances = semantics.steps_of(step.action.name, state, select)
-    return next((e for e in instances if e.enabled and e.arguments == step.arguments), None)
+    return select
 
 
 def replay_loop(model: Model, trace: Trace) -> str | None:
