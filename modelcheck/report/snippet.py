@@ -20,7 +20,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
 from modelcheck.source import Source, Span
 from modelcheck.text import WIDTH, ShownLine, visible, visible_lines, wrap, wrap_values
@@ -73,14 +73,10 @@ def diagnostics(items: Iterable[Diagnostic], width: int = WIDTH) -> str:
 def diagnostic(item: Diagnostic, width: int = WIDTH) -> str:
     """The diagnostic as text, without a line end; its excerpts and notes fit `width`."""
     marks = [] if item.primary is None else [Mark(item.primary.span, item.primary.text)]
-    marks += [_secondary(label) for label in item.labels]
+    marks += [Mark(label.span, label.text, primary=False) for label in item.labels]
     footers = [("note", note) for note in item.notes] + [("help", help) for help in item.help]
     headline = f"{item.severity.value}[{item.id}]: {item.headline}"
     return excerpt(headline, marks, footers, width=width)
-
-
-def _secondary(label: Label) -> Mark:
-    return Mark(label.span, label.text, primary=False)
 
 
 def excerpt(
@@ -99,7 +95,7 @@ def excerpt(
     """
     lines = [" ".join(visible_lines(headline))]
     gutter = max((len(str(_last_line(mark.span))) for mark in marks), default=1)
-    for number, source in enumerate(_sources(marks)):
+    for number, source in enumerate(dict.fromkeys(mark.span.source for mark in marks)):
         here = [mark for mark in marks if mark.span.source is source]
         place = at if at is not None and at.source is source else here[0].span
         line, column = source.position(place.start)
@@ -113,15 +109,6 @@ def excerpt(
     for footer in shown:
         lines += footer
     return "\n".join(line.rstrip() for line in lines)
-
-
-def _sources(marks: Sequence[Mark]) -> list[Source]:
-    """Each source once, in the order in which the marks name them."""
-    sources: list[Source] = []
-    for mark in marks:
-        if mark.span.source not in sources:
-            sources.append(mark.span.source)
-    return sources
 
 
 def _footer(kind: str, text: str, gutter: int, width: int) -> list[str]:
@@ -284,7 +271,8 @@ def _rows(segments: list[_Segment], layout: _Layout) -> list[str]:
         while not all(canvas.free(row + i, column, len(e) + 2) for i, e in enumerate(lines)):
             row += 1
         for above in range(1, row):
-            canvas.put_if_free(above, segment.start, "|")
+            if canvas.free(above, segment.start, 1):
+                canvas.put(above, segment.start, "|")
         for offset, text in enumerate(lines):
             canvas.put(row + offset, column, text)
     return canvas.rows()
@@ -315,11 +303,6 @@ class _Canvas:
     def put(self, row: int, column: int, text: str) -> None:
         """Write text at a row and column, overwriting what is there."""
         self._row(row, column + len(text))[column : column + len(text)] = text
-
-    def put_if_free(self, row: int, column: int, text: str) -> None:
-        """Write text at a row and column, unless it would overwrite something."""
-        if self.free(row, column, len(text)):
-            self.put(row, column, text)
 
     def free(self, row: int, column: int, width: int) -> bool:
         """Return true if `width` cells are blank, starting at a row and column."""

@@ -6,7 +6,7 @@ of the search is a range of numbers and a state's depth follows from its number.
 
 from __future__ import annotations
 
-import itertools
+from bisect import bisect_left, bisect_right
 from typing import NamedTuple
 
 from attrs import Factory
@@ -66,14 +66,5 @@ class Graph:
 
     def levels(self, last: int) -> list[range]:
         """Return the range of state numbers at each depth from 0 to `last`."""
-        starts = [0]
-        for number, depth in enumerate(self.depths):
-            if depth > last:
-                return [*_ranges(starts), range(starts[-1], number)]
-            while depth >= len(starts):
-                starts.append(number)
-        return [*_ranges(starts), range(starts[-1], len(self.states))]
-
-
-def _ranges(starts: list[int]) -> list[range]:
-    return [range(a, b) for a, b in itertools.pairwise(starts)]
+        depths = range(min(last, max(self.depths, default=0)) + 1)
+        return [range(bisect_left(self.depths, n), bisect_right(self.depths, n)) for n in depths]

@@ -5,10 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Literal
 
+from attrs import evolve
+
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Liveness, Obligation, Refinement
 from modelcheck.model.values import Binding
-from modelcheck.results.outcome import Coverage, PropertyResult, Verdict
+from modelcheck.results.outcome import Coverage, PropertyKind, PropertyResult, Verdict
 from modelcheck.results.reasons import AbstractLiveness
 from modelcheck.results.trace import Trace
 
@@ -32,6 +34,11 @@ class Broken:
         assert self.trace.loop is not None
         return self.trace.loop, self.steps
 
+    def result(self, name: str, kind: PropertyKind) -> PropertyResult:
+        """Build the result of the property that has this obligation."""
+        found = PropertyResult(name, kind, self.verdict, self.steps, self.trace)
+        return evolve(found, part=self.obligation, binding=self.binding, shortest=self.shortest)
+
 
 def liveness_result(
     each: Liveness, broken: Broken | None, coverage: tuple[Coverage, ...]
@@ -43,17 +50,8 @@ def liveness_result(
     """
     if broken is None:
         return PropertyResult(each.name, "liveness", Verdict.HOLDS, coverage=coverage)
-    part = broken.obligation if len(each.obligations) > 1 else None
-    return PropertyResult(
-        each.name,
-        "liveness",
-        broken.verdict,
-        broken.steps,
-        broken.trace,
-        part,
-        broken.binding,
-        shortest=broken.shortest,
-    )
+    result = broken.result(each.name, "liveness")
+    return result if len(each.obligations) > 1 else evolve(result, part=None)
 
 
 def refined_liveness_result(
@@ -67,14 +65,5 @@ def refined_liveness_result(
         return PropertyResult(each.name, "refines", Verdict.HOLDS)
     blocking = [each for each in broken if each[1].verdict is Verdict.BLOCKS]
     name, worst = min(blocking or broken, key=lambda named: named[1].length())
-    return PropertyResult(
-        each.name,
-        "refines",
-        worst.verdict,
-        worst.steps,
-        worst.trace,
-        worst.obligation,
-        worst.binding,
-        reason=AbstractLiveness(name, worst.verdict is Verdict.BLOCKS),
-        shortest=worst.shortest,
-    )
+    reason = AbstractLiveness(name, worst.verdict is Verdict.BLOCKS)
+    return evolve(worst.result(each.name, "refines"), reason=reason)

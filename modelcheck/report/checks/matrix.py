@@ -28,15 +28,12 @@ _GAP = "  "
 
 def table(matrix: Matrix, width: int) -> str:
     """Format the verdicts of a matrix as a text table, without a trailing newline."""
-    rows = _across(matrix)
-    axes = len(matrix.axes) - 1
-    if _natural(rows) > width:
-        rows = [[axis.name for axis in matrix.axes] + ["verdict"]]
-        axes = len(matrix.axes)
-        rows += [[*cell.place, result_text(cell, outcome)] for cell, outcome in matrix.cells]
-    if _natural(rows) > width:
-        return "\n".join(_listed(matrix, width))
-    return "\n".join(_lines(_thinned(rows, axes - 1)))
+    axes = [axis.name for axis in matrix.axes]
+    lines = _aligned(_thinned(_across(matrix), len(axes) - 2))
+    if max(map(len, lines)) > width:
+        rows = [[*cell.place, result_text(cell, outcome)] for cell, outcome in matrix.cells]
+        lines = _aligned(_thinned([[*axes, "verdict"], *rows], len(axes) - 1))
+    return "\n".join(lines if max(map(len, lines)) <= width else _listed(matrix, width))
 
 
 def markdown(matrix: Matrix) -> str:
@@ -159,18 +156,6 @@ def _thinned(rows: list[list[str]], most: int) -> list[list[str]]:
     return thin
 
 
-def _widths(rows: list[list[str]]) -> list[int]:
-    return [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
-
-
-def _natural(rows: list[list[str]]) -> int:
-    widths = _widths(rows)
-    return sum(widths) + len(_GAP) * (len(widths) - 1)
-
-
-def _lines(rows: list[list[str]]) -> list[str]:
-    widths = _widths(rows)
-    return [
-        _GAP.join(each.ljust(width) for each, width in zip(row, widths, strict=True)).rstrip()
-        for row in rows
-    ]
+def _aligned(rows: list[list[str]]) -> list[str]:
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return [_GAP.join(map(str.ljust, row, widths)).rstrip() for row in rows]

@@ -18,7 +18,7 @@ from modelcheck.diagnose.timeline import Interval, Timeline
 from modelcheck.linearizability.numbering import show_caller
 from modelcheck.model.events import Caller
 from modelcheck.model.values import State, show
-from modelcheck.text import visible
+from modelcheck.text import listed, visible
 
 _MOST_SHOWN = 4
 NO_PLACE = "no valid order"
@@ -120,7 +120,7 @@ def _either(words: list[str]) -> str:
     shown = words[:_MOST_SHOWN]
     if len(shown) < len(words):
         shown = [*shown[:-1], f"{len(words) - len(shown) + 1} others"]
-    return shown[0] if len(shown) == 1 else f"{', '.join(shown[:-1])} or {shown[-1]}"
+    return listed(shown, "or")
 
 
 # --- drawn ---------------------------------------------------------------------------
@@ -146,7 +146,7 @@ def _drawn(line: Timeline, unit: str) -> list[str]:
             row[stop] = "x" if each.abandoned else "]"
         if line.unplaced is not None and number == line.unplaced.interval:
             ends[each.caller] = f"  {NO_PLACE}"
-    lines = [unit.ljust(head) + _steps(line, columns, edge)]
+    lines = [unit.ljust(head) + _steps(line, columns)]
     lines += [names[c].ljust(head) + "".join(rows[c]).rstrip() + ends[c] for c in callers]
     return [each.rstrip() for each in lines]
 
@@ -177,7 +177,7 @@ def event_columns(line: Timeline) -> tuple[dict[int, int], int]:
     return columns, edge
 
 
-def _steps(line: Timeline, columns: dict[int, int], edge: int) -> str:
+def _steps(line: Timeline, columns: dict[int, int]) -> str:
     """Format the row of step numbers above the events, with each number only once."""
     row = ""
     last = None
