@@ -16,7 +16,7 @@ from modelcheck.model.model import Action, Check
 from modelcheck.model.removed_rules import RemovedRule
 from modelcheck.model.statements import Effect
 from modelcheck.model.terms import Function
-from modelcheck.model.values import State, show
+from modelcheck.model.values import State
 from modelcheck.model.visit import walk
 from modelcheck.report.checks import matrix as tables
 from modelcheck.report.checks.finding_picture import picture_of_finding
@@ -30,7 +30,7 @@ from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.result import Status
 from modelcheck.results.trace import Trace
 from modelcheck.source import Span
-from modelcheck.text import plural, prose, visible, visible_lines
+from modelcheck.text import plural, prose, visible_lines
 
 _OFFERED = 3000
 """The number of enabled steps that a page shares among its states; the last gets as many again."""
@@ -179,6 +179,7 @@ def _steps(
     states  those of the trace, with the values of `proof` variables
     """
     derived = {lane.name for lane in picture.lanes if lane.is_derived}
+    slots = [evolve(slot, field_names=True) for slot in slots]
     before: State | None = None
     for row in picture.rows:
         number = row.number
@@ -189,13 +190,11 @@ def _steps(
             step = trace.steps[number - 1]
             entry |= {"action": step.action.name, "name": step_name(step)}
         if row.taken:
+            after = states[number]
             for index, slot in enumerate(slots):
-                value = slot.value(states[number])
-                if before is None or value != slot.value(before):
-                    text = visible(show(slot.variable.type, value, field_names=True))
-                    change = evolve(slot, field_names=True).named(states[number], before)
-                    entry["values"].append((index, text, change))
-            before = states[number]
+                if before is None or slot.value(after) != slot.value(before):
+                    entry["values"].append((index, slot.text(after), slot.named(after, before)))
+            before = after
         yield entry
 
 

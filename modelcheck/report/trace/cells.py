@@ -73,18 +73,20 @@ class Slot:
         assert isinstance(value, tuple)
         return value[self.member]
 
+    def text(self, state: State) -> str:
+        """Format the value of this variable in a state."""
+        return visible(show(self.variable.type, self.value(state), self.field_names))
+
     def named(self, after: State, before: State | None = None) -> str:
         """Format the variable as `term=3`; given the state before, only its change: `yes + n1`."""
-        name = self.variable.name
-        type_ = self.variable.type
-        new = self.value(after)
+        name, type_ = self.variable.name, self.variable.type
         if self.variable.is_process:
             # `handler at charge`. The lane of a single process already has its name.
             label = "" if self.variable.owner.key is None else f"{name} "
-            return label + visible(show(type_, new, self.field_names))
+            return label + self.text(after)
         if before is None:
-            return f"{name}={visible(show(type_, new, self.field_names))}"
-        return _changed(name, type_, self.value(before), new, self.field_names)
+            return f"{name}={self.text(after)}"
+        return _changed(name, type_, self.value(before), self.value(after), self.field_names)
 
 
 @frozen
@@ -163,12 +165,13 @@ class Lane:
             return ()
         if self.channel:
             slots = [s for s in self.slots if s.value(state) != () or not _is_pile(s)]
-            named = len(self.slots) > 1
-            return tuple(_contents(slot, slot.value(state), named) for slot in slots)
+            if len(self.slots) == 1 and _is_pile(self.slots[0]):
+                return tuple(slot.text(state) for slot in slots)
+            return tuple(f"{slot.variable.name}: {slot.text(state)}" for slot in slots)
         up = self._up
         parts = [] if up is None or up.value(state) else ["down"]
         if self._short:
-            parts += [_value(slot, state) for slot in self._rest]
+            parts += [slot.text(state) for slot in self._rest]
         else:
             parts += [slot.named(state) for slot in self._rest]
         return (", ".join(parts or ["up"]),)
@@ -245,15 +248,6 @@ def _is_pile(slot: Slot) -> bool:
 
 def _is_collection(type_: Type) -> bool:
     return isinstance(type_, Set | Bag | Seq | Map)
-
-
-def _value(slot: Slot, state: State) -> str:
-    return visible(show(slot.variable.type, slot.value(state), slot.field_names))
-
-
-def _contents(slot: Slot, value: Value, named: bool) -> str:
-    shown = visible(show(slot.variable.type, value, slot.field_names))
-    return f"{slot.variable.name}: {shown}" if named or not _is_pile(slot) else shown
 
 
 def _changed(place: str, type_: Type, before: Value, after: Value, field_names: bool) -> str:

@@ -75,8 +75,9 @@ def picture_of(
     last = len(trace.steps)
     gap = range(most // 2, last - most // 2 + 1) if last > most else range(0)
     numbers = [*range(gap.start), *range(gap.stop, last + 1)]
-    rows = [_row(trace, shown, n, whole=full or n in (0, gap.stop)) for n in numbers]
-    rows = list(with_module_steps(_with_calls(rows, model, trace), model, trace))
+    finder = CallFinder(model)
+    rows = [_row(trace, shown, n, finder, whole=full or n in (0, gap.stop)) for n in numbers]
+    rows = list(with_module_steps(rows, model, trace))
     for view in views:
         add_cells(rows, view, trace)
     initial = {
@@ -139,12 +140,18 @@ def _values_shown(picture: Picture) -> set[str]:
 
 
 def _row(
-    trace: Trace, shown: Sequence[tuple[Lane, Sequence[State]]], number: int, *, whole: bool
+    trace: Trace,
+    shown: Sequence[tuple[Lane, Sequence[State]]],
+    number: int,
+    finder: CallFinder,
+    *,
+    whole: bool,
 ) -> Row:
     row = Row(number, "init", {}, {})
     if number:
         step = trace.steps[number - 1]
-        row = evolve(row, text=step_name(step), fault=step.action.fault)
+        calls = tuple(map(str, finder.calls(trace.states[number - 1], step)))
+        row = evolve(row, text=step_name(step), fault=step.action.fault, calls=calls)
         if number == len(trace.states):
             return evolve(row, taken=False)
         if (counter := step.action.counter) is not None:
@@ -156,15 +163,6 @@ def _row(
             row.cells[lane.head] = cell
             row.named[lane.head] = lane.line(before, after, fault=row.fault)
     return evolve(row, down=tuple(o.head for o, states in shown if not o.is_up(states[number])))
-
-
-def _with_calls(rows: Sequence[Row], model: Model, trace: Trace) -> list[Row]:
-    finder = CallFinder(model)
-
-    def calls(number: int) -> tuple[str, ...]:
-        return tuple(map(str, finder.calls(trace.states[number - 1], trace.steps[number - 1])))
-
-    return [evolve(row, calls=calls(row.number)) if row.number else row for row in rows]
 
 
 def _with_stateless_lanes(picture: Picture, run: Run) -> Picture:

@@ -28,7 +28,6 @@ class Act:
     Lanes are named by their headings; only `actor` may be a channel.
 
     written      the lanes written to, even if their values stay the same
-    evicted      the members that a fault removes from another lane's state, or records there
     guard_reads  the variables that the guards read, by lane
     used         the variables that the updates read, by lane
     calls        the calls into modules
@@ -39,12 +38,11 @@ class Act:
     actor: str
     changed: tuple[str, ...]
     written: tuple[str, ...]
-    evicted: tuple[str, ...]
     guard_reads: dict[str, list[Slot]]
     used: dict[str, list[Slot]]
     observed: Observed
-    calls: tuple[ModuleCall, ...] = ()
-    hidden_changes: tuple[Slot, ...] = ()
+    calls: tuple[ModuleCall, ...]
+    hidden_changes: tuple[Slot, ...]
 
     @property
     def sends(self) -> bool:
@@ -156,12 +154,10 @@ class Run:
         public += [(lose.owner, member) for lose, member in seen.written.lost]
         heads = (self._head(o.name, n) for o, n in seen.written.touched if (o, n) in public)
         written = tuple(head for head in dict.fromkeys([*heads, *changed]) if head in self.lanes)
-        act = Act(step.action.fault, "", changed, written, (), guard_reads, used, seen)
         hidden = tuple(slot for slot in self.private if slot.value(before) != slot.value(after))
-        act = evolve(act, calls=calls, hidden_changes=hidden)
-        if act.fault:
-            act = self._with_victim(act, step, before, after)
-        return evolve(act, actor=act.actor or self._actor(act, step, after))
+        act = Act(step.action.fault, "", changed, written, guard_reads, used, seen, calls, hidden)
+        victim = self._victim(act, step, before, after) if act.fault else None
+        return evolve(act, actor=victim or self._actor(act, step, after))
 
     def _head(self, owner: str, member: Value | None) -> str:
         key = next((each.key for each in self.model.owners if each.name == owner), None)
@@ -181,13 +177,13 @@ class Run:
                 by_lane.setdefault(head, []).append(Slot(variable, member))
         return by_lane
 
-    def _with_victim(self, act: Act, step: Step, before: State, after: State) -> Act:
-        """Set a fault's actor: the lane that crashes, is evicted, or is named and touched."""
+    def _victim(self, act: Act, step: Step, before: State, after: State) -> str | None:
+        """Return a fault's actor: the lane that crashes, is evicted, or is named and touched."""
         lost = act.observed.written.lost
         crashed = [self._head(lose.owner.name, member) for lose, member in lost]
         crashed += [o.head for o in self.owners if o.is_up(before) and not o.is_up(after)]
         if victim := next((each for each in crashed if each in self.lanes), None):
-            return evolve(act, actor=victim)
+            return victim
         pairs = zip(step.action.binders, step.arguments, strict=True)
         named = [each for binder, value in pairs for each in self.members(binder.type, value)]
         evicted: list[str] = []
@@ -199,7 +195,7 @@ class Run:
                 if not isinstance(slot.variable.type, Set):  # `failed := s`
                     evicted += [each for each in named if each in new and each not in old]
         victims = evicted + [each for each in named if act.changed or each in act.guard_reads]
-        return evolve(act, actor=next(iter(victims), ""), evicted=tuple(evicted))
+        return next(iter(victims), None)
 
     def _held(self, slot: Slot, state: State) -> list[str]:
         """The members that a variable names."""
