@@ -24,7 +24,7 @@ from modelcheck.report.checks.replay import NOT_SEARCHED, picture_of_departure
 from modelcheck.report.trace.cells import Lane, Slot, merged_lanes, shown_lanes, step_name
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.svg import svg
-from modelcheck.results.expectations import is_listed, should_hold
+from modelcheck.results.expectations import expected_failures
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.result import Status
@@ -44,8 +44,7 @@ def status_word(status: Status, check: Check, result: PropertyResult | None) -> 
         return "passed"
     if result.verdict not in VIOLATED:
         return "witness"
-    is_expected = is_listed(check, result.name) and not should_hold(check, result.name)
-    return "expected failure" if is_expected else "violation"
+    return "expected failure" if result.name in expected_failures(check) else "violation"
 
 
 def finding_document(

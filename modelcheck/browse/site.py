@@ -40,7 +40,7 @@ from modelcheck.browse.static_report import entry, index_document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnose.replay import Departure, open_run
 from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.model import Check, ExpectError, ExpectProperty, Model
+from modelcheck.model.model import Check, Model
 from modelcheck.model.values import State, show
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report import snippet
@@ -48,6 +48,7 @@ from modelcheck.report.caveats import declared_lines
 from modelcheck.report.checks import summary, words
 from modelcheck.report.trace.cells import merged_lanes
 from modelcheck.report.trace.picture.build import drawn_picture_of
+from modelcheck.results.expectations import expected_failures
 from modelcheck.results.matrix import Matrix
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.recorded import Recorded
@@ -207,16 +208,9 @@ class Site:
 
 def _first_to_show(file: api.File) -> str:
     """The name of the first check that expects a counterexample, or else of the first check."""
-    for check in file.checks:
-        for expected in check.expectations:
-            match expected:
-                case ExpectProperty(name, "fails") if name in file.reachable:
-                    pass  # there is no trace of something that is never reached
-                case ExpectProperty(_, "fails" | "blocks" | "livelocks") | ExpectError():
-                    return check.name
-                case _:
-                    pass
-    return file.checks[0].name
+    # There is no trace of something that is never reached.
+    failing = (e for e in file.checks if set(expected_failures(e)).difference(file.reachable))
+    return next(failing, file.checks[0]).name
 
 
 def _record_entry(name: str, path: Path) -> Document:

@@ -11,8 +11,8 @@ from collections.abc import Sequence
 
 from attrs import evolve
 
-from modelcheck.model.model import ExpectError, ExpectProperty
 from modelcheck.model.removed_rules import RemovedRule
+from modelcheck.results.expectations import expected_failures
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Span
@@ -21,21 +21,13 @@ from modelcheck.source import Span
 def with_removed_rules(outcome: Outcome) -> Outcome:
     """Add a note on each replaced named rule, if an expected failure did not occur."""
     removed = [each for each in outcome.check.removed if each.becomes != "nothing"]
-    if not removed or not _misses_a_failure(outcome):
+    holding = {each.name for each in outcome.results if each.verdict is Verdict.HOLDS}
+    if holding.isdisjoint(expected_failures(outcome.check)):
         return outcome
     in_order = sorted(removed, key=lambda each: (each.span.source.path, each.span.start))
     texts = dict.fromkeys(_described(each, in_order) for each in in_order)
     notes = (note("removed-rule", text) for text in texts)
     return evolve(outcome, warnings=(*outcome.warnings, *notes))
-
-
-def _misses_a_failure(outcome: Outcome) -> bool:
-    holding = {each.name for each in outcome.results if each.verdict is Verdict.HOLDS}
-    return any(
-        (isinstance(each, ExpectProperty) and each.verdict != "holds" and each.name in holding)
-        or (isinstance(each, ExpectError) and each.kind in holding)
-        for each in outcome.check.expectations
-    )
 
 
 def _described(rule: RemovedRule, removed: Sequence[RemovedRule]) -> str:

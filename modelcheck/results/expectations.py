@@ -45,6 +45,11 @@ def _is_failure(expected: Expectation) -> bool:
     return isinstance(expected, ExpectError)
 
 
+def expected_failures(check: Check) -> list[str]:
+    """Return the names of the properties and errors that the check expects to be violated."""
+    return [name for each in check.expectations if _is_failure(each) and (name := subject(each))]
+
+
 def subject(expected: Expectation) -> str | None:
     """Return the property, scenario, deadlock or runtime error that an expectation names."""
     match expected:
@@ -66,8 +71,7 @@ def matters(check: Check, name: str) -> bool:
 
 def should_hold(check: Check, name: str) -> bool:
     """Return true if any violation of a property, deadlock or runtime error fails the check."""
-    failures = filter(_is_failure, check.expectations)
-    return matters(check, name) and name not in map(subject, failures)
+    return matters(check, name) and name not in expected_failures(check)
 
 
 def narrowed_to(outcome: Outcome, names: Collection[str]) -> Outcome:
