@@ -12,7 +12,7 @@ import re
 import shlex
 import textwrap
 import unicodedata
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from rich.cells import cell_len
 
@@ -250,6 +250,12 @@ def listed(phrases: Iterable[str], conjunction: str = "and") -> str:
     """Join phrases to an English list: `a, b and c`. Without any, the result is empty."""
     *others, last = list(phrases) or [""]
     return f"{', '.join(others)} {conjunction} {last}" if others else last
+
+
+def first_of(names: Sequence[str], most: int) -> str:
+    """List at most `most` names, and count the others: `a, b and 4 more`."""
+    shown = ", ".join(names[:most])
+    return f"{shown} and {len(names) - most:,} more" if len(names) > most else shown
 
 
 def parse_size(text: str) -> int | None:

@@ -76,17 +76,14 @@ def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | No
         return tuple(None for _ in action.binders)
     if len(written) != len(action.binders):
         names = ", ".join(binder.name for binder in action.binders)
-        raise SpecError(
-            [
-                Diagnostic(
-                    "why-not-arguments",
-                    f"`{action.name}` has {plural(len(action.binders), 'argument')}, but "
-                    f"{len(written)} {'is' if len(written) == 1 else 'are'} given",
-                    notes=(f"they are ({names})",) if names else (),
-                    help=("write `_` to allow any value for an argument",) if names else (),
-                )
-            ]
+        has, given = plural(len(action.binders), "argument"), len(written)
+        error = Diagnostic(
+            "why-not-arguments",
+            f"`{action.name}` has {has}, but {given} {'is' if given == 1 else 'are'} given",
+            notes=(f"they are ({names})",) if names else (),
+            help=("write `_` to allow any value for an argument",) if names else (),
         )
+        raise SpecError([error])
     pairs = zip(action.binders, written, strict=True)
     return tuple(
         None if text == "_" else _value(binder.name, binder.type, text) for binder, text in pairs
@@ -126,31 +123,19 @@ def traced_result(outcome: Outcome, name: str | None) -> PropertyResult:
 
     Raises SpecError if the property is unknown or there is no trace.
     """
-    check = outcome.check.name
-    if name is not None:
-        result = next((each for each in outcome.results if each.name == name), None)
-        if result is None:
-            raise SpecError([unknown_property(outcome, name)])
-        if result.trace is None:
-            raise SpecError([_no_trace(f"`{name}` has no trace in `{check}`: it {_came(result)}")])
-        return result
-    violated = [each for each in outcome.results if each.verdict in VIOLATED]
-    traced = [each for each in violated if each.trace is not None]
-    if not traced:
-        raise SpecError([_no_trace(f"`{check}` has no violation, so there is no trace")])
-    return traced[0]
-
-
-def _came(result: PropertyResult) -> str:
-    return "is undecided" if result.verdict is Verdict.UNDECIDED else result.verdict.value
-
-
-def _no_trace(headline: str) -> Diagnostic:
-    return Diagnostic(
-        "no-trace",
-        headline,
-        help=("omit `--at` and `--trace` to ask about the initial state",),
-    )
+    if name is None:
+        results = [each for each in outcome.results if each.verdict in VIOLATED]
+        headline = f"`{outcome.check.name}` has no violation, so there is no trace"
+    elif results := [each for each in outcome.results if each.name == name]:
+        verdict = results[0].verdict
+        came = "is undecided" if verdict is Verdict.UNDECIDED else verdict.value
+        headline = f"`{name}` has no trace in `{outcome.check.name}`: it {came}"
+    else:
+        raise SpecError([unknown_property(outcome, name)])
+    if traced := [each for each in results if each.trace is not None]:
+        return traced[0]
+    help = ("omit `--at` and `--trace` to ask about the initial state",)
+    raise SpecError([Diagnostic("no-trace", headline, help=help)])
 
 
 def no_such_step(result: PropertyResult, at: int, last: int) -> Diagnostic:

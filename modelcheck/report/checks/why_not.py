@@ -26,7 +26,7 @@ from modelcheck.report.trace.disabled import obstacle
 from modelcheck.report.trace.violation import excerpt_of, explanation_of
 from modelcheck.results.itf import encode
 from modelcheck.source import Span, one_line
-from modelcheck.text import plural, prose
+from modelcheck.text import first_of, plural, prose
 
 _MOST_REASONS = 5
 _MOST_CHOICES = 3  # that are named in a headline
@@ -99,11 +99,7 @@ def _names(action: Action, group: Sequence[Attempt]) -> str:
         call(action.name, action.binders, each.arguments) if each.arguments else action.name
         for each in group
     ]
-    names = list(dict.fromkeys(names))
-    left = len(names) - _MOST_CHOICES
-    if left <= 0:
-        return ", ".join(names)
-    return f"{', '.join(names[:_MOST_CHOICES])} and {left:,} more"
+    return first_of(list(dict.fromkeys(names)), _MOST_CHOICES)
 
 
 def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, Any]:

@@ -46,24 +46,17 @@ def expectation(expected: Expectation) -> str:
 
 def finding(result: PropertyResult) -> str:
     """Describe a property's result in a phrase, such as `NoLostUpdate fails after 9 steps`."""
+    name, is_error = result.name, result.kind == result.name
     if result.verdict is Verdict.UNDECIDED:
-        return f"{result.name} is undecided" + (
-            f": {reason_text(result.reason)}" if result.reason else ""
-        )
-    if result.kind == "reachable" and result.verdict in VIOLATED:
-        # `Duplicate fails` would read as if a duplicate had occurred.
-        return f"{result.name} is never reached"
-    is_error = result.kind == result.name
-    if is_error and result.verdict in VIOLATED:
-        phrase = result.name
-    elif is_error:
-        phrase = f"no {result.name}"
+        return ": ".join(filter(None, (f"{name} is undecided", reason_text(result.reason))))
+    if result.kind == "reachable":
+        if result.verdict in VIOLATED:
+            return f"{name} is never reached"  # `Duplicate fails` would read as if one had occurred
+        phrase = f"{name} is reached"
+    elif result.verdict is Verdict.HOLDS:
+        return f"no {name}" if is_error else f"{name} holds"
     else:
-        phrase = f"{result.name} {result.verdict.value}"
-    if result.kind == "reachable" and result.verdict is Verdict.HOLDS:
-        phrase = f"{result.name} is reached"
-    elif result.verdict not in VIOLATED:
-        return phrase
+        phrase = name if is_error else f"{name} {result.verdict.value}"
     # The steps of a livelock lead into its loop, and say little by themselves.
     if result.steps is None or result.verdict is Verdict.LIVELOCKS:
         return phrase

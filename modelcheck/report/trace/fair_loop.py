@@ -8,13 +8,11 @@ Instances of one action that have the same explanation share a line.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from modelcheck.model.values import show
 from modelcheck.report.trace.cells import call
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.trace import LoopFairness
-from modelcheck.text import visible
+from modelcheck.text import first_of, visible
 
 _MOST_INSTANCES = 3  # of an action that are named in a line
 _MOST_LINES = 8
@@ -27,24 +25,16 @@ def fair_loop(result: PropertyResult, most: int = _MOST_LINES) -> list[str]:
     """
     if not result.has_fair_loop:
         return []
-    groups: dict[tuple[str, str], list[LoopFairness]] = {}
+    groups: dict[tuple[str, str], list[str]] = {}
     for each in result.loop_fairness:
-        groups.setdefault((each.action.name, _how(each)), []).append(each)
-    lines = [f"fair to {_names(group)}: {how}" for (_, how), group in groups.items()]
+        groups.setdefault((each.action.name, _how(each)), []).append(_name(each))
+    lines = [
+        f"fair to {first_of(names, _MOST_INSTANCES)}: {how}" for (_, how), names in groups.items()
+    ]
     if len(lines) > most:
         left = lines[most - 1 :]
         lines[most - 1 :] = [f"fair to {len(left)} more groups; --format json lists them"]
     return lines
-
-
-def _names(group: Sequence[LoopFairness]) -> str:
-    """List the first action instances of a group, and count the others.
-
-    Example: `accept(w1), accept(w2) and 4 more`
-    """
-    shown = [_name(each) for each in group[:_MOST_INSTANCES]]
-    left = len(group) - len(shown)
-    return ", ".join(shown) + (f" and {left:,} more" if left else "")
 
 
 def _name(loop_fairness: LoopFairness) -> str:
