@@ -25,7 +25,7 @@ from typing import TYPE_CHECKING
 from attrs import evolve
 
 from modelcheck import shipped
-from modelcheck.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.diagnostics import Collector, Diagnostic, SpecError, hint
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
@@ -462,6 +462,17 @@ def decode(path: str, data: bytes) -> Source:
     from modelcheck.parse.decode import decode
 
     return decode(path, data)
+
+
+def declared_names(source: Source, kind: str) -> list[str]:
+    """Return the names of each "check" or "proof" that parses, whatever errors the file has."""
+    from modelcheck.parse import tree
+    from modelcheck.parse.parser import parse_partly
+
+    allow_deep_recursion()
+    wanted: type[tree.Check | tree.Proof] = tree.Check if kind == "check" else tree.Proof
+    declarations = parse_partly(source, Collector()).declarations
+    return [each.name.name for each in declarations if isinstance(each, wanted)]
 
 
 def format_source(source: Source) -> str:

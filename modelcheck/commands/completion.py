@@ -50,16 +50,10 @@ def _offer(begun: str, names: list[str]) -> list[CompletionItem]:
 
 def _declared(path: str, kind: str, begun: str) -> list[str]:
     """Return the names of a file's checks or proofs that begin with `begun`."""
-    from modelcheck import shipped
-    from modelcheck.diagnostics import Collector, SpecError
-    from modelcheck.parse import tree
-    from modelcheck.parse.parser import parse_partly
-    from modelcheck.source import Source
+    from modelcheck import api, shipped
+    from modelcheck.diagnostics import SpecError
 
     with suppress(SpecError):  # a shell has no place for a diagnostic
-        text = shipped.read(shipped.find(os.path.expanduser(path))).decode(errors="replace")
-        declarations = parse_partly(Source(path, text), Collector()).declarations
-        wanted: type[tree.Check | tree.Proof] = tree.Check if kind == "check" else tree.Proof
-        names = (each.name.name for each in declarations if isinstance(each, wanted))
-        return [each for each in names if each.startswith(begun)]
+        source = api.read_source(shipped.find(os.path.expanduser(path)))
+        return [each for each in api.declared_names(source, kind) if each.startswith(begun)]
     return []
