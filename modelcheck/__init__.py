@@ -9,6 +9,8 @@ Importing the package is cheap: the names below are loaded when they are used.
 
 from __future__ import annotations
 
+import sys
+from functools import cache
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
@@ -134,72 +136,16 @@ __all__ = [
     "walk",
 ]
 
-_HOME = {
-    "File": "modelcheck.api",
-    "check": "modelcheck.api",
-    "load": "modelcheck.api",
-    "Check": "modelcheck.model.model",
-    "Model": "modelcheck.model.model",
-    "Settings": "modelcheck.model.settings",
-    "PropertyResult": "modelcheck.results.outcome",
-    "Outcome": "modelcheck.results.outcome",
-    "Stats": "modelcheck.results.outcome",
-    "Verdict": "modelcheck.results.outcome",
-    "Limits": "modelcheck.model.limits",
-    "Stop": "modelcheck.model.limits",
-    "StopReason": "modelcheck.model.limits",
-    "reason_text": "modelcheck.report.reasons",
-    "Snapshot": "modelcheck.results.progress",
-    "ProofResult": "modelcheck.results.proof",
-    "ProofVerdict": "modelcheck.results.proof",
-    "Step": "modelcheck.results.trace",
-    "Trace": "modelcheck.results.trace",
-    "Diagnostic": "modelcheck.diagnostics",
-    "SpecError": "modelcheck.diagnostics",
-    "Plain": "modelcheck.api.readable",
-    "Position": "modelcheck.api.readable",
-    "Record": "modelcheck.api.readable",
-    "arguments_as_dict": "modelcheck.api.readable",
-    "describe": "modelcheck.description",
-    "describe_trace": "modelcheck.api.readable",
-    "state_as_dict": "modelcheck.api.readable",
-    "check_history": "modelcheck.conformance.histories.checker",
-    "HistoryResult": "modelcheck.conformance.histories.result",
-    "conform": "modelcheck.conformance.logs.checker",
-    "LogProgress": "modelcheck.conformance.logs.checker",
-    "LogResult": "modelcheck.conformance.logs.result",
-    "violation_message": "modelcheck.api.readable",
-    "walk": "modelcheck.api.readable",
-    "Mismatch": "modelcheck.conformance.drive.library",
-    "Undecided": "modelcheck.conformance.drive.library",
-    "drive": "modelcheck.conformance.drive.library",
-    "drive_async": "modelcheck.conformance.drive.library",
-    "pause": "modelcheck.conformance.drive.pausing.stage",
-    "through": "modelcheck.conformance.drive.pausing.stage",
-    "Interruption": "modelcheck.conformance.drive.pausing.pauses",
-    "DriveResult": "modelcheck.conformance.drive.result",
-    "EventStep": "modelcheck.conformance.drive.adapters.events",
-    "may_take": "modelcheck.conformance.drive.adapters.events",
-    "must_take": "modelcheck.conformance.drive.adapters.events",
-    "take_if_enabled": "modelcheck.conformance.drive.adapters.events",
-    "audit": "modelcheck.auditing.audit",
-    "Audit": "modelcheck.auditing.result",
-    "AuditProgress": "modelcheck.auditing.progress",
-    "MutantVerdict": "modelcheck.auditing.mutation.result",
-    "prove": "modelcheck.api",
-    "simulate": "modelcheck.api",
-    "check_with": "modelcheck.api",
-    "ProofOptions": "modelcheck.solver.queries",
-    "SimulationOptions": "modelcheck.native.simulation.simulate",
-    "DriveOptions": "modelcheck.conformance.drive.options",
-    "SearchOptions": "modelcheck.native.options",
-    "Caveats": "modelcheck.results.caveats",
-    "Gap": "modelcheck.results.caveats",
-    "Result": "modelcheck.results.result",
-    "Status": "modelcheck.results.result",
-    "ProofResults": "modelcheck.results.proof",
-    "SimulationResult": "modelcheck.results.sample",
-}
+
+@cache
+def _homes() -> dict[str, str]:
+    """Return the module of each public name, as the imports for the type checker give it."""
+    import ast
+    import inspect
+
+    nodes = ast.walk(ast.parse(inspect.getsource(sys.modules[__name__])))
+    imports = (each for each in nodes if isinstance(each, ast.ImportFrom))
+    return {alias.name: each.module or "" for each in imports for alias in each.names}
 
 
 if not TYPE_CHECKING:  # or every misspelt name would have a type
@@ -212,9 +158,9 @@ if not TYPE_CHECKING:  # or every misspelt name would have a type
                 return version("modelcheck")
             except PackageNotFoundError:  # run from a checkout that is not installed
                 return "0+unknown"
-        if name not in _HOME:
+        if name not in __all__:
             raise AttributeError(f"module 'modelcheck' has no attribute {name!r}")
-        return getattr(import_module(_HOME[name]), name)
+        return getattr(import_module(_homes()[name]), name)
 
 
 def __dir__() -> list[str]:
