@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import time
-from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeAlias
 
+from attrs import evolve
+
 from modelcheck.conformance.drive.adapters.adapter import Adapter, AdapterFailure, Job
-from modelcheck.conformance.drive.pausing.bypasses import Outgoing, outgoing, outgoing_during
-from modelcheck.conformance.drive.pausing.pauses import Contact, Interruption
+from modelcheck.conformance.drive.pausing.bypasses import OLD_SQLITE
+from modelcheck.conformance.drive.pausing.pauses import Contact, Interruption, Point, Stop
 from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.waits import Waits
 from modelcheck.conformance.drive.pausing.watch import Hold, Watch
@@ -25,18 +26,14 @@ _AT_PROXY = (Contact.SEND, Contact.RECEIVE)
 _AT_AWAIT = (Contact.AWAIT, Contact.ANSWERED)
 _POLL_SECONDS = 0.001
 
-_INSPECTED_CALLS = 30
-"""The calls of each action whose connections are listed, which takes as long as a fast call."""
+CONNECT = "connect the code to its server at the port that `modelcheck.through(port)` returns"
 
 _GAPS = {
     "threads": (
-        "a thread that `{}` starts is still running when the call returns",
-        "wait for the thread in the method, or start it in `__init__`",
+        "a thread or task that `{}` starts is still running when the call returns",
+        "wait for it in the method, or start it in `__init__` or `setup`",
     ),
-    "unseen": (
-        "`{}` does work in a thread, in which no contact was seen",
-        "connect the code to its server at the port that `modelcheck.through(port)` returns",
-    ),
+    "unseen": ("`{}` does work in a thread, in which no contact was seen", CONNECT),
     "parallel": (
         "`{}` uses several connections at once, so only some of its races were tested",
         "switch off background traffic, or list the action in `atomic`",
@@ -56,6 +53,7 @@ _SILENT = "calls that stay silent during a pause are blocked by it"
 _BLOCKING = "`async` calls are atomic between two `await`s, although they block there"
 _PROCESS = "the work of a child process is atomic"
 _ABORTED = "calls that abort have met a conflict"
+_PROXIED = "calls reach servers only through the proxy"
 
 
 class _Started(NamedTuple):
@@ -73,6 +71,7 @@ class Overlapper:
     errors_are_replies  true if an exception of a call is a reply like any other, and no failure
     steps           the calls so far
     paused_at       the kinds of contact at which a call was paused
+    pausable        the actions that were seen to have a contact at which a pause is possible
     """
 
     def __init__(
@@ -81,14 +80,14 @@ class Overlapper:
         self.stage = stage
         self.steps = 0
         self.paused_at: set[Contact] = set()
+        self.pausable: set[str] = set()
         self._adapter = adapter
         self._errors_are_replies = errors_are_replies
         self._waits = Waits(adapter.timeout)
         self._notes: dict[str, dict[str, None]] = {}
         self._remote: set[str] = set()
         self._with_contacts: set[str] = set()
-        self._gets_to_server: dict[str, bool] = {}
-        self._connections: defaultdict[str, list[set[Outgoing]]] = defaultdict(list)
+        self._gets_to_server: dict[tuple[str, Point, str], bool] = {}
         self._in_progress: list[_Started] = []
 
     def make(self, record: CallRecord, phases: Sequence[Phase], read: Read | None = None) -> None:
@@ -98,13 +97,9 @@ class Overlapper:
 
         No call is in progress afterwards, unless one has ignored all attempts to end it.
         """
-        inspected = self._connections[record.input.action]
-        is_ordinary = self.stage is not None and not phases and not record.input.is_fault
-        before = outgoing() if is_ordinary and len(inspected) < _INSPECTED_CALLS else None
         began = time.monotonic()
         try:
             call = self._begin(record, Watch([each.stop for each in phases], self._adapter.wake))
-            seen: set[Outgoing] = set() if before is None else outgoing_during(call.job.wait)
             for phase in phases:
                 call.job.wait(None, lambda: call.watch.hold)
                 if call.watch.hold is None or not self._stop(call, call.watch.hold, phase, read):
@@ -123,11 +118,6 @@ class Overlapper:
         elif self.stage is not None:
             self._waits.record(record.input.action, time.monotonic() - began)
             self._learn(call, record.input)
-        if before is not None:
-            # A call without contacts is said to be atomic, and an `await` can be paused anyway.
-            has_contact = any(each.contact not in _AT_AWAIT for each in call.watch.points)
-            counts = has_contact and call.job.activity is not None  # a child has other sockets
-            inspected.append((seen | outgoing()) - before if counts else set())
 
     def caveats(self, atomic: frozenset[str]) -> Caveats:
         """Return what could not be controlled, except in the calls that are declared atomic."""
@@ -139,12 +129,10 @@ class Overlapper:
             for key, (description, help) in _GAPS.items()
             for name in lists.get(key, ())
         ]
-        gaps += self._bypasses(atomic)
-        if self._gets_to_server and not any(self._gets_to_server.values()):
-            description = "no call reached a server while another was paused, so no race could show"
-            help = "handle requests concurrently, and give each call its own connection"
-            gaps.append(Gap("blocked-overlaps", description, help))
-        clauses = (f"{k} ({', '.join(v)})" for k, v in lists.items() if v and k not in _GAPS)
+        gaps += [*self._bypasses(atomic), *self._blocked_pairs()]
+        clauses = [f"{k} ({', '.join(v)})" for k, v in lists.items() if v and k not in _GAPS]
+        if self.stage is not None and not (self.stage.bypasses and self.stage.bypasses.sees_all):
+            clauses.append(_PROXIED)
         return Caveats(tuple(gaps), tuple(clauses))
 
     # --- one call ---
@@ -152,15 +140,19 @@ class Overlapper:
     def _begin(self, record: CallRecord, watch: Watch) -> _Started:
         self.steps += 1
         record.points = watch.points
-        self._show(watch)
+        self._show(watch, record if len(self._in_progress) < 2 else None)
         job = self._adapter.begin(record.input, None if self.stage is None else watch)
         call = _Started(job, watch, record)
         self._in_progress.append(call)
         return call
 
-    def _show(self, watch: Watch | None) -> None:
+    def _show(self, watch: Watch | None, alone: CallRecord | None = None) -> None:
+        """Say which call runs from now on. `alone` is its record, unless others may run too."""
         if self.stage is not None:
             self.stage.watch = watch
+            if self.stage.bypasses is not None:
+                action = None if alone is None or alone.input.is_fault else alone.input.action
+                self.stage.bypasses.attribute_to(action)
 
     def _finish(self, call: _Started, *, may_abort: bool) -> object:
         """Wait for a call to end, record how it has, and return its result."""
@@ -182,8 +174,11 @@ class Overlapper:
                 reply = failure.__cause__.__class__
             else:
                 raise
+        activity = call.job.activity
         if is_interrupted:
             self._let_settle(call)
+        elif record and not record.input.is_fault and activity and activity.has_left_work:
+            self._note("threads", record.input.action)
         call.watch.close()
         self._in_progress.remove(call)
         if record is not None:
@@ -194,12 +189,28 @@ class Overlapper:
     def _finish_all(self, call: _Started) -> None:
         """Let a call end, and then those that it has blocked."""
         assert call.record is not None
-        self._show(call.watch)
+        self._show(call.watch, call.record if len(self._in_progress) == 1 else None)
         call.watch.disarm()
         was_paused = any(each.stop.interruption is None for each in call.record.stops)
-        for each in list(self._in_progress):
-            self._finish(each, may_abort=was_paused)
+        try:
+            for each in list(self._in_progress):
+                self._finish(each, may_abort=was_paused)
+        except AdapterFailure as failure:
+            if failure.diagnostic.id == "adapter-timeout":
+                self._suggest_deadlock(failure, call)
+            raise
         self._show(None)
+
+    def _suggest_deadlock(self, failure: AdapterFailure, paused: _Started) -> None:
+        """Correct the help of a timeout if a call had to wait for the one that does not return."""
+        stuck, *others = self._in_progress
+        blocked = [each.record.input for each in others if each.record is not None]
+        if stuck is paused and paused.record is not None and blocked:
+            help = (
+                f"{blocked[0]} was blocked while {paused.record.input} was paused, so they may "
+                "be in a deadlock: check that they take their locks in the same order"
+            )
+            failure.diagnostic = evolve(failure.diagnostic, help=(help,))
 
     def _let_settle(self, call: _Started) -> None:
         """Wait for the requests and tasks that an interrupted call has left on their way."""
@@ -251,7 +262,7 @@ class Overlapper:
         seen = self._observe(read, situation)
         for input_ in phase.others:
             record.others.append(other := CallRecord(input_))
-            if not self._make_during_pause(other, situation, contact):
+            if not self._make_during_pause(other, situation):
                 break  # a later call would overlap with two
             before, seen = seen, self._observe(read, situation)
             # If the call has ended meanwhile, what is held was not its own contact.
@@ -259,19 +270,21 @@ class Overlapper:
         if len(self._in_progress) > 1:
             call.record.points = list(call.watch.points)
             return False
-        self._show(call.watch)
+        self._show(call.watch, call.record)
         call.watch.resume()
         return True
 
-    def _make_during_pause(self, record: CallRecord, situation: Hashable, at: Contact) -> bool:
+    def _make_during_pause(self, record: CallRecord, situation: tuple[str, Point]) -> bool:
         """Make a call, and return false if it is blocked."""
         action = record.input.action
         call = self._begin(record, Watch())
         record.was_blocked = not self._waits.ends(action, situation, call.watch, call.job.wait)
-        if at in _AT_PROXY and action in self._remote and not record.input.is_fault:
+        if situation[1].contact in _AT_PROXY and action in self._remote:
             has_sent = any(each.contact is Contact.SEND for each in record.points)
-            is_free = has_sent or not record.was_blocked or call.job.waits_for_own_lock()
-            self._gets_to_server[action] = self._gets_to_server.get(action, False) or is_free
+            # A call that ends without a request says nothing about its connection.
+            if (has_sent or record.was_blocked) and not record.input.is_fault:
+                key, is_free = (*situation, action), not record.was_blocked or _waits_for_lock(call)
+                self._gets_to_server[key] = self._gets_to_server.get(key, False) or is_free
         if record.was_blocked:
             self._note(_SILENT, action)
         else:
@@ -295,14 +308,15 @@ class Overlapper:
         points = call.watch.points
         if any(each.contact is Contact.SEND for each in points):
             self._remote.add(input_.action)
+        if any(map(Stop().counts, points)):
+            self.pausable.add(input_.action)
         # An `await` for a thread pool says nothing about what happens in there.
         if any(each.contact not in (Contact.AWAIT, Contact.READ) for each in points):
             self._with_contacts.add(input_.action)
         activity = call.job.activity
         blocking = [each.shape for each in points if each.contact is Contact.BLOCKING]
         signs = {
-            "threads": activity is not None and activity.has_running_thread(),
-            "unseen": activity is not None and bool(activity.threads),
+            "unseen": activity is not None and bool(activity.threads or activity.jobs),
             "parallel": call.watch.is_parallel,
             "pause": any(each.startswith(Contact.MARK.name) for each in blocking),
             _BLOCKING: any(not each.startswith(Contact.READ.name) for each in blocking),
@@ -313,26 +327,26 @@ class Overlapper:
                 self._note(key, input_.action)
 
     def _bypasses(self, atomic: frozenset[str]) -> Iterator[Gap]:
-        """Yield a gap for each action whose calls have reached a server without the proxy."""
-        proxies = [] if self.stage is None else list(self.stage.proxies.values())
-        addresses = {f"127.0.0.1:{each.port}" for each in proxies}
-        for action, calls in self._connections.items():
-            peers = Counter(
-                peer
-                for used in calls
-                for peer in {c.peer for c in used if not any(c.inode in p.inodes for p in proxies)}
-                if peer.removeprefix("::ffff:") not in addresses
+        """Yield a gap for each action that has used a connection at which it cannot be paused."""
+        used = self.stage.bypasses.by_action() if self.stage and self.stage.bypasses else {}
+        for action, peers in used.items():
+            if action not in atomic:
+                is_sqlite = peers == [OLD_SQLITE]
+                how = "" if is_sqlite else " without the proxy"
+                description = f"`{action}` uses {', '.join(peers)}{how}, so it was not paused there"
+                help = "open the connection in `__init__`, and empty any pool there"
+                yield Gap(f"{action}.bypass", description, help if is_sqlite else CONNECT)
+
+    def _blocked_pairs(self) -> Iterator[Gap]:
+        """Yield a gap for each pair of actions that a client keeps apart at some contact."""
+        pairs = (key[::2] for key, is_free in self._gets_to_server.items() if not is_free)
+        for paused, other in dict.fromkeys(pairs):
+            yield Gap(
+                f"{paused}.blocked",
+                f"`{other}` could not send its request while `{paused}` was paused at the proxy, "
+                "so their races could not show",
+                "handle requests concurrently, and give each call its own connection",
             )
-            # Once may be a coincidence, such as an old connection that is collected as garbage.
-            repeated = sorted(peer for peer, count in peers.items() if count > 1)
-            if repeated and action not in atomic:
-                yield Gap(
-                    f"{action}.bypass",
-                    f"`{action}` uses {', '.join(repeated)} without the proxy, so it was not "
-                    "paused there",
-                    "connect the code to 127.0.0.1, at the port that `modelcheck.through(port)` "
-                    "returns",
-                )
 
     def _note_aborts(self, record: CallRecord) -> None:
         """An abort excuses a call from its effect, and no model says whether it had a reason."""
@@ -345,6 +359,14 @@ class Overlapper:
 
     def _note(self, key: str, action: str) -> None:
         self._notes.setdefault(key, {})[action] = None
+
+
+def _waits_for_lock(call: _Started) -> bool:
+    """Return false if a blocked call waits in its client, as for a connection that is in use."""
+    sent = [each for each in call.watch.points if each.contact is Contact.SEND]
+    awaits_reply = len(sent) > call.watch.replies
+    is_polling = bool(sent) and sent[-1].occurrence > 1
+    return awaits_reply or is_polling or call.job.waits_for_own_lock(has_sent=bool(sent))
 
 
 def _changes(before: Sequence[Fact], after: Sequence[Fact]) -> Iterator[Fact]:

@@ -97,7 +97,7 @@ def test_calls_that_share_a_connection_do_not_pass(drive):
             self.db.close()
 
     result = drive(Shared)  # once the first call continues, the two may also collide by chance
-    assert is_race(result) or [gap.name for gap in result.gaps] == ["blocked-overlaps"]
+    assert is_race(result) or [gap.name for gap in result.gaps] == ["add.blocked"]
 
 
 def test_calls_that_share_a_connection_of_a_driver_in_c_do_not_pass(drive):
@@ -115,7 +115,7 @@ def test_calls_that_share_a_connection_of_a_driver_in_c_do_not_pass(drive):
         def close(self):
             self.db.close()
 
-    assert [gap.name for gap in drive(Shared).gaps] == ["blocked-overlaps"]
+    assert [gap.name for gap in drive(Shared).gaps] == ["add.blocked"]
 
 
 def test_a_connection_that_bypasses_the_proxy_does_not_pass(drive):
@@ -181,7 +181,7 @@ def test_an_observation_may_wait_for_the_lock_of_the_paused_call(drive):
 @pytest.mark.parametrize("adapter", [Counter, Locking, LockingObserver])
 def test_slow_calls_that_are_taken_to_be_blocked_cause_no_failure(drive, adapter, monkeypatch):
     with_impatient_waits(monkeypatch)
-    result = drive(adapter, waive="blocked-overlaps")
+    result = drive(adapter, waive="add.blocked")
     assert result and has_overlapped(result), str(result)
 
 

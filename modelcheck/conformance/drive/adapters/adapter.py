@@ -135,9 +135,12 @@ class Job(ABC):
     def stop(self, *, waits: bool) -> None:  # noqa: B027
         """End the call if it is still in progress and that is possible. Never raises."""
 
-    def waits_for_own_lock(self) -> bool:
-        """Return true if the call is known to wait for a lock of the user, and not in a client."""
-        return False
+    def waits_for_own_lock(self, *, has_sent: bool) -> bool:
+        """Return true if a blocked call seems to wait for a lock of the code under test.
+
+        has_sent  true if it has sent a request, so that it may be about to ask for a lock again
+        """
+        return has_sent
 
     @property
     def activity(self) -> Activity | None:

@@ -6,7 +6,7 @@ import asyncio
 import inspect
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from typing import Any
 
@@ -26,7 +26,7 @@ from modelcheck.conformance.drive.pausing.activity import Activity, activity_pat
 from modelcheck.conformance.drive.pausing.files import file_patches
 from modelcheck.conformance.drive.pausing.patches import Patches
 from modelcheck.conformance.drive.pausing.sqlite import sqlite_patches
-from modelcheck.conformance.drive.pausing.stage import Stage, staged
+from modelcheck.conformance.drive.pausing.stage import Stage, closing_new_proxies, staged
 from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.conformance.json_lines import RepeatedKey, unique_keys
@@ -42,7 +42,7 @@ class PythonAdapter:
     timeout  the seconds that one call may take
     loop     a loop that runs in another thread, in which the adapter is to be called
 
-    Use it in a `with` block, at the end of which its threads are ended.
+    Use it in a `with` block, at the end of which its threads and its proxies are ended.
     """
 
     def __init__(
@@ -56,7 +56,8 @@ class PythonAdapter:
         self.can_observe = callable(getattr(cls, "observe", None))
         self._cls = cls
         self._arguments = arguments
-        self._threads = Threads(loop, self._note_loop)
+        self._threads = Threads(loop, self._note_loop, self._poll)
+        self._at_exit = ExitStack()
         self._is_async = loop is not None
         self._stage: Stage | None = None
         self._system: Any = None
@@ -89,9 +90,11 @@ class PythonAdapter:
     @contextmanager
     def pausing(self) -> Iterator[Stage]:
         """Apply the hooks, and watch the proxies of `through`, within a `with` block."""
-        patches = Patches([*sqlite_patches(), *file_patches(), *activity_patches()])
-        with staged() as self._stage, patches.applied():
-            yield self._stage
+        with staged() as self._stage:
+            assert self._stage.bypasses is not None
+            hooks = [*sqlite_patches(), *file_patches(), *activity_patches()]
+            with Patches([*hooks, *self._stage.bypasses.patches()]).applied():
+                yield self._stage
 
     def start(self, initial: Values) -> None:
         """Create an instance, and call its `setup` and `start_in` if it has them."""
@@ -145,10 +148,12 @@ class PythonAdapter:
             self._system = None
 
     def __enter__(self) -> PythonAdapter:
+        self._at_exit.callback(self._threads.close)
+        self._at_exit.enter_context(closing_new_proxies())
         return self
 
     def __exit__(self, *_: object) -> None:
-        self._threads.close()
+        self._at_exit.close()
 
     def _inspect(self, called: Sequence[str]) -> None:
         """Find out whether a method that is called is `async`. Helpers may use `asyncio.run`."""
@@ -170,6 +175,10 @@ class PythonAdapter:
     def _note_loop(self, thread: int) -> None:
         if self._stage is not None:
             self._stage.loop_thread = thread
+
+    def _poll(self) -> None:
+        if self._stage is not None and self._stage.bypasses is not None:
+            self._stage.bypasses.poll()
 
     def _call(self, name: str, function: Callable[[Any], object]) -> object:
         return self._begin(name, function, partial(self._no_generator, name)).result()

@@ -142,13 +142,14 @@ class PythonJob(Job):
         """See `Job`."""
         return self.work.activity
 
-    def waits_for_own_lock(self) -> bool:
+    def waits_for_own_lock(self, *, has_sent: bool) -> bool:
         """See `Job`."""
         for frame in reversed(self.work.frames()):
             file = frame.f_code.co_filename
             if is_installed(file) or interesting_lines([frame]):
                 line = linecache.getline(file, frame.f_lineno)
-                return not is_installed(file) and bool(_LOCKING.search(line))
+                is_users = not is_installed(file) and bool(_LOCKING.search(line))
+                return is_users or (has_sent and "sleep(" in line)
         return False
 
 

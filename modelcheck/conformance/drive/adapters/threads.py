@@ -17,8 +17,10 @@ import time
 import traceback
 from collections import defaultdict
 from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import copy_context
+from functools import partial
 from queue import Empty, SimpleQueue
 from types import FrameType
 from typing import Any
@@ -31,6 +33,7 @@ _GRACE_SECONDS = 1.0
 """How long a function that was told to end is waited for."""
 
 _JOIN_SECONDS = 10.0
+_POLL_SECONDS = 0.001
 
 
 class Work:
@@ -117,18 +120,47 @@ class _Worker:
                 run(work)
 
 
+class _DaemonPool(ThreadPoolExecutor):
+    """The default executor of a loop that is not our own, which would wait for a stuck job.
+
+    replaced  the loop's own default executor, if it has one
+    """
+
+    def __init__(self, replaced: object) -> None:
+        super().__init__()
+        # Another test may be running in the same loop.
+        self.replaced: object = replaced.replaced if isinstance(replaced, _DaemonPool) else replaced
+
+    def submit(self, fn: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
+        # A new thread of the pool is a daemon if the thread that submits its first job is one.
+        futures: list[Future[Any]] = []
+        submit = partial(copy_context().run, super().submit, fn, *args, **kwargs)
+        thread = threading.Thread(target=lambda: futures.append(submit()), daemon=True)
+        thread.start()
+        thread.join()
+        return futures[0]
+
+
 class Threads:
     """The threads of one test, and its event loop. Always call `close`.
 
     loop         a loop that runs in another thread; if None, one is started when it is needed
     on_loop      is told the thread of the loop
+    poll         is called about once in a millisecond during `wait`
     """
 
     def __init__(
-        self, loop: asyncio.AbstractEventLoop | None, on_loop: Callable[[int], None]
+        self,
+        loop: asyncio.AbstractEventLoop | None,
+        on_loop: Callable[[int], None],
+        poll: Callable[[], None],
     ) -> None:
         self._loop = loop
         self._on_loop = on_loop
+        self._poll = poll
+        # asyncio has no public way to read the default executor, or to go back to having none.
+        self._loop_fields = vars(loop) if isinstance(loop, asyncio.BaseEventLoop) else {}
+        self._pool = _DaemonPool(self._loop_fields.get("_default_executor"))
         self._loop_thread: threading.Thread | None = None
         self._stop_loop: Callable[[], object] = lambda: None
         self._context = copy_context()
@@ -153,6 +185,7 @@ class Threads:
         # A watched call is a request of its own. The others share their context variables.
         context = self._context.copy() if work.activity else self._context
         loop = self._running_loop()
+        self._loop_fields["_default_executor"] = self._pool
         work.coroutine = _awaited(work)
 
         def create() -> None:
@@ -169,9 +202,11 @@ class Threads:
         end = time.monotonic() + seconds
         while not until():
             try:
-                self._news.get(timeout=min(max(end - time.monotonic(), 0), threading.TIMEOUT_MAX))
+                self._news.get(timeout=min(max(end - time.monotonic(), 0), _POLL_SECONDS))
             except Empty:
-                return bool(until())
+                if time.monotonic() >= end:
+                    return bool(until())
+                self._poll()
         return True
 
     def wake(self) -> None:
@@ -197,6 +232,9 @@ class Threads:
         if self._loop_thread is not None:
             self._stop_loop()
             self._loop_thread.join(_GRACE_SECONDS if self._has_given_up else _JOIN_SECONDS)
+        if self._loop_fields.get("_default_executor") is self._pool:
+            self._loop_fields["_default_executor"] = self._pool.replaced
+        self._pool.shutdown(wait=False)
         if self._has_given_up:
             # At its exit, Python waits for the threads in this table even if they are daemons.
             of_pools = vars(concurrent.futures.thread).get("_threads_queues", {})
@@ -240,6 +278,8 @@ class Threads:
     def _finish(self, work: Work) -> None:
         if work.error is not None:  # its frames may hold the last reference to a cursor or a file
             traceback.clear_frames(work.error.__traceback__)
+        if work.activity is not None:
+            work.activity.note_return()
         work.is_done = True
         self.wake()
 

@@ -7,7 +7,7 @@ import inspect
 import threading
 import types
 from collections.abc import Coroutine, Generator, Iterator
-from concurrent.futures import Future
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import ContextVar
 from types import FrameType
 from typing import Any
@@ -30,8 +30,11 @@ _POOLS = ("concurrent.futures.", "multiprocessing.pool", "anyio.", "asgiref.")
 class Activity:
     """What one watched call has started.
 
-    loop   the event loop of an `async` call. Its tasks there are paused and interrupted together
-    tasks  these tasks, beginning with the call's own
+    loop           the event loop of an `async` call. Its tasks there are paused and interrupted
+                   together
+    tasks          those of these tasks that the call has created
+    jobs           what it has submitted to thread pools
+    has_left_work  true if a thread, a task or a job was still running when the call returned
     """
 
     def __init__(self, watch: Watch) -> None:
@@ -39,6 +42,8 @@ class Activity:
         self.loop: asyncio.AbstractEventLoop | None = None
         self.tasks: list[asyncio.Task[Any]] = []
         self.threads: list[threading.Thread] = []
+        self.jobs: list[Future[Any]] = []
+        self.has_left_work = False
         self.coroutines: list[tuple[Any, int]] = []
         self._replies_seen = 0
 
@@ -52,10 +57,18 @@ class Activity:
         for each in dict.fromkeys([*self.threads, *filter(_is_of_pool, threading.enumerate())]):
             yield from thread_frames(each.ident) if each.is_alive() else ()
 
-    def has_running_thread(self) -> bool:
-        """Return true if a thread that the call has started is still at work."""
+    def note_return(self) -> None:
+        """Set `has_left_work`. The call's own thread does this, before that work can end."""
         alive = filter(threading.Thread.is_alive, self.threads)
-        return any(not _is_of_pool(t) or interesting_lines(thread_frames(t.ident)) for t in alive)
+        # A coroutine that is running in another thread may just have handed over its result.
+        own = threading.get_ident() if self.loop else None
+        elsewhere = (each for each, thread in self.coroutines if thread != own)
+        self.has_left_work = (
+            any(not _is_of_pool(t) or interesting_lines(thread_frames(t.ident)) for t in alive)
+            or any(not each.done() and not each.cancelling() for each in self.tasks)
+            or any(each.cr_frame is not None and not each.cr_running for each in elsewhere)
+            or not all(each.done() for each in self.jobs)
+        )
 
     @types.coroutine
     def gated(self, coroutine: Coroutine[Any, Any, Any]) -> Generator[Any, None, Any]:
@@ -104,13 +117,22 @@ class Activity:
 
 
 def activity_patches() -> Iterator[Method]:
-    """Yield the replacements that attribute new threads and tasks to the call that starts them."""
+    """Yield the replacements that attribute new threads, tasks and jobs to the running call."""
     start, create = threading.Thread.start, asyncio.BaseEventLoop.create_task
+    submit = ThreadPoolExecutor.submit
 
     def start_thread(thread: threading.Thread) -> None:
         if (activity := CURRENT.get()) is not None:
             activity.threads.append(thread)
+            if thread.ident is None:
+                thread.daemon = True  # if it gets stuck, it must not keep the process alive
         start(thread)
+
+    def submit_job(pool: ThreadPoolExecutor, /, *arguments: Any, **keywords: Any) -> Future[Any]:
+        job: Future[Any] = submit(pool, *arguments, **keywords)
+        if (activity := CURRENT.get()) is not None:
+            activity.jobs.append(job)
+        return job
 
     def create_task(loop: asyncio.BaseEventLoop, coro: Any, **options: Any) -> asyncio.Task[Any]:
         if (activity := CURRENT.get()) is None or not inspect.iscoroutine(coro):
@@ -124,6 +146,7 @@ def activity_patches() -> Iterator[Method]:
         return task
 
     yield Method(threading.Thread, "start", start_thread)
+    yield Method(ThreadPoolExecutor, "submit", submit_job)
     yield Method(asyncio.BaseEventLoop, "create_task", create_task)
 
 

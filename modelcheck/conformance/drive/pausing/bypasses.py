@@ -1,76 +1,197 @@
-"""Finds the connections that a call uses without the proxy, whichever driver has opened them.
+"""Finds the connections that a call uses although it cannot be paused at them.
 
-It reads the table of the process's file descriptors, which only Linux has in this form.
+These are connections to a server that do not lead through a proxy, and those to SQLite that are
+older than the hooks. A hook sees Python code connect. Drivers in C, and connections that are open
+already, are found in the table of file descriptors, which only Linux has in this form.
 """
 
 from __future__ import annotations
 
+import gc
 import os
+import select
 import socket
+import sqlite3
+import stat
 import sys
-import time
-from collections.abc import Callable
+import threading
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
-from typing import NamedTuple
+from typing import Any, NamedTuple
+
+from modelcheck.conformance.drive.pausing.patches import Method
+from modelcheck.conformance.drive.pausing.proxy import THREAD_NAME, Proxy
+
+OLD_SQLITE = "an SQLite connection from before the test"
 
 _DESCRIPTORS = "/proc/self/fd"
-_SEGMENTS_SENT = slice(156, 160)
-"""Where `struct tcp_info` has `tcpi_data_segs_out`."""
-
-_POLL_SECONDS = 0.001
-_MOST_SECONDS = 0.25
+_NAME_SERVICES = ("/run/nscd/", "/run/systemd/")
+"""The C library asks the servers in these folders for the names of hosts and users."""
 
 
-class Outgoing(NamedTuple):
-    """A connection to a server.
+class _Use(NamedTuple):
+    """A connection that an action has used. `peer` is a host and a port, or a text."""
 
-    inode  identifies its socket
-    peer   "host:port", or the path of a Unix socket
-    sent   changes when data is sent; a Unix socket has no such counter
+    action: str
+    peer: Any
+    inode: int | None = None
+
+
+class Bypasses:
+    """Attributes the traffic of this process to the action that is running. Always call `close`.
+
+    sees_all  false if only the connections that Python code opens during a call can be seen
+    """
+
+    def __init__(self, proxies: Mapping[str, Proxy]) -> None:
+        self._proxies = proxies
+        self._action: str | None = None
+        self._uses: set[_Use] = set()
+        self._sockets = _Sockets() if os.path.isdir(_DESCRIPTORS) else None
+        self.sees_all = self._sockets is not None
+        # An instance refers to its class. The hooks create instances of a subclass.
+        referrers = gc.get_referrers(sqlite3.Connection)
+        self._databases = [each for each in referrers if type(each) is sqlite3.Connection]
+        self._changes = self._count_changes()
+
+    def patches(self) -> Iterator[Method]:
+        """Yield the replacements that note where Python code connects to."""
+        for name in "connect", "connect_ex":
+            yield Method(socket.socket, name, self._noting(getattr(socket.socket, name)))
+
+    def attribute_to(self, action: str | None) -> None:
+        """Count the traffic from now on as that of an action; None to disregard it."""
+        if action != self._action:
+            self._collect()
+            self._action = action
+
+    def poll(self) -> None:
+        """Look at the open connections during a call, which may close them before it returns."""
+        if self._action is not None:
+            self._collect()
+
+    def by_action(self) -> dict[str, list[str]]:
+        """Return what each action has used, each as "host:port", a path, or `OLD_SQLITE`."""
+        proxies = list(self._proxies.values())
+        found: dict[str, set[str]] = {}
+        for action, peer, inode in list(self._uses):
+            host, port = peer[:2] if isinstance(peer, tuple) else (os.fsdecode(peer), None)
+            is_proxied = any(port == each.port or inode in each.inodes for each in proxies)
+            if not is_proxied and not any(folder in str(host) for folder in _NAME_SERVICES):
+                found.setdefault(action, set()).add(f"{host}:{port}" if port else host)
+        return {action: sorted(found[action]) for action in sorted(found)}
+
+    def close(self) -> None:
+        """Stop watching."""
+        self._action = None
+        if self._sockets is not None:
+            self._sockets.close()
+
+    def _collect(self) -> None:
+        used = [] if self._sockets is None else self._sockets.used()
+        before, self._changes = self._changes, self._count_changes()
+        if self._action is not None:
+            self._uses.update(_Use(self._action, each.peer, each.inode) for each in used)
+            if self._changes > before:
+                self._uses.add(_Use(self._action, OLD_SQLITE))
+
+    def _count_changes(self) -> int:
+        total = 0
+        for each in self._databases:
+            with suppress(sqlite3.Error):  # it is closed
+                total += each.total_changes
+        return total
+
+    def _noting(self, connect: Callable[[socket.socket, Any], Any]) -> Callable[..., Any]:
+        def noting(connection: socket.socket, address: Any) -> Any:
+            is_own = threading.current_thread().name == THREAD_NAME
+            # Windows makes a pair of sockets, such as that of an event loop, by connecting them.
+            is_pair = sys._getframe(1).f_code.co_name.endswith("socketpair")
+            is_to_server = connection.type == socket.SOCK_STREAM and not is_own and not is_pair
+            if is_to_server and (action := self._action) is not None:
+                self._uses.add(_Use(action, address))
+            return connect(connection, address)
+
+        return noting
+
+
+class _Socket(NamedTuple):
+    """A socket of this process.
+
+    local  its own port, or the path of a Unix socket
+    peer   the address of the other end; None unless this is a connection to a named socket
     """
 
     inode: int
-    peer: str
-    sent: bytes
+    local: object
+    peer: Any = None
+    is_listening: bool = False
 
 
-def outgoing() -> set[Outgoing]:
-    """Return the connections that this process has opened and not closed."""
-    found: dict[Outgoing, object] = {}
-    listening: set[object] = set()
-    if sys.platform == "linux":
-        for name in os.listdir(_DESCRIPTORS) if os.path.isdir(_DESCRIPTORS) else ():
-            with suppress(OSError):  # it has been closed, or is not connected
-                if not (link := os.readlink(f"{_DESCRIPTORS}/{name}")).startswith("socket:["):
-                    continue
-                # With this flag, Python leaves the blocking mode of the descriptor as it is.
-                each = socket.socket(-1, socket.SOCK_STREAM | socket.SOCK_NONBLOCK, 0, int(name))
-                try:
-                    local = each.getsockname()
-                    is_stream = each.getsockopt(socket.SOL_SOCKET, socket.SO_TYPE) == each.type
-                    port = local[1] if isinstance(local, tuple) else None
-                    if each.getsockopt(socket.SOL_SOCKET, socket.SO_ACCEPTCONN):
-                        listening.add(port or local)
-                    elif is_stream and (peer := each.getpeername()):
-                        sent = b""
-                        if port is not None:
-                            peer = f"{peer[0]}:{peer[1]}"
-                            sent = each.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 256)
-                        if os.readlink(f"{_DESCRIPTORS}/{name}") == link:  # it was not reused
-                            inode = int(link.removeprefix("socket:[")[:-1])
-                            found[Outgoing(inode, str(peer), sent[_SEGMENTS_SENT])] = port or local
-                finally:
-                    each.detach()
-    return {each for each, local in found.items() if local not in listening}
+class _Sockets:
+    """The sockets of this process on Linux, whichever library has opened them."""
+
+    def __init__(self) -> None:
+        self._known: dict[int, _Socket] = {}
+        if sys.platform == "linux":
+            self._events = select.epoll()
+
+    def used(self) -> list[_Socket]:
+        """Return the outgoing connections that were opened or got data since the last call."""
+        if sys.platform != "linux":
+            return []
+        older, self._known = self._known, {}
+        new = []
+        for descriptor, inode in _socket_inodes():
+            if (each := older.get(descriptor)) is None or each.inode != inode:
+                new.append(descriptor)
+                each = _inspected(descriptor, inode)
+            if each is not None:
+                self._known[descriptor] = each
+        listening = {each.local for each in self._known.values() if each.is_listening}
+        for descriptor in new:
+            if (each := self._known.get(descriptor)) and each.peer and each.local not in listening:
+                # A connection is always writable. So it is reported once now, and again whenever
+                # data has arrived, even if the driver has read that data since.
+                with suppress(OSError):  # it has been closed
+                    mask = select.EPOLLIN | select.EPOLLOUT | select.EPOLLET
+                    self._events.register(descriptor, mask)
+        return [self._known[each] for each, _ in self._events.poll(0) if each in self._known]
+
+    def close(self) -> None:
+        if sys.platform == "linux":
+            self._events.close()
 
 
-def outgoing_during(wait: Callable[[float], bool]) -> set[Outgoing]:
-    """Return the connections at the start of a running call, which may close them before its end.
+def _socket_inodes() -> Iterator[tuple[int, int]]:
+    """Yield the descriptor and the inode of each socket."""
+    for descriptor in map(int, os.listdir(_DESCRIPTORS)):
+        try:
+            status = os.fstat(descriptor)
+        except OSError:  # it has been closed
+            continue
+        if stat.S_ISSOCK(status.st_mode):
+            yield descriptor, status.st_ino
 
-    wait  waits for at most some seconds, and returns true if the call has ended
-    """
-    seen: set[Outgoing] = set()
-    end = time.monotonic() + _MOST_SECONDS
-    while not wait(_POLL_SECONDS) and time.monotonic() < end:
-        seen |= outgoing()
-    return seen
+
+def _inspected(descriptor: int, inode: int) -> _Socket | None:
+    """Return None if a socket is not connected yet, or has been closed meanwhile."""
+    found = None
+    with suppress(OSError):
+        # With this flag, Python leaves the blocking mode of the descriptor as it is.
+        each = socket.socket(-1, socket.SOCK_STREAM | socket.SOCK_NONBLOCK, 0, descriptor)
+        try:
+            address = each.getsockname()
+            local = address[1] if isinstance(address, tuple) else address
+            if each.getsockopt(socket.SOL_SOCKET, socket.SO_ACCEPTCONN):
+                found = _Socket(inode, local, is_listening=True)
+            elif each.getsockopt(socket.SOL_SOCKET, socket.SO_TYPE) != socket.SOCK_STREAM:
+                found = _Socket(inode, local)
+            else:
+                peer = each.getpeername()
+                # The socket may have been connected since its own address was read.
+                found = _Socket(inode, local, peer) if address == each.getsockname() else None
+        finally:
+            each.detach()
+        return found if os.fstat(descriptor).st_ino == inode else None
+    return None

@@ -13,6 +13,8 @@ from modelcheck.conformance.drive.pausing.framing import Framing
 from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.pausing.wire import Request
 
+THREAD_NAME = "drive proxy"
+
 _CHUNK_BYTES = 1 << 16
 _CLOSE_SECONDS = 10.0
 
@@ -33,6 +35,7 @@ class _Link:
         self._unanswered: tuple[Watch, Request, int] | None = None
         self._is_passing = False
         self._is_cut = False
+        self._is_stopped = False
         self._server_has_closed = threading.Event()
 
     @property
@@ -45,12 +48,14 @@ class _Link:
     def run(self, server: socket.socket) -> None:
         """Pass bytes on until both sides have ended."""
         self._sockets.append(server)
+        if self._is_stopped:  # while the server was being connected to
+            return
         for each in self._sockets:
             each.settimeout(None)
             with suppress(OSError):  # the peer has already gone
                 each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         replies = threading.Thread(
-            target=self._pass_replies, args=(server,), name="drive proxy", daemon=True
+            target=self._pass_replies, args=(server,), name=THREAD_NAME, daemon=True
         )
         replies.start()
         self._pass_requests(server)
@@ -70,7 +75,8 @@ class _Link:
         self._server_has_closed.wait(_CLOSE_SECONDS)
 
     def stop(self) -> None:
-        """Make `run` return."""
+        """Make `run` return, even if it has not begun."""
+        self._is_stopped = True
         for each in self._sockets:
             _shut_down(each, socket.SHUT_RDWR)
 
@@ -152,14 +158,15 @@ class Proxy:
         self._lock = threading.Lock()
         self._is_closed = False
         self._links: dict[_Link, threading.Thread] = {}
-        self._acceptor = threading.Thread(target=self._accept, name="drive proxy", daemon=True)
+        self._acceptor = threading.Thread(target=self._accept, name=THREAD_NAME, daemon=True)
         self._acceptor.start()
 
     @property
     def is_idle(self) -> bool:
         """True if no request is on its way to the server, or awaits its reply."""
         with self._lock:
-            return not _is_readable(self._listener) and all(each.is_idle for each in self._links)
+            links = (link for link, thread in self._links.items() if thread.is_alive())
+            return not _is_readable(self._listener) and all(each.is_idle for each in links)
 
     def close(self) -> None:
         """End all connections and threads. No watch may be holding a call."""
@@ -180,9 +187,10 @@ class Proxy:
                 if self._is_closed:
                     return
                 client, _ = self._listener.accept()
+                self._links = {k: thread for k, thread in self._links.items() if thread.is_alive()}
                 link = _Link(client, self._watch)
                 self._links[link] = threading.Thread(
-                    target=self._serve, args=(link, client), name="drive proxy", daemon=True
+                    target=self._serve, args=(link, client), name=THREAD_NAME, daemon=True
                 )
                 self._links[link].start()
 
@@ -199,5 +207,3 @@ class Proxy:
                     with suppress(OSError):  # on Windows, a socket is no file
                         self.inodes.add(os.fstat(server.fileno()).st_ino)
                     link.run(server)
-        with self._lock:
-            del self._links[link]

@@ -6,8 +6,9 @@ import os
 import sys
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 
+from modelcheck.conformance.drive.pausing.bypasses import Bypasses
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.proxy import Proxy
 from modelcheck.conformance.drive.pausing.watch import Watch
@@ -20,12 +21,14 @@ class Stage:
 
     watch        that of the call which is running; None between calls
     proxies      by the name that a gap gives them
+    bypasses     None if the calls run in another process
     loop_thread  the thread in which `async` calls run
     """
 
-    def __init__(self, proxies: dict[str, Proxy]) -> None:
+    def __init__(self, proxies: dict[str, Proxy], bypasses: Bypasses | None = None) -> None:
         self.watch: Watch | None = None
         self.proxies = proxies
+        self.bypasses = bypasses
         self.loop_thread: int | None = None
         self._driver = threading.get_ident()
         self._process = os.getpid()
@@ -40,23 +43,36 @@ _stage: Stage | None = None
 _proxies: dict[str, Proxy] = {}
 _proxies_lock = threading.Lock()
 _one_test_at_a_time = threading.RLock()
+_older_than_tests: list[set[str]] = []
+"""An entry for each test that is running: the proxies that were there before the first one."""
+
+
+@contextmanager
+def closing_new_proxies() -> Iterator[None]:
+    """Close the proxies that are started during a test, once no other test is running either."""
+    with _proxies_lock:
+        _older_than_tests.append(_older_than_tests[0] if _older_than_tests else set(_proxies))
+    try:
+        yield
+    finally:
+        with _proxies_lock:
+            older = _older_than_tests.pop()
+            for name in () if _older_than_tests else _proxies.keys() - older:
+                _proxies.pop(name).close()
 
 
 @contextmanager
 def staged() -> Iterator[Stage]:
-    """Watch the calls of this process in a `with` block, and close the proxies that it starts."""
+    """Watch the calls of this process within a `with` block."""
     global _stage
-    with _one_test_at_a_time:
-        older = set(_proxies)
+    with _one_test_at_a_time, closing(Bypasses(_proxies)) as bypasses:
         for proxy in _proxies.values():
             proxy.error = None
-        outer, _stage = _stage, Stage(_proxies)
+        outer, _stage = _stage, Stage(_proxies, bypasses)
         try:
             yield _stage
         finally:
             _stage = outer
-            for name in _proxies.keys() - older:
-                _proxies.pop(name).close()
 
 
 def is_in_system() -> bool:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import NamedTuple
 
+from modelcheck.conformance.drive.overlapper import CONNECT
 from modelcheck.conformance.drive.pausing.pauses import Contact, Point, Route, Stop, route_of
 from modelcheck.conformance.drive.planning.graph import Node
 from modelcheck.conformance.drive.run import System
@@ -123,9 +124,9 @@ class Racer(ABC):
         """Return what was not tested of the calls of these actions, and the bound on pauses."""
         interface, overlapper = self.system.interface, self.system.overlapper
         tested = [name for name in requests if name not in interface.atomic]
-        unpaused = [name for name in tested if name not in self._paused]
+        unpaused = [n for n in tested if n in overlapper.pausable and n not in self._paused]
         lists = {
-            "calls in which no pause was seen are atomic": unpaused,
+            "calls that could not be overlapped are atomic": unpaused,
             "calls that are listed in `atomic` are atomic": [
                 n for n in requests if n not in tested
             ],
@@ -141,7 +142,9 @@ class Racer(ABC):
                 f"first has changed its contacts ({', '.join(kinds)})"
             )
         theirs = overlapper.caveats(interface.atomic)
-        gaps = (*self._gaps(tested, has_faults=has_faults), *theirs.gaps)
+        ours = list(self._gaps(tested, has_faults=has_faults))
+        named = {each.name for each in theirs.gaps}
+        gaps = (*(each for each in ours if each.name not in named), *theirs.gaps)
         return Caveats(gaps, (*assumptions, *theirs.assumptions))
 
     def _gaps(self, tested: Sequence[str], *, has_faults: bool) -> Iterator[Gap]:
@@ -151,10 +154,16 @@ class Racer(ABC):
             yield Gap(
                 None,
                 "no call was ever paused while another was made, so no race could show",
-                "connect the code to its server at the port that `modelcheck.through(port)` "
-                "returns, or declare `proxies` in a child process; if the calls cannot overlap, "
+                f"{CONNECT}, or declare `proxies` in a child process; if the calls cannot overlap, "
                 "declare them `atomic` in the adapter",
             )
+        else:
+            for name in (interface.name_of(n) for n in tested if n not in overlapper.pausable):
+                yield Gap(
+                    f"{name}.unseen",
+                    f"`{name}` has no contact at which it can be paused, so its races cannot show",
+                    f"{CONNECT}; if nothing can come between its steps, list it in `atomic`",
+                )
         for name, proxy in overlapper.stage.proxies.items() if overlapper.stage else ():
             if proxy.error is not None and not has_faults:  # a fault may stop a server
                 yield Gap(f"{name}.proxy", f"the proxy {proxy.error}", "keep the server running")

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import os
+import socket
 import sqlite3
 import subprocess
 import sys
 import threading
+from concurrent.futures import ThreadPoolExecutor
 from itertools import count
 from pathlib import Path
 
@@ -17,6 +19,7 @@ import pytest
 import modelcheck
 from modelcheck import Status
 from modelcheck.conformance.drive.campaign import Campaign
+from modelcheck.conformance.drive.pausing import proxy
 from modelcheck.conformance.drive.races.plans import Plans
 
 from .subjects import COUNTER, Counter, counter_server
@@ -80,23 +83,96 @@ def test_a_call_that_never_returns_during_a_pause_is_undecided(drive):
 
 
 STUCK_IN_A_POOL = """
-import asyncio, threading, modelcheck
+import asyncio, concurrent.futures, threading, modelcheck
 
 class Stuck:
     async def wait(self):
         await asyncio.to_thread(threading.Event().wait)
 
+class StuckAtStart(Stuck):
+    setup = Stuck.wait
+
+class StuckInOwnPool:
+    async def wait(self):
+        pool = concurrent.futures.ThreadPoolExecutor()
+        await asyncio.wrap_future(pool.submit(threading.Event().wait))
+
 try:
-    modelcheck.drive(Stuck, timeout=1)
-except modelcheck.Undecided:
+    {}
+except (modelcheck.Undecided, modelcheck.SpecError):
     print("undecided")
 """
 
 
 @pytest.mark.nightly
-def test_a_call_that_is_stuck_in_a_thread_pool_does_not_keep_the_process_alive():
-    command = [sys.executable, "-c", STUCK_IN_A_POOL]
+@pytest.mark.parametrize(
+    "call",
+    [
+        "modelcheck.drive(Stuck, timeout=1)",
+        "asyncio.run(modelcheck.drive_async(Stuck, timeout=1))",
+        "asyncio.run(modelcheck.drive_async(StuckAtStart, timeout=1))",
+        "asyncio.run(modelcheck.drive_async(StuckInOwnPool, timeout=1))",
+    ],
+)
+def test_a_call_that_is_stuck_in_a_thread_pool_does_not_keep_the_process_alive(call):
+    command = [sys.executable, "-c", STUCK_IN_A_POOL.format(call)]
     assert subprocess.check_output(command, text=True, timeout=60) == "undecided\n"
+
+
+def test_a_running_loop_gets_its_own_thread_pool_back():
+    class Pooled(InMemory):
+        async def add(self, c):
+            await asyncio.to_thread(super().add, c)
+
+    async def test():
+        asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(2, "theirs"))
+        with pytest.raises(modelcheck.Mismatch):
+            await modelcheck.drive_async(Pooled)
+        return await asyncio.to_thread(threading.current_thread)
+
+    assert asyncio.run(test()).name.startswith("theirs")
+
+
+@pytest.mark.slow
+def test_a_deadlock_of_two_calls_is_named(drive):
+    class Opposite(Counter):
+        def __init__(self):
+            self.locks = {"c1": asyncio.Lock(), "c2": asyncio.Lock()}
+
+        async def add(self, c):
+            async with self.locks[c]:
+                await asyncio.sleep(0)
+                async with self.locks["c2" if c == "c1" else "c1"]:
+                    self.value += 1
+
+    result = drive(COUNTER, Opposite, timeout=1, schedule=["add(c1) [pause 1] add(c2)"])
+    assert result.status is Status.UNDECIDED
+    assert "add(c2) was blocked while add(c1) was paused" in result.failure.diagnostic.help[0]
+
+
+def test_a_proxy_is_closed_although_no_call_is_watched(drive, server):
+    assert drive(COUNTER, Remote, server, overlap=False, steps=20)
+
+
+def test_a_proxy_that_is_closed_while_it_connects_leaves_no_thread(monkeypatch):
+    is_connecting, is_stopped = threading.Event(), threading.Event()
+    connect, stop = socket.create_connection, proxy._Link.stop
+
+    def connect_late(address, *arguments):
+        if address == silent.getsockname():
+            is_connecting.set()
+            is_stopped.wait()
+        return connect(address, *arguments)
+
+    monkeypatch.setattr(socket, "create_connection", connect_late)
+    monkeypatch.setattr(proxy._Link, "stop", lambda link: (stop(link), is_stopped.set()))
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        running = proxy.Proxy(silent.getsockname(), lambda: None)
+        with connect(("127.0.0.1", running.port)):
+            is_connecting.wait()
+            threads = list(running._links.values())
+            running.close()
+        assert not any(each.is_alive() for each in threads)
 
 
 @pytest.mark.slow
@@ -163,6 +239,43 @@ def test_a_thread_that_outlives_its_call_is_a_gap(drive, drive_alone, has_model)
     assert (result.status, [gap.name for gap in result.gaps]) == (Status.UNDECIDED, ["add.threads"])
 
 
+@pytest.mark.parametrize(
+    "start",
+    [
+        lambda done: asyncio.create_task(asyncio.sleep(0)),
+        lambda done: asyncio.get_running_loop().run_in_executor(None, done.wait),
+    ],
+    ids=["task", "job"],
+)
+def test_other_work_that_outlives_its_call_is_a_gap_however_short_it_is(drive, start):
+    class Leaving(Counter):
+        async def setup(self):
+            self.done = threading.Event()
+            await asyncio.to_thread(int)  # the pool has a thread now
+
+        async def add(self, c):
+            await asyncio.sleep(0)
+            self.value += 1
+            start(self.done)
+
+        def close(self):
+            self.done.set()
+
+    result = drive(COUNTER, Leaving, schedule=["add(c1) [pause 1] add(c2)"])
+    assert "add.threads" in [gap.name for gap in result.gaps]
+
+
+def test_a_task_that_the_call_has_cancelled_is_no_gap(drive):
+    class Tidy(Counter):
+        async def add(self, c):
+            heartbeat = asyncio.create_task(asyncio.Event().wait())
+            await asyncio.sleep(0)
+            self.value += 1
+            heartbeat.cancel()
+
+    assert drive(COUNTER, Tidy, schedule=["add(c1) [pause 1] add(c2)"])
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("has_model", [True, False])
 def test_a_server_that_goes_away_gives_no_pass(drive, drive_alone, has_model):
@@ -208,14 +321,19 @@ def test_calls_that_are_declared_atomic_are_an_assumption(drive, atomic):
         assert result and "calls are atomic" in result.assumptions
 
 
-def test_an_action_without_a_pause_is_named(drive):
+def test_an_action_without_a_contact_has_to_be_declared_atomic(drive, drive_alone):
     class Mixed(Plain):
         def reset(self):
             modelcheck.pause()
             self.value = 0
 
-    result = drive(COUNTER.replace("stops", "action reset\n  counter.value := 0\nstops"), Mixed)
-    assert result and "calls in which no pause was seen are atomic (add)" in result.assumptions
+    class Declared(Mixed):
+        atomic = ("add",)
+
+    model = COUNTER.replace("stops", "action reset\n  counter.value := 0\nstops")
+    for result in drive(model, Mixed), drive_alone(Mixed):
+        assert [gap.name for gap in result.gaps] == ["add.unseen"]
+    assert drive(model, Declared)
 
 
 @pytest.mark.parametrize("port", [0, 65536, "5432", None])
@@ -259,4 +377,4 @@ def test_the_time_limit_ends_the_planning_of_overlaps_and_claims_nothing(drive, 
 @pytest.mark.slow
 def test_an_action_that_the_budget_did_not_reach_is_not_said_to_have_no_pause(drive):
     results = (drive(COUNTER, InMemory, steps=n) for n in range(1, 8))
-    assert not any("no pause" in each for result in results for each in result.assumptions)
+    assert not any("be overlapped" in each for result in results for each in result.assumptions)

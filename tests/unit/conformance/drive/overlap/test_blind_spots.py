@@ -212,6 +212,8 @@ def test_a_refused_call_that_takes_back_a_change_is_paused(drive):
             self.value = 0
 
     class PausesFirst(TakesBack):
+        atomic = ("reset",)
+
         def add(self, c):
             modelcheck.pause()
             self.value = min(3, self.value + 1)

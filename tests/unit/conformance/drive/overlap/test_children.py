@@ -122,7 +122,7 @@ def test_a_call_may_abort_only_during_an_overlap_and_without_an_effect(drive):
 @pytest.mark.parametrize(
     ("add", "gap"),
     [
-        ("sequential", ["blocked-overlaps"]),
+        ("sequential", ["add.blocked"]),
         ("bypassing", [None, "db.proxy"]),
         ("parallel", ["add.parallel"]),
     ],

@@ -449,7 +449,7 @@ def test_a_slow_observation_during_a_pause_keeps_its_connection(drive, server, m
             self.observer.close()
 
     with_impatient_waits(monkeypatch)
-    result = drive(COUNTER, Connected, server, True, waive="blocked-overlaps")
+    result = drive(COUNTER, Connected, server, True, waive="add.blocked")
     assert result and has_overlapped(result)
 
 

@@ -198,7 +198,7 @@ def test_a_reply_with_few_random_values_is_no_race(drive_alone):
 
 def test_an_operation_that_always_raises_or_a_state_that_never_shows_is_a_gap(drive_alone):
     broken = type("Broken", (Settings,), {"erase": lambda self: self.missing})
-    assert open_gaps(drive_alone(broken, True)) == {"erase"}
+    assert open_gaps(drive_alone(broken, True)) == {"erase", "erase.unseen"}
     assert open_gaps(drive_alone(type("Blind", (Settings,), {"read": None}))) == {None}
 
 

@@ -1,0 +1,145 @@
+"""A connection at which calls cannot be paused or overlapped gives no pass."""
+
+from __future__ import annotations
+
+import asyncio
+import socket
+import sqlite3
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from itertools import count
+
+import pytest
+
+import modelcheck
+from modelcheck.conformance.drive.pausing import bypasses
+
+from .subjects import COUNTER, Counter
+from .test_blind_spots import assumes, gaps
+from .test_races import Remote
+
+on_linux = pytest.mark.skipif(sys.platform != "linux", reason="only Linux lists the connections")
+
+OVERLAP = ["add(c1) [pause 1] add(c2)"]
+WITH_PEEK = COUNTER.replace("stops", "action peek\n  when true\nstops")
+
+
+class Using(Counter):
+    """Has a contact that is seen, and then does something else."""
+
+    def __init__(self, use):
+        self.use = use
+
+    def add(self, c):
+        modelcheck.pause()
+        self.value += 1
+        self.use()
+
+
+def ask(connection):
+    connection.sendall(b"GET\n")
+    connection.recv(100)
+
+
+@pytest.fixture
+def connect_once(server):
+    """Return a function that uses the server without the proxy, but only in its 40th call."""
+    calls = count(1)
+
+    def use():
+        if next(calls) == 40:
+            with socket.create_connection(server.server_address) as connection:
+                ask(connection)
+
+    return use
+
+
+def test_one_late_connection_is_a_gap_on_any_platform(drive, connect_once, monkeypatch):
+    monkeypatch.setattr(bypasses, "_DESCRIPTORS", "/no such folder")
+    result = drive(COUNTER, Using, connect_once, steps=200)
+    assert gaps(result) == ["add.bypass"]
+    assert assumes(result, "calls reach servers only through the proxy")
+
+
+@on_linux
+@pytest.mark.parametrize("is_unix", [False, True], ids=["TCP", "Unix"])
+def test_one_use_of_an_open_connection_is_a_gap(drive, is_unix):
+    address = f"\0{id(drive)}" if is_unix else ("127.0.0.1", 0)
+    family, calls = socket.AF_UNIX if is_unix else socket.AF_INET, count(1)
+    with socket.create_server(address, family=family) as listener, socket.socket(family) as client:
+        client.connect(listener.getsockname())
+        with listener.accept()[0] as accepted:
+
+            def use():
+                if next(calls) == 40:
+                    accepted.sendall(b"reply")
+                    client.recv(100)
+
+            assert gaps(drive(COUNTER, Using, use, steps=200)) == ["add.bypass"]
+            result = drive(COUNTER, Using, use, schedule=OVERLAP)
+    assert result and not assumes(result, "only through the proxy")
+
+
+def test_a_bypass_that_only_an_overlap_leads_to_is_a_gap(drive, server):
+    class Retrying(Counter):
+        def add(self, c):
+            before = self.value
+            modelcheck.pause()
+            if before != self.value:
+                socket.create_connection(server.server_address).close()
+            self.value += 1
+
+    assert gaps(drive(COUNTER, Retrying, schedule=OVERLAP)) == ["add.bypass"]
+
+
+def test_an_await_does_not_hide_a_blocking_driver(drive, server):
+    class Blocking(Counter):
+        async def add(self, c):
+            await asyncio.sleep(0)
+            self.value += 1
+            socket.create_connection(server.server_address).close()
+
+    assert gaps(drive(COUNTER, Blocking, schedule=OVERLAP)) == ["add.bypass"]
+
+
+def test_the_connection_of_observe_is_no_bypass(drive, server):
+    class Observed(Using):
+        def observe(self):
+            ask(connection)
+            return super().observe()
+
+    with socket.create_connection(server.server_address) as connection:
+        assert drive(COUNTER, Observed, int, steps=200)
+
+
+def test_an_sqlite_connection_from_before_the_test_is_a_gap(drive):
+    with closing(sqlite3.connect(":memory:", check_same_thread=False)) as db:
+        db.execute("create table t (n)")
+        result = drive(COUNTER, Using, lambda: db.execute("insert into t values (1)"), steps=200)
+    assert gaps(result) == ["add.bypass"] and "from before the test" in result.gaps[0].description
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("asks_first", [False, True])
+def test_an_own_connection_does_not_hide_a_shared_one(drive, server, asks_first):
+    class Sharing(Remote):
+        def setup(self):
+            # Like a driver, this keeps its callers waiting in code that is not the user's.
+            self.driver = ThreadPoolExecutor(1)
+            self.driver.submit(int).result()
+
+        def add(self, c):
+            if asks_first:
+                self.peek()
+            self.driver.submit(super().add, c).result()
+
+        def peek(self):
+            with self._connect() as connection:
+                self._ask(connection, "PEEK")
+
+        def close(self):
+            self.driver.shutdown()
+
+    schedule = ["peek [pause 1] peek", *OVERLAP]
+    assert gaps(drive(WITH_PEEK, Sharing, server, schedule=schedule)) == ["add.blocked"]
