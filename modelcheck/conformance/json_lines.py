@@ -111,11 +111,13 @@ class Line(NamedTuple):
         for spelling in _spellings(subject):
             found = self.text.find(spelling, start)
             if found >= 0:
-                return Label(_span(self.path, self.number, self.text, found, found + len(spelling)))
+                return Label(
+                    line_span(self.path, self.number, self.text, found, found + len(spelling))
+                )
         if start:
             end = start + len(json.dumps(within))
-            return Label(_span(self.path, self.number, self.text, start, end))
-        return Label(_span(self.path, self.number, self.text, 0, len(self.text)))
+            return Label(line_span(self.path, self.number, self.text, start, end))
+        return Label(line_span(self.path, self.number, self.text))
 
 
 def invalid_event(line: Line, error: BadValue, field: str | None = None) -> SpecError:
@@ -213,9 +215,7 @@ class JsonLines:
         except RepeatedKey as error:
             spelling = json.dumps(error.args[0], ensure_ascii=False)
             column = max(0, text.rfind(spelling))
-            at = Label(
-                _span(self.path, number, text, column, min(column + len(spelling), len(text)))
-            )
+            at = Label(line_span(self.path, number, text, column, column + len(spelling)))
             headline = f"an object has the key {spelling} twice"
             advice = "give each key once, and write each event on a line of its own"
             raise SpecError([Diagnostic("invalid-json", headline, at, help=(advice,))]) from None
@@ -236,14 +236,16 @@ class JsonLines:
 
     def _invalid(self, headline: str, number: int, text: str, column: int) -> SpecError:
         column = max(0, column)
-        at = Label(_span(self.path, number, text, column, min(column + 1, len(text))))
+        at = Label(line_span(self.path, number, text, column, column + 1))
         advice = "write one complete JSON object on each line"
         return SpecError([Diagnostic("invalid-json", headline, at, help=(advice,))])
 
     def _not_utf8(self, raw: bytes, number: int, position: int) -> SpecError:
         text = raw.decode("utf-8", "replace").rstrip(_BLANK)
         column = len(raw[:position].decode("utf-8"))
-        at = Label(_span(self.path, number, text, column, column + 1), f"byte {raw[position]:#x}")
+        at = Label(
+            line_span(self.path, number, text, column, column + 1), f"byte {raw[position]:#x}"
+        )
         advice = "write the log as UTF-8, without compression"
         return SpecError([Diagnostic("not-utf8", "the file is not UTF-8 text", at, help=(advice,))])
 
@@ -268,10 +270,10 @@ def _open_seekable(path: str) -> IO[bytes]:
     return copy
 
 
-def _span(path: str, number: int, text: str, start: int, end: int) -> Span:
+def line_span(path: str, number: int, text: str, start: int = 0, end: int | None = None) -> Span:
     """Build a span in a source that has only this line, preceded by empty ones."""
-    before = number - 1
-    return Span(Source(path, "\n" * before + text), before + start, before + end)
+    before = "\n" * (number - 1)
+    return Span(Source(path, before + text), len(before) + start, len(before + text[:end]))
 
 
 def _spellings(subject: object) -> Iterator[str]:

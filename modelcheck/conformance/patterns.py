@@ -187,13 +187,18 @@ def opaque_pairs(pattern: Pattern, value: Any) -> Iterator[tuple[Opaque, int]]:
             yield from opaque_pairs(part, value[position])
 
 
-def has_opaque(pattern: Pattern) -> bool:
-    """Return true if a pattern has an opaque number."""
+def leaves(pattern: Pattern) -> Iterator[Pattern]:
+    """Yield the parts of a pattern or a value that have no parts themselves."""
     if isinstance(pattern, tuple | Entries):
-        return any(
-            map(has_opaque, pattern if isinstance(pattern, tuple) else pattern.known.values())
-        )
-    return isinstance(pattern, Opaque)
+        for part in pattern if isinstance(pattern, tuple) else pattern.known.values():
+            yield from leaves(part)
+    else:
+        yield pattern
+
+
+def numbers_in(pattern: Pattern) -> Iterator[int]:
+    """Yield the integers in a pattern or a value, including the numbers of variants and members."""
+    return (each for each in leaves(pattern) if type(each) is int)
 
 
 def show_pattern(type_: Type, pattern: Pattern) -> str:

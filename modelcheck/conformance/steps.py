@@ -1,13 +1,12 @@
-"""The steps of one action in one state, for arguments that are given in full or in part."""
+"""The steps of one action in one state, whether they are enabled or not."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from typing import NamedTuple
 
-from modelcheck.conformance.patterns import Pattern
 from modelcheck.diagnose.blame import quoted
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed, Frame
@@ -53,16 +52,16 @@ class Stepper:
         """All initial states, in ascending order."""
         return [state for state, failure in self.semantics.initial_states() if failure is None]
 
-    def taken(self, name: str, state: State, given: Mapping[str, Pattern]) -> Iterator[Move]:
-        """Yield the steps of an action that can be taken and whose arguments match `given`."""
-        for each in self.semantics.steps_of(name, state, matching(given)):
+    def taken(self, name: str, state: State) -> Iterator[Move]:
+        """Yield the steps of an action that can be taken."""
+        for each in self.semantics.steps_of(name, state):
             if each.after is not None:
                 yield Move(each.action, each.arguments, each.after)
 
     def tried(self, name: str, state: State, select: Selector | None = None) -> Iterator[Move]:
         """Yield a move for every choice of an action's arguments, whether enabled or not."""
         action = self.actions[name]
-        for frame in self.semantics.argument_choices(name, state, select or matching({})):
+        for frame in self.semantics.argument_choices(name, state, select):
             arguments = tuple(frame.names[binder.name] for binder in action.binders)
             truths = self._guard_truths(action, frame)
             after = None
@@ -146,23 +145,19 @@ class Stepper:
             return None
 
 
-def matching(given: Mapping[str, Pattern]) -> Selector:
-    """Build a selector for the arguments that match the patterns, given by parameter name."""
+def with_arguments(action: Action, arguments: Sequence[Value]) -> Selector:
+    """Build the selector for exactly these arguments of an action."""
+    given = {binder.name: each for binder, each in zip(action.binders, arguments, strict=True)}
 
     def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:
         if binder.name not in given:
             return values
         wanted = given[binder.name]
-        if isinstance(values, range) and isinstance(wanted, int):
+        if isinstance(values, range):
             return (wanted,) if wanted in values else ()
         return (value for value in values if wanted == value)
 
     return select
-
-
-def with_arguments(action: Action, arguments: Sequence[Value]) -> Selector:
-    """Build the selector for exactly these arguments of an action."""
-    return matching({b.name: each for b, each in zip(action.binders, arguments, strict=True)})
 
 
 def false_conditions(move: Move, *, of_limits: bool = False) -> list[str]:

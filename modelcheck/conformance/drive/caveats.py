@@ -21,6 +21,8 @@ from modelcheck.results.expectations import is_listed
 from modelcheck.results.outcome import Verdict
 from modelcheck.text import plural
 
+NOTHING_OBSERVED = "nothing was tested: `observe` reported no variable"
+
 _OTHER_STEPS = (
     "the system took other steps that the model allows, or `observe` left open which step it took"
 )

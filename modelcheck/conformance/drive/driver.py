@@ -13,6 +13,7 @@ from modelcheck.conformance.drive.adapters.adapter import Adapter, AdapterFailur
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.campaign import Campaign
 from modelcheck.conformance.drive.caveats import (
+    NOTHING_OBSERVED,
     assumptions,
     coverage_gaps,
     model_property_gaps,
@@ -32,7 +33,7 @@ from modelcheck.conformance.drive.races.serial import SerialSearch
 from modelcheck.conformance.drive.report import drive_report
 from modelcheck.conformance.drive.reproduction import reproduce
 from modelcheck.conformance.drive.rerun import rerun
-from modelcheck.conformance.drive.result import Coverage, DriveResult
+from modelcheck.conformance.drive.result import OUT_OF_TIME, Coverage, DriveResult
 from modelcheck.conformance.drive.run import RunFailed, Session, System
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.conformance.replies import returns_a_value
@@ -49,8 +50,6 @@ MOST_EDGES = 60_000
 MOST_EDGES_FOR_TRANSITIONS = 1_000_000
 
 _MOST_STATES_TO_SCAN = 10_000
-
-_NOTHING_OBSERVED = "nothing was tested: `observe` reported no variable"
 
 
 def drive_adapter(
@@ -236,7 +235,7 @@ def _summary_of_schedule(check: Check, session: Session, caveats: Caveats) -> Dr
     """Build the result of a given schedule that has not failed."""
     return evolve(
         _totals(check, session),
-        reason="" if session.observed else _NOTHING_OBSERVED,
+        reason="" if session.observed else NOTHING_OBSERVED,
         gaps=(
             *caveats.gaps,
             *_reply_gaps(session, session.graph.interface.by_itself),
@@ -261,7 +260,7 @@ def _reply_gaps(session: Session, never_enabled: Collection[str]) -> Iterator[Ga
 
 def _gaps(result: DriveResult, check: Check, campaign: Campaign) -> Iterator[Gap]:
     if campaign.out_of_time:
-        yield Gap(None, "time ran out before all runs were made", "raise `seconds`")
+        yield OUT_OF_TIME
     for action in result.never_taken:
         yield Gap(action, f"the system was never seen to take `{action}`")
     yield from _reply_gaps(campaign.session, result.never_enabled)
@@ -322,7 +321,7 @@ def _coverage(campaign: Campaign) -> tuple[Coverage, ...]:
 def _undecided_reason(campaign: Campaign) -> str:
     session = campaign.session
     if not session.observed:
-        return _NOTHING_OBSERVED
+        return NOTHING_OBSERVED
     if campaign.cut_short:
         return "the budget ended before the required goals were covered"
     if not session.varied:

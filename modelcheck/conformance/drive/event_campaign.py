@@ -11,7 +11,11 @@ from random import Random
 
 from attrs import evolve
 
-from modelcheck.conformance.drive.caveats import listed_assumptions, model_property_gaps
+from modelcheck.conformance.drive.caveats import (
+    NOTHING_OBSERVED,
+    listed_assumptions,
+    model_property_gaps,
+)
 from modelcheck.conformance.drive.event_evidence import Evidence
 from modelcheck.conformance.drive.event_schedules import (
     RandomSchedule,
@@ -21,7 +25,7 @@ from modelcheck.conformance.drive.event_schedules import (
 )
 from modelcheck.conformance.drive.following.events import EventFollower
 from modelcheck.conformance.drive.options import DEFAULT_EVENTS, DriveOptions
-from modelcheck.conformance.drive.result import Coverage, DriveResult
+from modelcheck.conformance.drive.result import OUT_OF_TIME, Coverage, DriveResult
 from modelcheck.conformance.drive.run import Run, RunFailed, Session, System
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.drive.subject import Subject
@@ -109,10 +113,8 @@ class EventCampaign:
     def _with_grown_bounds(self, run: Run) -> Run:
         """While a bound that can grow has ended a run, raise it and repeat the run."""
         while (end := run.deviation) and end.obstacles and self._futile_lifts < _MOST_FUTILE_LIFTS:
-            instance = larger = self._follower.instance
-            for bound, needed in bounds_behind(instance, end.obstacles).items():
-                if bound in larger.influences:
-                    larger = larger.lifted(bound, needed) or larger
+            instance = self._follower.instance
+            larger = instance.with_lifted(bounds_behind(instance, end.obstacles))
             if larger is instance:
                 break
             uncompared = self._follower.uncompared
@@ -169,7 +171,7 @@ class EventCampaign:
 
     def _gaps_of_search(self, never_taken: list[str]) -> Iterator[Gap]:
         if self._is_out_of_time:
-            yield Gap(None, "time ran out before all runs were made", "raise `seconds`")
+            yield OUT_OF_TIME
         for name in never_taken:
             help = "raise `steps`, or the weight of the events that lead to it"
             yield Gap(name, f"the system was never seen to take `{name}`", help)
@@ -181,7 +183,7 @@ class EventCampaign:
         if schedule is not None and self.events < len(schedule):
             return f"the run ended before event {self.events + 1}, `{schedule[self.events]}`"
         if not self.session.observed:
-            return "nothing was tested: `observe` reported no variable"
+            return NOTHING_OBSERVED
         if not self.session.varied:
             return "nothing was tested: no event changed a variable that `observe` reports"
         return ""

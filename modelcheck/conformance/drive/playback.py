@@ -83,7 +83,7 @@ def _after(graph: Graph, nodes: Iterable[Node], step: ScriptStep) -> set[Node]:
         graph.node(move.after)
         for node in sorted(nodes)
         if graph.stepper.semantics.is_within_constraint(graph.states[node])
-        for move in graph.stepper.taken(step.action, graph.states[node], {})
+        for move in graph.stepper.taken(step.action, graph.states[node])
         if move.after is not None and move.arguments == step.arguments
     }
 

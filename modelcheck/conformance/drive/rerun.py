@@ -10,13 +10,7 @@ from modelcheck.conformance.drive.planning.graph import Graph, Node
 from modelcheck.conformance.drive.races.racer import Avoided, Plan
 from modelcheck.conformance.drive.races.tester import OverlapTester
 from modelcheck.conformance.drive.run import Run, RunFailed, Session
-from modelcheck.conformance.drive.schedule import (
-    Input,
-    Overlap,
-    Phase,
-    invalid_entry,
-    read_entry,
-)
+from modelcheck.conformance.drive.schedule import Input, Overlap, invalid_entry, read_entry
 from modelcheck.diagnostics import hint
 from modelcheck.results.caveats import Caveats, Gap
 
@@ -89,10 +83,7 @@ def _entry(run: Run, text: str) -> Input | Overlap:
         nodes.extend(each.expected for each in found)
         return found[0].input
 
-    first, stops = read_entry(text)
-    stopped = call(first)
-    phases = tuple(Phase(stop, tuple(map(call, others))) for stop, others in stops)
-    return Overlap(stopped, phases) if phases else stopped
+    return read_entry(text, call)
 
 
 def _start(graph: Graph, schedule: Sequence[str]) -> tuple[Node | None, Sequence[str]]:

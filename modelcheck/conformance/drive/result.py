@@ -15,6 +15,8 @@ from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.result import Result, Status
 from modelcheck.results.trace import Trace
 
+OUT_OF_TIME = Gap(None, "time ran out before all runs were made", "raise `seconds`")
+
 
 @frozen
 class Coverage:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from functools import cached_property
+from functools import cached_property, partial
 
 from attrs import Factory, evolve
 
@@ -14,6 +14,7 @@ from modelcheck.conformance.drive.adapters.adapter import (
     AdapterFailure,
     Interface,
     Values,
+    invalid_answer,
 )
 from modelcheck.conformance.drive.adapters.events import EventStep, listed_events
 from modelcheck.conformance.drive.following.follower import (
@@ -33,14 +34,15 @@ from modelcheck.conformance.drive.planning.orders import is_offered
 from modelcheck.conformance.drive.planning.routes import Routes
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, SystemEvent
 from modelcheck.conformance.patterns import BadValue, Fact, is_known
-from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import define
 from modelcheck.model.values import State
 from modelcheck.report.trace.cells import Slot, lanes
-from modelcheck.source import Span
 
 _FIRST_PAUSE_SECONDS = 0.001
 _LONGEST_PAUSE_SECONDS = 0.05
+
+_invalid_events = partial(invalid_answer, "invalid-events")
+_invalid_observation = partial(invalid_answer, "invalid-observation")
 
 
 class RunFailed(Exception):
@@ -351,7 +353,7 @@ class Run:
         if not isinstance(data, Mapping):
             headline = f"`observe` returned {data!r:.40}, which does not map names to values"
             help = 'return the variables by name: {"store.value": 2}'
-            raise _invalid("invalid-observation", headline, help, adapter.observation_place())
+            raise _invalid_observation(headline, help, adapter.observation_place())
         facts = []
         for name, value in data.items():
             try:
@@ -361,7 +363,7 @@ class Run:
                     return None
                 headline = f"`observe` returned an invalid `{name}`: {error}"
                 place = adapter.observation_place()
-                raise _invalid("invalid-observation", headline, error.help, place) from None
+                raise _invalid_observation(headline, error.help, place) from None
         known = (fact for fact in facts if is_known(fact.type, fact.pattern))
         self.session.observed.update((fact.position, fact.slot) for fact in known)
         return data, facts
@@ -376,13 +378,3 @@ class Run:
         with suppress(BadValue):  # half of a call may leave values that the model lacks
             return self.follower.patterns.facts(data) if isinstance(data, Mapping) else []
         return []
-
-
-def _invalid_events(headline: str, help: str, span: Span | None) -> AdapterFailure:
-    return _invalid("invalid-events", headline, help, span)
-
-
-def _invalid(id_: str, headline: str, help: str, span: Span | None) -> AdapterFailure:
-    """Return the failure for an answer that breaks the rules for adapters."""
-    label = None if span is None else Label(span)
-    return AdapterFailure(Diagnostic(id_, headline, label, help=(help,)), invalid=True)

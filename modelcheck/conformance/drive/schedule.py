@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
@@ -153,14 +153,15 @@ class CallRecord:
 _STOP = re.compile(rf" \[(pause|{'|'.join(Interruption)}) ([1-9][0-9]{{0,8}})\]")
 
 
-def read_entry(text: str) -> tuple[str, list[tuple[Stop, list[str]]]]:
-    """Split the text of an input or an overlap into its first call and its phases."""
+def read_entry(text: str, call: Callable[[str], Input]) -> Input | Overlap:
+    """Convert the text of an input or an overlap. `call` converts its calls, from left to right."""
     first, *parts = _STOP.split(text)
-    phases = []
+    stopped, phases = call(first.strip()), []
     for kind, number, others in zip(parts[::3], parts[1::3], parts[2::3], strict=True):
         stop = Stop(int(number), None if kind == "pause" else Interruption(kind))
-        phases.append((stop, list(filter(None, map(str.strip, others.split(";"))))))
-    return first.strip(), phases
+        texts = filter(None, map(str.strip, others.split(";")))
+        phases.append(Phase(stop, tuple(map(call, texts))))
+    return Overlap(stopped, tuple(phases)) if phases else stopped
 
 
 def invalid_entry(text: str, problem: str, help: str = "") -> SpecError:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from modelcheck.conformance.logs.bounds import Instance, expects_to_hold
+from modelcheck.conformance.logs.bounds import Instance
 from modelcheck.conformance.logs.enumeration import depending_on_size
 from modelcheck.conformance.logs.survey import Survey
 from modelcheck.conformance.logs.triggers import PropertyLine, property_lines
 from modelcheck.model.settings import Settings
 from modelcheck.results.caveats import Gap
+from modelcheck.results.expectations import should_hold
 from modelcheck.text import listed, plural
 
 _MOST_UNCHECKED_NAMED = 3
@@ -99,7 +100,7 @@ def of_properties(instance: Instance, unapplied: Collection[PropertyLine]) -> It
     yield from of_unapplied(instance, unapplied)
     checked = [each.name for each in instance.checked.properties]
     others = [name for name in _property_names(instance) if name not in checked]
-    expected = [name for name in others if expects_to_hold(instance.check, name)]
+    expected = [name for name in others if should_hold(instance.check, name)]
     if len(expected) > _MOST_UNCHECKED_NAMED:
         yield f"{len(expected)} properties hold (not checked along a log)"
     elif expected:

@@ -19,16 +19,16 @@ from typing import NamedTuple, TypeAlias
 from attrs import evolve
 
 from modelcheck.api import File, interpreted_instance
+from modelcheck.conformance.drive.planning.properties import expected_to_hold
 from modelcheck.conformance.logs.influence import Constants, Influence, Role
 from modelcheck.diagnostics import SpecError
 from modelcheck.model import terms, types
 from modelcheck.model.capacities import AMPLE, Inferred
-from modelcheck.model.model import Action, Check, ExpectProperty, Invariant, Model, StepProperty
+from modelcheck.model.model import Action, Check, Invariant, Model, StepProperty
 from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Bind, Guard
 from modelcheck.model.stopping import poll
 from modelcheck.reference.semantics import without_budgets
-from modelcheck.results.expectations import matters
 
 UNBOUNDED = 1 << 62
 """The value of a bound that has been removed. A literal of the language has at most 64 bits."""
@@ -152,7 +152,7 @@ class Instance:
             return Kind.FIXED
         return Kind.GROWING if roles & {Role.ENUMERATED, Role.MEMBERS} else Kind.REMOVABLE
 
-    def _with_lifted(self, values: Mapping[Bound, int]) -> Instance | None:
+    def _with_same_design(self, values: Mapping[Bound, int]) -> Instance | None:
         """Return the instance with these bounds raised; None if that would change the design.
 
         `influences` only shows what the next value changes, and 3 does not change `MAX div 2` if
@@ -178,17 +178,25 @@ class Instance:
         kind = self.kind(bound)
         if kind is Kind.FIXED:
             return None
-        if kind is Kind.REMOVABLE and (removed := self._with_lifted({bound: UNBOUNDED})):
+        if kind is Kind.REMOVABLE and (removed := self._with_same_design({bound: UNBOUNDED})):
             return removed
         value = self.values[bound]
         if max(value + 1, needed) > LARGEST_GROWTH:
             return None
         size = min(self.larger(bound, needed), LARGEST_GROWTH)
         while size > value:  # the language limits some sizes, such as that of a comprehension
-            if grown := self._with_lifted({bound: size}):
+            if grown := self._with_same_design({bound: size}):
                 return grown
             size = (size + value) // 2
         return None
+
+    def with_lifted(self, bounds: Mapping[Bound, int]) -> Instance:
+        """Lift those of the bounds that can be lifted, each with a number that it has to admit."""
+        instance = self
+        for bound, needed in bounds.items():
+            if bound in instance.influences:
+                instance = instance.lifted(bound, needed) or instance
+        return instance
 
     def without_removable_limits(self) -> Instance:
         """Return the instance in which all removable bounds are removed."""
@@ -200,11 +208,11 @@ class Instance:
     def _without(self, bounds: Sequence[Bound]) -> Instance:
         if not bounds:
             return self
-        if all_at_once := self._with_lifted(dict.fromkeys(bounds, UNBOUNDED)):
+        if all_at_once := self._with_same_design(dict.fromkeys(bounds, UNBOUNDED)):
             return all_at_once
         instance = self
         for bound in bounds:
-            instance = instance._with_lifted({bound: UNBOUNDED}) or instance
+            instance = instance._with_same_design({bound: UNBOUNDED}) or instance
         return instance
 
     @property
@@ -240,21 +248,10 @@ class Instance:
         return frozenset(each.name for each in self.checked.actions if each.at_most == 0)
 
 
-def expects_to_hold(check: Check, name: str) -> bool:
-    """Return true if a violation of the named property would fail the check."""
-    return matters(check, name) and not any(
-        isinstance(each, ExpectProperty) and each.name == name and each.verdict != "holds"
-        for each in check.expectations
-    )
-
-
 def _checked_model(check: Check, require_stop: bool) -> Model:
     """Return the check's model with only the safety properties that the check expects to hold."""
     properties = tuple(
-        each
-        for each in check.model.properties
-        if isinstance(each, StepProperty) or (isinstance(each, Invariant) and not each.lemma)
-        if expects_to_hold(check, each.name)
+        p for p in expected_to_hold(check) if isinstance(p, Invariant | StepProperty)
     )
     stops = check.model.declared_stops if require_stop else None
     return evolve(check.model, properties=properties, history=None, constraint=None, stops=stops)

@@ -521,10 +521,7 @@ class _Checker:
 
     def _lift(self, bounds: dict[Bound, int]) -> bool:
         """Lift those of the bounds that can be lifted; return false if none can."""
-        before = self._instance
-        for bound, needed in bounds.items():
-            if bound in self._instance.influences:
-                self._instance = self._instance.lifted(bound, needed) or self._instance
+        before, self._instance = self._instance, self._instance.with_lifted(bounds)
         return self._instance is not before
 
     def _advice(self, bounds: dict[Bound, int], *, in_rule: bool = False) -> list[NeedsSettings]:

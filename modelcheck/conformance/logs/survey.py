@@ -16,14 +16,7 @@ from modelcheck.conformance.logs.transitions import beyond_types
 from modelcheck.conformance.logs.unnamed import UnnamedMembers
 from modelcheck.conformance.modes import Mode
 from modelcheck.conformance.ordering import Ordering, Times
-from modelcheck.conformance.patterns import (
-    BadValue,
-    KeyedNames,
-    Opaque,
-    Patterns,
-    has_opaque,
-    is_known,
-)
+from modelcheck.conformance.patterns import BadValue, KeyedNames, Opaque, Patterns, is_known, leaves
 from modelcheck.conformance.replies import returns_a_value
 from modelcheck.conformance.stray_fields import EVENT_FIELDS, StrayFields
 from modelcheck.conformance.times import Stamp, Time
@@ -232,7 +225,8 @@ class Survey:
 
 def _reject_opaque_condition(line: Line, event: Event) -> None:
     """Whether such a step is enabled depends on which number of the model is meant."""
-    if event.mode is Mode.IF_ENABLED and any(map(has_opaque, event.arguments.values())):
+    parts = leaves(tuple(event.arguments.values()))
+    if event.mode is Mode.IF_ENABLED and any(isinstance(each, Opaque) for each in parts):
         error = BadValue("an `if_enabled` step has an opaque argument", 'use the mode "may"')
         raise invalid_event(line, error, "steps")
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from modelcheck.analysis.members import types_in
+from modelcheck.conformance.drive.planning.properties import step_frames
 from modelcheck.conformance.logs.bounds import Instance, Kind
 from modelcheck.conformance.logs.enumeration import depending_on_size
 from modelcheck.conformance.logs.events import Event
@@ -24,7 +25,14 @@ from modelcheck.conformance.logs.result import (
     Violation,
 )
 from modelcheck.conformance.modes import Mode
-from modelcheck.conformance.patterns import UNKNOWN, Entries, Pattern, candidates_for, is_value
+from modelcheck.conformance.patterns import (
+    UNKNOWN,
+    Entries,
+    Pattern,
+    candidates_for,
+    is_value,
+    numbers_in,
+)
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.failure import Failure
@@ -219,16 +227,6 @@ class Transitions:
         self.obstacles.setdefault((failure.span, exceeded), RuntimeFailure(failure))
 
 
-def step_frames(checked: StepProperty, before: State, step: semantics.Instance) -> Iterator[Frame]:
-    """Yield a frame for each way in which a step property selects a step."""
-    if checked.reads_result and not step.result:
-        return
-    matching = [event.names for event in checked.events or () if event.action == step.action.name]
-    for names in [()] if checked.events is None else matching:
-        bound = {name: value for name, value in zip(names, step.arguments, strict=False) if name}
-        yield Frame(before, bound, step.after, step.result)
-
-
 def _is_constant(binder: Binder) -> bool:
     """Return true if the end of a parameter's domain does not come from the state."""
     domain = binder.domain
@@ -282,12 +280,3 @@ def _guesses(values: range, state: State, event: Event | None) -> list[int]:
     known = dict.fromkeys([*numbers_in((facts, replies)), *numbers_in(state), values.start])
     near = dict.fromkeys(number + change for change in (0, 1, -1) for number in known)
     return [number for number in near if number in values]
-
-
-def numbers_in(pattern: Pattern) -> Iterator[int]:
-    """Yield the integers in a pattern or a value, including the numbers of variants and members."""
-    if type(pattern) is int:
-        yield pattern
-    elif isinstance(pattern, tuple | Entries):
-        for part in pattern if isinstance(pattern, tuple) else pattern.known.values():
-            yield from numbers_in(part)

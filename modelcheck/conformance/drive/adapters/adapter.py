@@ -108,6 +108,12 @@ class AdapterFailure(Exception):
         self.aborted = aborted
 
 
+def invalid_answer(id_: str, headline: str, help: str, span: Span | None) -> AdapterFailure:
+    """Return the failure for an answer that breaks the rules for adapters."""
+    label = None if span is None else Label(span)
+    return AdapterFailure(Diagnostic(id_, headline, label, help=(help,)), invalid=True)
+
+
 class Job(ABC):
     """A call that an adapter has started. `wait` and `result` may raise AdapterFailure.
 

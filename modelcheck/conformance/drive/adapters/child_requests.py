@@ -10,12 +10,13 @@ from typing import Any
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.child import Child
 from modelcheck.conformance.drive.pausing.wire import hidden
-from modelcheck.conformance.json_lines import RepeatedKey, unique_keys
+from modelcheck.conformance.json_lines import RepeatedKey, line_span, unique_keys
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import define
-from modelcheck.source import Source, Span
+from modelcheck.source import Span
 
 _LONGEST_EXCERPT = 500
+_OUTPUT = "<output of the adapter>"
 
 
 @define
@@ -41,7 +42,7 @@ class Request:
     @property
     def place(self) -> Span:
         """The line of the reply."""
-        return _place(self.line_number, self.line)
+        return line_span(_OUTPUT, self.line_number, self.line[:_LONGEST_EXCERPT])
 
 
 class Requests:
@@ -118,7 +119,7 @@ class Requests:
 
     def last_place(self) -> Span:
         """Return the last line of the child's output."""
-        return _place(self._line_number, self._line)
+        return line_span(_OUTPUT, self._line_number, self._line[:_LONGEST_EXCERPT])
 
     def invalid(self, problem: str, *help: str) -> AdapterFailure:
         """Return the failure for a last line that breaks the protocol."""
@@ -166,9 +167,3 @@ def ending(status: int | None) -> str:
     if status is None:
         return "closed its output"
     return f"was killed by signal {-status}" if status < 0 else f"exited with code {status}"
-
-
-def _place(line_number: int, line: str) -> Span:
-    before = "\n" * (line_number - 1)
-    text = before + line[:_LONGEST_EXCERPT]
-    return Span(Source("<output of the adapter>", text), len(before), len(text))

@@ -16,6 +16,7 @@ from modelcheck.conformance.drive.adapters.adapter import (
     AdapterFailure,
     Interface,
     Values,
+    invalid_answer,
     values_of_call,
 )
 from modelcheck.conformance.drive.adapters.python_events import PythonEvents
@@ -31,7 +32,6 @@ from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.conformance.json_lines import RepeatedKey, unique_keys
 from modelcheck.conformance.patterns import SetItems
-from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.model.model import Model
 from modelcheck.source import Span
 
@@ -221,10 +221,8 @@ class PythonAdapter:
         except RecursionError:
             problem = "a value that contains itself, or is nested too deeply"
             help = "return plain data: numbers, strings, lists and dicts without cycles"
-        span, headline = self.observation_place(), f"`observe` returned {problem}"
-        label = None if span is None else Label(span)
-        diagnostic = Diagnostic("invalid-observation", headline, label, help=(help,))
-        raise AdapterFailure(diagnostic, invalid=True)
+        headline = f"`observe` returned {problem}"
+        raise invalid_answer("invalid-observation", headline, help, self.observation_place())
 
 
 def _snapshot(value: object, *, is_field: bool = False) -> str:

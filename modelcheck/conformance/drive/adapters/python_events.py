@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterator, Mapping
+from functools import partial
 from typing import Any
 
 from attrs import evolve
 
-from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
+from modelcheck.conformance.drive.adapters.adapter import AdapterFailure, invalid_answer
 from modelcheck.conformance.drive.adapters.events import EventStep, are_weights
+from modelcheck.conformance.drive.adapters.python_declarations import invalid_adapter
 from modelcheck.conformance.drive.adapters.python_job import Method
 from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_names
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.json_lines import RepeatedKey
-from modelcheck.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Model
 from modelcheck.source import Span
 
@@ -39,7 +41,7 @@ class PythonEvents:
         self._cls = cls
         self._call = call
         self._plain = plain
-        if problems := list(_problems(cls)):
+        if problems := [each for error in _problems(cls) for each in error.diagnostics]:
             raise SpecError(problems)
         self.weights: Mapping[str, float] = getattr(cls, "weights", {})
         self.left_out = frozenset(
@@ -82,16 +84,11 @@ class PythonEvents:
         return self._call(name, call)
 
     def _invalid(self, method: str, headline: str, help: str) -> AdapterFailure:
-        span = self.place(method)
-        place = None if span is None else Label(span)
-        diagnostic = Diagnostic("invalid-events", headline, place, help=(help,))
-        return AdapterFailure(diagnostic, invalid=True)
+        return invalid_answer("invalid-events", headline, help, self.place(method))
 
 
-def _problems(cls: type) -> Iterator[Diagnostic]:
-    def problem(text: str, help: str) -> Diagnostic:
-        return Diagnostic("invalid-adapter", f"the adapter `{cls.__name__}` {text}", help=(help,))
-
+def _problems(cls: type) -> Iterator[SpecError]:
+    problem = partial(invalid_adapter, cls)
     if not callable(getattr(cls, "events", None)):
         yield problem("has an `events` that is not a method", "rename it")
     for name in RESERVED:

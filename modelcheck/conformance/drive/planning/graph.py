@@ -8,7 +8,7 @@ system takes by itself. The graph is built lazily, so the model may be too large
 from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Iterator, Sequence
-from functools import cache, partial
+from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.adapters.adapter import Interface
@@ -95,7 +95,7 @@ class Graph:
         self._footprints = {each.name: Footprint(model, [each]) for each in model.actions}
         self._tried = RememberedMoves(self._footprints, self.stepper.tried)
         self._changes: dict[Hashable, Hashable] = {}
-        self.taken = RememberedMoves(self._footprints, partial(self.stepper.taken, given={}))
+        self.taken = RememberedMoves(self._footprints, self.stepper.taken)
         self.forced = cache(self._forced)
         self.own_steps = cache(self._own_steps)
         self.fair_steps = cache(self._fair_steps)

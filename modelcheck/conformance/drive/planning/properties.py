@@ -2,45 +2,40 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from modelcheck.conformance.steps import Move, Stepper, with_arguments
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.model import (
-    Check,
-    ExpectProperty,
-    Invariant,
-    Property,
-    Reachable,
-    StepProperty,
-)
+from modelcheck.model.model import Check, Invariant, Property, Reachable, StepProperty
 from modelcheck.model.values import State
-from modelcheck.results.expectations import matters
+from modelcheck.reference.semantics import Instance
+from modelcheck.results.expectations import matters, should_hold
 
 
 def expected_to_hold(check: Check) -> tuple[Property, ...]:
     """Return the properties that a check expects to hold, without its lemmas."""
-    failing = {
-        each.name
-        for each in check.expectations
-        if isinstance(each, ExpectProperty) and each.verdict != "holds"
-    }
-    return tuple(
-        each
-        for each in check.model.properties
-        if matters(check, each.name) and each.name not in failing
-        if not (isinstance(each, Invariant) and each.lemma)
-    )
+    return tuple(each for each in _claims(check) if should_hold(check, each.name))
 
 
 def unlisted(check: Check) -> list[str]:
     """Return the names of the claims about the system of which a check expects nothing."""
-    return [
-        each.name
-        for each in check.model.properties
-        if not matters(check, each.name) and not isinstance(each, Reachable)
-        if not (isinstance(each, Invariant) and each.lemma)
-    ]
+    claims = (each for each in _claims(check) if not isinstance(each, Reachable))
+    return [each.name for each in claims if not matters(check, each.name)]
+
+
+def _claims(check: Check) -> list[Property]:
+    return [p for p in check.model.properties if not (isinstance(p, Invariant) and p.lemma)]
+
+
+def step_frames(checked: StepProperty, before: State, step: Instance | Move) -> Iterator[Frame]:
+    """Yield a frame for each way in which a step property selects a step."""
+    result = () if isinstance(step, Move) else step.result
+    if checked.reads_result and not result:
+        return
+    matching = [event.names for event in checked.events or () if event.action == step.action.name]
+    for names in [()] if checked.events is None else matching:
+        bound = {name: value for name, value in zip(names, step.arguments, strict=False) if name}
+        yield Frame(before, bound, step.after, result)
 
 
 class PropertyChecker:
@@ -73,17 +68,11 @@ class PropertyChecker:
         return self.violated_in(move.after)
 
     def _frames(self, each: StepProperty, before: State, move: Move) -> Iterator[Frame]:
-        action = move.action
-        patterns = [event.names for event in each.events or () if event.action == action.name]
-        for names in [()] if each.events is None else patterns:
-            bound = {n: value for n, value in zip(names, move.arguments, strict=False) if n}
-            if not each.reads_result:
-                yield Frame(before, bound, move.after)
-                continue
-            select = with_arguments(action, move.arguments)
-            for step in self._semantics.steps_of(action.name, before, select):
-                if step.result:
-                    yield Frame(before, bound, move.after, step.result)
+        steps: Iterable[Instance | Move] = [move]
+        if each.reads_result:  # a move does not have it
+            select = with_arguments(move.action, move.arguments)
+            steps = self._semantics.steps_of(move.action.name, before, select)
+        return (frame for step in steps for frame in step_frames(each, before, step))
 
     def _fails(self, each: Invariant | StepProperty, frame: Frame) -> bool:
         try:

@@ -7,7 +7,7 @@ too cannot show.
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from contextlib import suppress
 from itertools import product
 from typing import NamedTuple
@@ -21,7 +21,13 @@ from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.planning.orders import orders
 from modelcheck.conformance.drive.races.racer import OutOfBudget, Plan, Racer
 from modelcheck.conformance.drive.races.timeline import timeline
-from modelcheck.conformance.drive.result import Coverage, DriveResult, FailedRun, RejectedOrder
+from modelcheck.conformance.drive.result import (
+    OUT_OF_TIME,
+    Coverage,
+    DriveResult,
+    FailedRun,
+    RejectedOrder,
+)
 from modelcheck.conformance.drive.run import System
 from modelcheck.conformance.drive.schedule import (
     CallRecord,
@@ -224,18 +230,15 @@ class SerialSearch(Racer):
         """Run a schedule, and again at each contact. Return why that is undecided, or ""."""
         known = {each.text: each for each in self._calls}
 
-        def inputs(texts: Iterable[str]) -> Iterator[Input]:
-            for text in texts:
-                if text not in known:
-                    raise invalid_entry(text, "is not a call of the adapter", hint(text, known))
-                yield known[text]
+        def call(text: str) -> Input:
+            if text not in known:
+                raise invalid_entry(text, "is not a call of the adapter", hint(text, known))
+            return known[text]
 
-        first, phases = read_entry(schedule[-1])
-        if not phases:
-            raise invalid_entry(first, "is the last entry, but stops no call")
-        *prefix, stopped = inputs([*schedule[:-1], first])
-        overlap = Overlap(stopped, tuple(Phase(s, tuple(inputs(texts))) for s, texts in phases))
-        plan = Plan(None, tuple(prefix), Overlap(stopped, overlap.phases[:1]))
+        if not isinstance(overlap := read_entry(schedule[-1], call), Overlap):
+            raise invalid_entry(overlap.text, "is the last entry, but stops no call")
+        stopped = overlap.stopped
+        plan = Plan(None, tuple(map(call, schedule[:-1])), Overlap(stopped, overlap.phases[:1]))
         with suppress(_Closed):
             self.attempt(plan, overlap)
             if not self.race(plan):
@@ -341,7 +344,7 @@ class SerialSearch(Racer):
             for each in self._closed.values()
         ]
         if self._deadline.has_expired:
-            gaps.append(Gap(None, "time ran out before all runs were made", "raise `seconds`"))
+            gaps.append(OUT_OF_TIME)
         if self._options.schedule is not None:
             theirs = self.system.overlapper.caveats(frozenset())
             assumptions = ("only the given schedule matters", *theirs.assumptions)
