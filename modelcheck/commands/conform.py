@@ -14,7 +14,7 @@ from modelcheck.commands.terminal import stages
 from modelcheck.conformance.logs.checker import conform
 from modelcheck.conformance.logs.report import log_report
 from modelcheck.conformance.logs.result import LogResult
-from modelcheck.conformance.mapping import load_function
+from modelcheck.conformance.records.mapping import load_function
 
 
 def check_logs(

@@ -13,7 +13,7 @@ from modelcheck.commands.terminal import stages
 from modelcheck.conformance.histories import report
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
-from modelcheck.conformance.mapping import load_function
+from modelcheck.conformance.records.mapping import load_function
 from modelcheck.text import visible
 
 

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from modelcheck import api, shipped
 from modelcheck.commands.console import Console, write_file
-from modelcheck.conformance.broken_checks import broken_checks
 from modelcheck.conformance.drive.adapters.skeleton import skeleton
+from modelcheck.conformance.tracking.broken_checks import broken_checks
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.text import visible
 

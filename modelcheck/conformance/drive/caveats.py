@@ -10,9 +10,9 @@ from modelcheck.conformance.drive.campaign import Campaign
 from modelcheck.conformance.drive.following.observed_parts import ObservedParts
 from modelcheck.conformance.drive.planning.own_decisions import untestable_conditions
 from modelcheck.conformance.drive.planning.parameters import channel_assumptions
-from modelcheck.conformance.drive.planning.properties import expected_to_hold, unlisted
 from modelcheck.conformance.drive.playback import Ending
 from modelcheck.conformance.drive.result import DriveResult
+from modelcheck.conformance.tracking.properties import expected_to_hold, unlisted
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant, Model, Reachable, StepProperty

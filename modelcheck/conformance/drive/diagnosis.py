@@ -8,7 +8,6 @@ from itertools import pairwise
 
 from attrs import evolve
 
-from modelcheck.conformance.broken_checks import checks_allowing
 from modelcheck.conformance.drive.following.follower import (
     Candidates,
     Deviation,
@@ -24,8 +23,10 @@ from modelcheck.conformance.drive.run import Run
 from modelcheck.conformance.drive.schedule import CallRecord, calls_of
 from modelcheck.conformance.drive.shrink import Shrinker
 from modelcheck.conformance.drive.subject import Subject
-from modelcheck.conformance.patterns import BadValue, differing, show_pattern
-from modelcheck.conformance.steps import Move, Stepper, false_conditions, with_arguments
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.tracking.broken_checks import checks_allowing
+from modelcheck.conformance.tracking.patterns import differing, show_pattern
+from modelcheck.conformance.tracking.steps import Move, Stepper, false_conditions, with_arguments
 from modelcheck.diagnose.disabled import attempts
 from modelcheck.diagnostics import SpecError, listing
 from modelcheck.model.model import Action, Model

@@ -26,7 +26,6 @@ from modelcheck.conformance.drive.options import DriveOptions
 from modelcheck.conformance.drive.overlapper import Overlapper
 from modelcheck.conformance.drive.planning.criteria import AfterFault, changed_variables
 from modelcheck.conformance.drive.planning.graph import Graph
-from modelcheck.conformance.drive.planning.properties import expected_to_hold
 from modelcheck.conformance.drive.planning.scripts import SEARCH_STATES, Scripts
 from modelcheck.conformance.drive.playback import Ending
 from modelcheck.conformance.drive.races.serial import SerialSearch
@@ -36,8 +35,9 @@ from modelcheck.conformance.drive.rerun import rerun
 from modelcheck.conformance.drive.result import OUT_OF_TIME, Coverage, DriveResult
 from modelcheck.conformance.drive.run import RunFailed, Session, System
 from modelcheck.conformance.drive.subject import Subject
-from modelcheck.conformance.replies import returns_a_value
-from modelcheck.conformance.steps import false_conditions
+from modelcheck.conformance.tracking.properties import expected_to_hold
+from modelcheck.conformance.tracking.replies import returns_a_value
+from modelcheck.conformance.tracking.steps import false_conditions
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check

@@ -29,14 +29,14 @@ from modelcheck.conformance.drive.result import OUT_OF_TIME, Coverage, DriveResu
 from modelcheck.conformance.drive.run import Run, RunFailed, Session, System
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.drive.subject import Subject
-from modelcheck.conformance.logs.assumptions import (
+from modelcheck.conformance.tracking.assumptions import (
     gaps_of_disabled,
     gaps_of_growth,
     of_bounds,
     of_unapplied,
 )
-from modelcheck.conformance.logs.bounds import Instance, Request
-from modelcheck.conformance.logs.obstacles import bounds_behind
+from modelcheck.conformance.tracking.bounds import Instance, Request
+from modelcheck.conformance.tracking.obstacles import bounds_behind
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits

@@ -9,18 +9,18 @@ from modelcheck.conformance.drive.following.events import MOST_STATES, EventFoll
 from modelcheck.conformance.drive.following.follower import History
 from modelcheck.conformance.drive.run import Run, Session
 from modelcheck.conformance.drive.schedule import SystemEvent
-from modelcheck.conformance.logs.bounds import Instance
-from modelcheck.conformance.logs.obstacles import bounds_behind
-from modelcheck.conformance.logs.result import (
+from modelcheck.conformance.tracking.bounds import Instance
+from modelcheck.conformance.tracking.obstacles import (
     BeyondType,
     LimitReached,
     Obstacle,
     RuntimeFailure,
     TooManyChoices,
+    bounds_behind,
 )
-from modelcheck.conformance.logs.triggers import Triggers, property_lines
-from modelcheck.conformance.patterns import Fact, is_known
-from modelcheck.conformance.steps import Move
+from modelcheck.conformance.tracking.patterns import Fact, is_known
+from modelcheck.conformance.tracking.steps import Move
+from modelcheck.conformance.tracking.triggers import Triggers, property_lines
 from modelcheck.model.statements import Guard
 from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.values import State

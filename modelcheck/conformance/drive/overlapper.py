@@ -16,7 +16,7 @@ from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.waits import Waits
 from modelcheck.conformance.drive.pausing.watch import Hold, Watch
 from modelcheck.conformance.drive.schedule import CallRecord, Ending, Input, Phase, StopRecord
-from modelcheck.conformance.patterns import Entries, Fact
+from modelcheck.conformance.tracking.patterns import Entries, Fact
 from modelcheck.results.caveats import Caveats, Gap
 
 Read: TypeAlias = Callable[[object], Sequence[Fact]]

@@ -33,7 +33,8 @@ from modelcheck.conformance.drive.planning.graph import Edge, Graph, Node
 from modelcheck.conformance.drive.planning.orders import is_offered
 from modelcheck.conformance.drive.planning.routes import Routes
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, SystemEvent
-from modelcheck.conformance.patterns import BadValue, Fact, is_known
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.tracking.patterns import Fact, is_known
 from modelcheck.lazy_attrs import define
 from modelcheck.model.values import State
 from modelcheck.report.trace.cells import Slot, lanes

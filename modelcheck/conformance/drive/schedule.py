@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeAlias
 from attrs import Factory
 
 from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption, Point, Stop
-from modelcheck.conformance.patterns import Fact
+from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.values import Value

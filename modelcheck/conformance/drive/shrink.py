@@ -10,7 +10,7 @@ from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.planning.graph import Graph, Node
 from modelcheck.conformance.drive.run import Run
 from modelcheck.conformance.drive.schedule import Entry, Input, Overlap, SystemEvent
-from modelcheck.conformance.patterns import differing
+from modelcheck.conformance.tracking.patterns import differing
 from modelcheck.model.deadline import Deadline
 
 _MOST_ENTRIES = 20_000

@@ -9,20 +9,20 @@ from contextlib import AbstractContextManager
 from itertools import pairwise
 
 from modelcheck import api
-from modelcheck.conformance.fields import named_fields
 from modelcheck.conformance.histories.jepsen import is_jepsen
 from modelcheck.conformance.histories.keys import Keys
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.reading import HistoryReader, Recording, is_event
 from modelcheck.conformance.histories.records import records
 from modelcheck.conformance.histories.result import HistoryResult, HistoryVerdict, Violation
-from modelcheck.conformance.json_lines import JsonLines, distinct_files
-from modelcheck.conformance.mapping import MappingFunction
-from modelcheck.conformance.ordering import Times
-from modelcheck.conformance.patterns import UNKNOWN, StoredNames, ValuePatterns, is_value
-from modelcheck.conformance.times import as_skew, skew_assumptions
-from modelcheck.conformance.translation import Translate, by_function, by_renaming
-from modelcheck.conformance.unread_fields import unread_assumptions
+from modelcheck.conformance.records.fields import named_fields
+from modelcheck.conformance.records.json_lines import JsonLines, distinct_files
+from modelcheck.conformance.records.mapping import MappingFunction
+from modelcheck.conformance.records.ordering import Times
+from modelcheck.conformance.records.times import as_skew, skew_assumptions
+from modelcheck.conformance.records.translation import Translate, by_function, by_renaming
+from modelcheck.conformance.records.unread_fields import unread_assumptions
+from modelcheck.conformance.tracking.patterns import UNKNOWN, StoredNames, ValuePatterns, is_value
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
 from modelcheck.linearizability.sequential import Effects
 from modelcheck.model.deadline import Deadline

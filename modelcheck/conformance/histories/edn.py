@@ -16,7 +16,7 @@ import edn_format
 
 from modelcheck.conformance.histories.jepsen import is_jepsen
 from modelcheck.conformance.histories.reading import is_event
-from modelcheck.conformance.json_lines import Line, RepeatedKey, unique_keys
+from modelcheck.conformance.records.json_lines import Line, RepeatedKey, unique_keys
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.model.stopping import poll
 from modelcheck.source import Source, Span

@@ -14,7 +14,7 @@ import json
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from modelcheck.conformance.patterns import BadValue, unknown_name
+from modelcheck.conformance.records.errors import BadValue, unknown_name
 from modelcheck.linearizability.sequential import writes
 from modelcheck.model import terms, types
 from modelcheck.model.model import Operation as Declared

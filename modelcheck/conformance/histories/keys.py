@@ -16,7 +16,7 @@ from modelcheck.conformance.histories.prefixes import by_prefixes
 from modelcheck.conformance.histories.queues import QueueHistory, has_distinct_values
 from modelcheck.conformance.histories.result import Violation
 from modelcheck.conformance.histories.search import Search
-from modelcheck.conformance.times import Time
+from modelcheck.conformance.records.times import Time
 from modelcheck.interpreter.frame import Failed
 from modelcheck.linearizability.sequential import Effects, Sequential
 from modelcheck.model.events import Answer

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from modelcheck.conformance.patterns import Pattern
-from modelcheck.conformance.times import Time
+from modelcheck.conformance.records.times import Time
+from modelcheck.conformance.tracking.patterns import Pattern
 from modelcheck.model.values import Value
 
 

@@ -13,7 +13,7 @@ from typing import Any
 
 from modelcheck.conformance.histories.operations import Operation
 from modelcheck.conformance.histories.search import Summary
-from modelcheck.conformance.patterns import UNKNOWN, is_value
+from modelcheck.conformance.tracking.patterns import UNKNOWN, is_value
 from modelcheck.model.values import State
 
 

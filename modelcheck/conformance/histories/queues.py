@@ -29,8 +29,8 @@ from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.histories.operations import Event, Operation
 from modelcheck.conformance.histories.result import QueueFault, QueuePattern
-from modelcheck.conformance.patterns import is_value
-from modelcheck.conformance.times import Time
+from modelcheck.conformance.records.times import Time
+from modelcheck.conformance.tracking.patterns import is_value
 from modelcheck.model.values import Value
 
 Clock: TypeAlias = Callable[[Event], Time]

@@ -16,23 +16,18 @@ from attrs import Factory
 
 from modelcheck.conformance.histories.jepsen import Jepsen, clock_fields, is_jepsen
 from modelcheck.conformance.histories.operations import Event, Operation
-from modelcheck.conformance.json_lines import Line, invalid_event
-from modelcheck.conformance.ordering import Times
-from modelcheck.conformance.patterns import (
-    BadValue,
-    Pattern,
-    ValuePatterns,
-    unknown_name,
-    with_plain_maps,
-)
-from modelcheck.conformance.stray_fields import (
+from modelcheck.conformance.records.errors import BadValue, unknown_name
+from modelcheck.conformance.records.json_lines import Line, invalid_event
+from modelcheck.conformance.records.ordering import Times
+from modelcheck.conformance.records.stray_fields import (
     LOGGER_FIELDS,
     nested_fields,
     reject_inner_event,
     reject_misnamed_event,
 )
-from modelcheck.conformance.times import Time, read_time
-from modelcheck.conformance.unread_fields import UnreadFields
+from modelcheck.conformance.records.times import Time, read_time
+from modelcheck.conformance.records.unread_fields import UnreadFields
+from modelcheck.conformance.tracking.patterns import Pattern, ValuePatterns, with_plain_maps
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Operation as Declared

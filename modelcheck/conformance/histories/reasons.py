@@ -7,7 +7,13 @@ from typing import Any, assert_never
 
 from modelcheck.conformance.histories.operations import Operation
 from modelcheck.conformance.histories.result import QueueFault, QueuePattern, Violation
-from modelcheck.conformance.patterns import UNKNOWN, Entries, Pattern, is_value, show_pattern
+from modelcheck.conformance.tracking.patterns import (
+    UNKNOWN,
+    Entries,
+    Pattern,
+    is_value,
+    show_pattern,
+)
 from modelcheck.model import types
 from modelcheck.model.model import SequentialObject
 from modelcheck.model.values import show, values_of

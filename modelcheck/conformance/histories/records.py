@@ -6,8 +6,8 @@ import json
 import re
 from collections.abc import Iterator
 
-from modelcheck.conformance.json_lines import JsonLines, Line, RepeatedKey, decode_unique
-from modelcheck.conformance.translation import Translate
+from modelcheck.conformance.records.json_lines import JsonLines, Line, RepeatedKey, decode_unique
+from modelcheck.conformance.records.translation import Translate
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.model.stopping import poll
 from modelcheck.source import Source, Span

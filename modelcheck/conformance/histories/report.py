@@ -7,7 +7,7 @@ from typing import Any
 from modelcheck.conformance.histories.reasons import queue_reason, result_notes
 from modelcheck.conformance.histories.result import HistoryResult, Violation
 from modelcheck.conformance.histories.window import CALLER, around, timeline
-from modelcheck.conformance.patterns import show_pattern
+from modelcheck.conformance.tracking.patterns import show_pattern
 from modelcheck.diagnose.timeline import Timeline
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop, StopReason

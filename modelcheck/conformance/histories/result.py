@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias
 from attrs import field
 
 from modelcheck.conformance.histories.operations import Operation
-from modelcheck.conformance.ordering import Ordering
+from modelcheck.conformance.records.ordering import Ordering
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.events import Answer
 from modelcheck.model.failure import Failure

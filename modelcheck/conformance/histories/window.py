@@ -6,8 +6,8 @@ from collections.abc import Sequence
 
 from modelcheck.conformance.histories.operations import Event, Operation
 from modelcheck.conformance.histories.result import Violation
-from modelcheck.conformance.patterns import is_value
-from modelcheck.conformance.times import Time
+from modelcheck.conformance.records.times import Time
+from modelcheck.conformance.tracking.patterns import is_value
 from modelcheck.diagnose.timeline import Interval, Timeline, Unplaced
 from modelcheck.model.events import Caller
 from modelcheck.model.model import Linearizable

@@ -13,35 +13,43 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.analysis.members import types_in
-from modelcheck.conformance.json_lines import JsonLines, distinct_files, invalid_event
 from modelcheck.conformance.logs import assumptions
-from modelcheck.conformance.logs.bounds import LARGEST_GROWTH, UNBOUNDED, Bound, Instance, Request
 from modelcheck.conformance.logs.closest import dead_end, early_end
 from modelcheck.conformance.logs.events import EventBeyondBounds, EventParser
 from modelcheck.conformance.logs.formats import LogFormat
 from modelcheck.conformance.logs.hints import Hints
 from modelcheck.conformance.logs.index import RunIndex, Window, names_in
-from modelcheck.conformance.logs.influence import Role
-from modelcheck.conformance.logs.obstacles import bounds_behind
 from modelcheck.conformance.logs.opaque import OpaqueNumbers
-from modelcheck.conformance.logs.result import (
-    BeyondType,
-    DeadEnd,
-    Disabled,
-    EarlyEnd,
-    LogResult,
-    LogVerdict,
-    NeedsSettings,
-    Obstacle,
-    Violation,
-)
+from modelcheck.conformance.logs.result import DeadEnd, Disabled, EarlyEnd, LogResult, LogVerdict
 from modelcheck.conformance.logs.search import Attempt, Problem, Search
 from modelcheck.conformance.logs.survey import Survey
-from modelcheck.conformance.logs.transitions import Transitions, beyond_types, numbers_in
-from modelcheck.conformance.logs.triggers import Triggers, property_lines
-from modelcheck.conformance.mapping import MappingFunction
-from modelcheck.conformance.patterns import Patterns
-from modelcheck.conformance.times import skew_assumptions
+from modelcheck.conformance.records.json_lines import JsonLines, distinct_files, invalid_event
+from modelcheck.conformance.records.mapping import MappingFunction
+from modelcheck.conformance.records.times import skew_assumptions
+from modelcheck.conformance.tracking.assumptions import (
+    gaps_of_disabled,
+    gaps_of_growth,
+    of_bounds,
+    of_properties,
+)
+from modelcheck.conformance.tracking.bounds import (
+    LARGEST_GROWTH,
+    UNBOUNDED,
+    Bound,
+    Instance,
+    Request,
+)
+from modelcheck.conformance.tracking.influence import Role
+from modelcheck.conformance.tracking.obstacles import (
+    BeyondType,
+    NeedsSettings,
+    Obstacle,
+    bounds_behind,
+)
+from modelcheck.conformance.tracking.patterns import Patterns, numbers_in
+from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.transitions import Transitions, beyond_types
+from modelcheck.conformance.tracking.triggers import Triggers, property_lines
 from modelcheck.diagnose.disabled import GuardFalse, NothingToChoose
 from modelcheck.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.model.deadline import Deadline
@@ -290,8 +298,8 @@ class _Checker:
                 return
             self._failure = self._failure or failure
         if self._failure is None:
-            self._growth_gaps |= dict.fromkeys(assumptions.gaps_of_growth(self._instance))
-            self._growth_gaps |= dict.fromkeys(assumptions.gaps_of_disabled(self._disabled_within))
+            self._growth_gaps |= dict.fromkeys(gaps_of_growth(self._instance))
+            self._growth_gaps |= dict.fromkeys(gaps_of_disabled(self._disabled_within))
 
     def _with_own_members(self, run: RunIndex, failure: _Failure) -> _Failure | None:
         """Check a failed run again if other keys have made a sort larger than it needs.
@@ -605,8 +613,8 @@ class _Checker:
             *assumptions.of_members(self._instance, names_in(self._survey.runs.values())),
             *self._format.assumptions(self._survey.unread.names),
             *skew_assumptions(self._format.skew),
-            *assumptions.of_bounds(self._instance, self._literal_limits),
-            *assumptions.of_properties(self._instance, self._unapplied),
+            *of_bounds(self._instance, self._literal_limits),
+            *of_properties(self._instance, self._unapplied),
         )
         return Caveats((*gaps, *self._growth_gaps), assumed, waivers)
 

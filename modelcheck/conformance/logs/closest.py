@@ -8,7 +8,6 @@ from itertools import islice
 
 from attrs import evolve
 
-from modelcheck.conformance.logs.events import Event
 from modelcheck.conformance.logs.result import (
     DeadEnd,
     Differs,
@@ -16,12 +15,12 @@ from modelcheck.conformance.logs.result import (
     EarlyEnd,
     Mismatch,
     OutOfOrder,
-    RunStep,
-    Violation,
     WrongReply,
 )
 from modelcheck.conformance.logs.search import Node, Search
-from modelcheck.conformance.patterns import differing
+from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.tracking.patterns import differing
+from modelcheck.conformance.tracking.properties import Violation
 from modelcheck.diagnose.disabled import attempts
 from modelcheck.interpreter.frame import Failed
 

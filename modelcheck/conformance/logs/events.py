@@ -6,21 +6,14 @@ import math
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from modelcheck.conformance.json_lines import Line, invalid_event
-from modelcheck.conformance.logs.replies import LoggedReply, ReplyParser
-from modelcheck.conformance.modes import Mode
-from modelcheck.conformance.patterns import (
-    BadValue,
-    Fact,
-    KeyOutOfRange,
-    Pattern,
-    Patterns,
-    unknown_name,
-)
-from modelcheck.conformance.times import Stamp, Time, read_time
-from modelcheck.conformance.vector_clocks import VectorClock
+from modelcheck.conformance.logs.replies import ReplyParser
+from modelcheck.conformance.records.errors import BadValue, unknown_name
+from modelcheck.conformance.records.json_lines import Line, invalid_event
+from modelcheck.conformance.records.times import Stamp, Time, read_time
+from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.patterns import KeyOutOfRange, Pattern, Patterns
+from modelcheck.conformance.tracking.replies import LoggedReply
 from modelcheck.model.model import Model
-from modelcheck.model.types import Type
 
 GAP = "?"
 """The `step` of a line that stands for one lost line."""
@@ -31,52 +24,6 @@ KINDS = ("step", "steps", "after")
 _NOTHING: Mapping[str, Any] = {}
 _STEP_FIELDS = ("step", "args", "mode", "return")
 _MODES = {each.value: each for each in Mode}
-
-
-class Event(NamedTuple):
-    """A step that a line of a log names, or the state that a line without steps observes.
-
-    action      None for a gap, which any action may fill, and for an observation
-    arguments   the known arguments, by parameter name
-    facts       the known variables after the step. They also apply if `mode` leaves the step out
-    maybe       true if the whole line may not have happened
-    begin, end  the step took effect in this interval; infinite without `time`. With a vector
-                `clock`, `end` is the sum of its entries, which sorts causes before their effects
-    reply       what the step returned; None if that is unknown
-    is_continuation  true if the previous event has the same line, so that nothing comes between
-    translation  the line as it was read, if the record in `text` has another format
-    """
-
-    path: str
-    number: int
-    text: str
-    action: str | None
-    arguments: Mapping[str, Pattern]
-    facts: list[Fact]
-    maybe: bool
-    begin: Time
-    end: Time
-    reply: LoggedReply | None
-    mode: Mode = Mode.MUST
-    is_observation: bool = False
-    is_continuation: bool = False
-    clock: VectorClock | None = None
-    translation: Mapping[str, Any] | None = None
-
-    @property
-    def place(self) -> str:
-        """The file and the line number: `oak.jsonl:2`."""
-        return f"{self.path}:{self.number}"
-
-    @property
-    def returned(self) -> tuple[tuple[Type, Pattern], ...]:
-        """The values of the reply, with each type that they may have."""
-        return () if self.reply is None else self.reply.readings
-
-    @property
-    def is_gap(self) -> bool:
-        """True if this is one step of any action."""
-        return self.action is None and not self.is_observation
 
 
 class EventBeyondBounds(Exception):

@@ -4,15 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from modelcheck.conformance.fields import named_fields
-from modelcheck.conformance.json_lines import JsonLines
 from modelcheck.conformance.logs.events import KINDS, is_event
 from modelcheck.conformance.logs.named_steps import NamedSteps
 from modelcheck.conformance.logs.survey import Survey
-from modelcheck.conformance.mapping import MappingFunction
-from modelcheck.conformance.times import as_skew
-from modelcheck.conformance.translation import Translate, TranslatedLines, by_function, by_renaming
-from modelcheck.conformance.unread_fields import unread_assumptions
+from modelcheck.conformance.records.fields import named_fields
+from modelcheck.conformance.records.json_lines import JsonLines
+from modelcheck.conformance.records.mapping import MappingFunction
+from modelcheck.conformance.records.times import as_skew
+from modelcheck.conformance.records.translation import (
+    Translate,
+    TranslatedLines,
+    by_function,
+    by_renaming,
+)
+from modelcheck.conformance.records.unread_fields import unread_assumptions
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Model
 

@@ -10,10 +10,10 @@ from contextlib import suppress
 from typing import TypeAlias
 
 from modelcheck.api import sort_sizes
-from modelcheck.conformance.broken_checks import BrokenCheck, checks_allowing
-from modelcheck.conformance.logs.bounds import LARGEST_GROWTH, UNBOUNDED, Bound, Instance, Kind
 from modelcheck.conformance.logs.events import EventBeyondBounds
 from modelcheck.conformance.logs.search import Attempt
+from modelcheck.conformance.tracking.bounds import LARGEST_GROWTH, UNBOUNDED, Bound, Instance, Kind
+from modelcheck.conformance.tracking.broken_checks import BrokenCheck, checks_allowing
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.settings import Settings
 

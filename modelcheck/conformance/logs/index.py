@@ -7,9 +7,10 @@ from array import array
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 
-from modelcheck.conformance.json_lines import JsonLines, Line
-from modelcheck.conformance.logs.events import Event, EventParser
-from modelcheck.conformance.times import Time, iso_time
+from modelcheck.conformance.logs.events import EventParser
+from modelcheck.conformance.records.json_lines import JsonLines, Line
+from modelcheck.conformance.records.times import Time, iso_time
+from modelcheck.conformance.tracking.events import Event
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.stopping import poll
 

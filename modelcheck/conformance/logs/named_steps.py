@@ -7,12 +7,12 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from modelcheck.conformance.fields import Path, find, other_fields, value_at
-from modelcheck.conformance.json_lines import Line, invalid_event
-from modelcheck.conformance.patterns import BadValue
-from modelcheck.conformance.stray_fields import LOGGER_LABELS
-from modelcheck.conformance.translation import named_values
-from modelcheck.conformance.unread_fields import some_names, unread_assumptions
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.records.fields import Path, find, other_fields, value_at
+from modelcheck.conformance.records.json_lines import Line, invalid_event
+from modelcheck.conformance.records.stray_fields import LOGGER_LABELS
+from modelcheck.conformance.records.translation import named_values
+from modelcheck.conformance.records.unread_fields import some_names, unread_assumptions
 from modelcheck.model.model import Action, Model
 from modelcheck.model.types import Sort
 

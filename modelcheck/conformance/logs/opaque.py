@@ -18,7 +18,7 @@ from bisect import bisect_left
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple, TypeAlias
 
-from modelcheck.conformance.patterns import Opaque
+from modelcheck.conformance.tracking.patterns import Opaque
 
 Segments: TypeAlias = tuple[tuple[int, int, int], ...]
 """The (first rank, last rank, offset) of disjoint segments, in ascending order."""

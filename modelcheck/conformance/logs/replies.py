@@ -8,42 +8,19 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import NamedTuple
 
-from modelcheck.conformance.patterns import (
-    BadValue,
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.tracking.patterns import (
     KeyedNames,
     Pattern,
     SystemNames,
     ValuePatterns,
-    is_known,
 )
-from modelcheck.conformance.replies import matched, returned_values
+from modelcheck.conformance.tracking.replies import LoggedReply, returned_values
 from modelcheck.model import terms, types
-from modelcheck.model.events import Reply
 from modelcheck.model.model import Action, Model
 from modelcheck.model.statements import Bind
 from modelcheck.model.visit import walk
-
-
-class LoggedReply(NamedTuple):
-    """The `return` of an event.
-
-    readings  its values as patterns, with each type that they may have
-    """
-
-    data: object
-    readings: tuple[tuple[types.Type, Pattern], ...]
-    patterns: ValuePatterns
-
-    @property
-    def is_known(self) -> bool:
-        """False if the reply says nothing about the step."""
-        return self.data is None or any(is_known(*each) for each in self.readings)
-
-    def matched(self, replies: Sequence[Reply]) -> list[Pattern] | None:
-        """Return a pattern for each value that a step returns; None if the values differ."""
-        return matched(self.patterns, replies, self.data)
 
 
 class _KnownNames(KeyedNames):

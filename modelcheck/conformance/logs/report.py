@@ -9,28 +9,29 @@ from typing import Any, assert_never
 
 from attrs import evolve
 
-from modelcheck.conformance.json_lines import shown_translation
-from modelcheck.conformance.logs.events import Event
 from modelcheck.conformance.logs.result import (
-    BeyondType,
     DeadEnd,
     Differs,
     Disabled,
-    FaultSwitchedOff,
-    LimitReached,
     LogResult,
     Mismatch,
-    NeedsSettings,
-    Obstacle,
     OutOfOrder,
-    RunStep,
-    RuntimeFailure,
-    TooManyChoices,
-    Violation,
     WrongReply,
 )
-from modelcheck.conformance.patterns import show_pattern
-from modelcheck.conformance.replies import show_replies, show_reported
+from modelcheck.conformance.records.json_lines import shown_translation
+from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.tracking.obstacles import (
+    BeyondType,
+    FaultSwitchedOff,
+    LimitReached,
+    NeedsSettings,
+    Obstacle,
+    RuntimeFailure,
+    TooManyChoices,
+)
+from modelcheck.conformance.tracking.patterns import show_pattern
+from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.replies import show_replies, show_reported
 from modelcheck.diagnose.blame import blame
 from modelcheck.diagnose.disabled import NothingToChoose, furthest
 from modelcheck.model.limits import Stop, StopReason

@@ -2,38 +2,25 @@
 
 from __future__ import annotations
 
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.conformance.broken_checks import BrokenCheck
-from modelcheck.conformance.logs.events import Event
-from modelcheck.conformance.ordering import Ordering
-from modelcheck.conformance.patterns import Fact
+from modelcheck.conformance.records.ordering import Ordering
+from modelcheck.conformance.tracking.broken_checks import BrokenCheck
+from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.tracking.obstacles import (
+    Obstacle,
+)
+from modelcheck.conformance.tracking.patterns import Fact
+from modelcheck.conformance.tracking.properties import Violation
 from modelcheck.diagnose.disabled import Attempt
-from modelcheck.diagnose.message import message_in
-from modelcheck.interpreter.frame import Frame
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.events import Reply
-from modelcheck.model.failure import Failure
-from modelcheck.model.limits import Stop
-from modelcheck.model.message import Message
 from modelcheck.model.model import Action, Check, Model
-from modelcheck.model.terms import Term
-from modelcheck.model.types import Type
-from modelcheck.model.values import State, Value
+from modelcheck.model.values import State
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.result import Result, Status
-from modelcheck.source import Span
-
-
-class RunStep(NamedTuple):
-    """A step of a run, with the event that it explains; that is None for an unlogged step."""
-
-    action: Action
-    arguments: tuple[Value, ...]
-    event: Event | None
-
 
 # --- why a run cannot take an event ----------------------------------------------------
 
@@ -74,27 +61,6 @@ class OutOfOrder:
     step: RunStep | None
 
 
-@frozen
-class Violation:
-    """The line `condition` of the property `name` is false in `frame`.
-
-    step  the step that violates it; None in an initial state
-    use   the user's `use`, if the property is that of a template
-    """
-
-    name: str
-    condition: Term
-    frame: Frame = field(eq=False, repr=False)
-    step: RunStep | None = None
-    messages: tuple[Message, ...] = field(default=(), eq=False, repr=False)
-    use: Span | None = field(default=None, eq=False, repr=False)
-
-    @property
-    def message(self) -> str | None:
-        """What went wrong in the property's own words; None if it has no message."""
-        return message_in(self.messages, self.frame)
-
-
 Mismatch: TypeAlias = Disabled | Differs | WrongReply | OutOfOrder | Violation
 
 
@@ -126,70 +92,6 @@ class EarlyEnd:
     steps: tuple[RunStep, ...]
     state: State
     unmet: Violation
-
-
-# --- why a search is incomplete --------------------------------------------------------
-
-
-@frozen
-class LimitReached:
-    """A `limit` that could not be lifted has disabled a step."""
-
-    text: str
-
-
-@frozen
-class BeyondType:
-    """A logged number is outside a range, or a logged collection has too many elements."""
-
-    type: Type
-    number: int
-
-
-@frozen
-class RuntimeFailure:
-    """A step or a property has a runtime error, such as a value that is out of range."""
-
-    failure: Failure
-
-
-@frozen
-class TooManyChoices:
-    """An unknown argument has too many possible values, so only some of them were tried."""
-
-    action: str
-    parameter: str
-
-
-@frozen
-class FaultSwitchedOff:
-    """An event names a fault to which the check gives a budget of 0."""
-
-    fault: str
-
-
-@frozen
-class NeedsSettings:
-    """The model may explain more with these (parameter, value) pairs, which only the user can set.
-
-    in_rule  true if no `limit` or type was reached, so that the values may be part of the design
-    current  the same parameters with their present values
-    """
-
-    settings: tuple[tuple[str, int], ...]
-    current: tuple[tuple[str, int], ...]
-    in_rule: bool = False
-
-
-Obstacle: TypeAlias = (
-    LimitReached
-    | BeyondType
-    | RuntimeFailure
-    | TooManyChoices
-    | FaultSwitchedOff
-    | NeedsSettings
-    | Stop
-)
 
 
 LogVerdict: TypeAlias = Literal["explained", "rejected", "undecided"]

@@ -22,15 +22,16 @@ from typing import NamedTuple, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.conformance.logs.events import Event
 from modelcheck.conformance.logs.index import Window
 from modelcheck.conformance.logs.opaque import Numbering, OpaqueNumbers
-from modelcheck.conformance.logs.result import Obstacle, RunStep, Violation
-from modelcheck.conformance.logs.transitions import Transitions
-from modelcheck.conformance.logs.triggers import PropertyLine, Triggers
-from modelcheck.conformance.patterns import Fact, Opaque, differing, opaque_pairs
-from modelcheck.conformance.times import Time
-from modelcheck.conformance.vector_clocks import happens_before
+from modelcheck.conformance.records.times import Time
+from modelcheck.conformance.records.vector_clocks import happens_before
+from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.tracking.obstacles import Obstacle
+from modelcheck.conformance.tracking.patterns import Fact, Opaque, differing, opaque_pairs
+from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.transitions import Transitions
+from modelcheck.conformance.tracking.triggers import PropertyLine, Triggers
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.stopping import poll
 from modelcheck.model.values import State

@@ -8,20 +8,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 
-from modelcheck.conformance.json_lines import JsonLines, Line, invalid_event
-from modelcheck.conformance.logs.events import Event, EventParser, is_event
+from modelcheck.conformance.logs.events import EventParser, is_event
 from modelcheck.conformance.logs.index import FileIndex, RunIndex
-from modelcheck.conformance.logs.obstacles import LargestNumbers
-from modelcheck.conformance.logs.transitions import beyond_types
+from modelcheck.conformance.logs.stray_fields import EVENT_FIELDS, StrayFields
 from modelcheck.conformance.logs.unnamed import UnnamedMembers
-from modelcheck.conformance.modes import Mode
-from modelcheck.conformance.ordering import Ordering, Times
-from modelcheck.conformance.patterns import BadValue, KeyedNames, Opaque, Patterns, is_known, leaves
-from modelcheck.conformance.replies import returns_a_value
-from modelcheck.conformance.stray_fields import EVENT_FIELDS, StrayFields
-from modelcheck.conformance.times import Stamp, Time
-from modelcheck.conformance.unread_fields import UnreadFields, some_names
-from modelcheck.conformance.vector_clocks import Causality
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.records.json_lines import JsonLines, Line, invalid_event
+from modelcheck.conformance.records.ordering import Ordering, Times
+from modelcheck.conformance.records.times import Stamp, Time
+from modelcheck.conformance.records.unread_fields import UnreadFields, some_names
+from modelcheck.conformance.records.vector_clocks import Causality
+from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.obstacles import LargestNumbers
+from modelcheck.conformance.tracking.patterns import KeyedNames, Opaque, Patterns, is_known, leaves
+from modelcheck.conformance.tracking.replies import returns_a_value
+from modelcheck.conformance.tracking.transitions import beyond_types
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Model
 from modelcheck.text import plural

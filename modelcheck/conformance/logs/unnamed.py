@@ -11,8 +11,8 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 
 from modelcheck.analysis.members import sorts_in
-from modelcheck.conformance.logs.events import Event
-from modelcheck.conformance.patterns import UNKNOWN, Entries, Pattern
+from modelcheck.conformance.tracking.events import Event
+from modelcheck.conformance.tracking.patterns import UNKNOWN, Entries, Pattern
 from modelcheck.model.model import Model
 from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
 

@@ -15,7 +15,7 @@ from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption
 from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
-from modelcheck.conformance.replies import returns_a_value
+from modelcheck.conformance.tracking.replies import returns_a_value
 from modelcheck.diagnostics import Diagnostic, Label, SpecError, hint, listing
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action, Model

@@ -10,7 +10,7 @@ from typing import Any
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.child import Child
 from modelcheck.conformance.drive.pausing.wire import hidden
-from modelcheck.conformance.json_lines import RepeatedKey, line_span, unique_keys
+from modelcheck.conformance.records.json_lines import RepeatedKey, line_span, unique_keys
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import define
 from modelcheck.source import Span

@@ -8,8 +8,8 @@ from typing import Protocol, TypeGuard
 from attrs import evolve
 
 from modelcheck.conformance.drive.schedule import SystemEvent
-from modelcheck.conformance.modes import Mode
-from modelcheck.conformance.patterns import BadValue
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.tracking.events import Mode
 from modelcheck.lazy_attrs import frozen
 from modelcheck.source import Span
 

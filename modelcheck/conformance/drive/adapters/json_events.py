@@ -8,7 +8,7 @@ from typing import Any
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.events import EventStep, are_weights
 from modelcheck.conformance.drive.schedule import SystemEvent
-from modelcheck.conformance.modes import Mode
+from modelcheck.conformance.tracking.events import Mode
 from modelcheck.diagnostics import hint
 from modelcheck.model.model import Model
 from modelcheck.source import Span

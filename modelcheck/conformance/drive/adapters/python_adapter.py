@@ -30,8 +30,8 @@ from modelcheck.conformance.drive.pausing.sqlite import sqlite_patches
 from modelcheck.conformance.drive.pausing.stage import Stage, closing_new_proxies, staged
 from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.schedule import Input
-from modelcheck.conformance.json_lines import RepeatedKey, unique_keys
-from modelcheck.conformance.patterns import SetItems
+from modelcheck.conformance.records.json_lines import RepeatedKey, unique_keys
+from modelcheck.conformance.tracking.patterns import SetItems
 from modelcheck.model.model import Model
 from modelcheck.source import Span
 

@@ -15,7 +15,7 @@ from modelcheck.conformance.drive.adapters.python_declarations import invalid_ad
 from modelcheck.conformance.drive.adapters.python_job import Method
 from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_names
 from modelcheck.conformance.drive.schedule import SystemEvent
-from modelcheck.conformance.json_lines import RepeatedKey
+from modelcheck.conformance.records.json_lines import RepeatedKey
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Model
 from modelcheck.source import Span

@@ -9,8 +9,8 @@ from typing import assert_never
 
 from modelcheck.analysis.members import types_in
 from modelcheck.conformance.drive.adapters.python_names import method_names, parameter_names
-from modelcheck.conformance.replies import returns_a_value
-from modelcheck.conformance.steps import Stepper
+from modelcheck.conformance.tracking.replies import returns_a_value
+from modelcheck.conformance.tracking.steps import Stepper
 from modelcheck.model import types
 from modelcheck.model.model import Action, Check, Model
 from modelcheck.model.statements import Guard

@@ -20,21 +20,14 @@ from modelcheck.conformance.drive.following.follower import (
     closest,
 )
 from modelcheck.conformance.drive.result import WrongReply
-from modelcheck.conformance.logs.bounds import UNBOUNDED, Bound, Instance
-from modelcheck.conformance.logs.events import Event
-from modelcheck.conformance.logs.influence import Influence
-from modelcheck.conformance.logs.result import BeyondType, Obstacle
-from modelcheck.conformance.logs.transitions import Transitions, beyond_type, beyond_types
-from modelcheck.conformance.modes import Mode
-from modelcheck.conformance.patterns import (
-    BadValue,
-    Fact,
-    KeyOutOfRange,
-    differing,
-    show_pattern,
-    unknown_name,
-)
-from modelcheck.conformance.replies import returns_a_value, show_replies, show_reported
+from modelcheck.conformance.records.errors import BadValue, unknown_name
+from modelcheck.conformance.tracking.bounds import UNBOUNDED, Bound, Instance
+from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.influence import Influence
+from modelcheck.conformance.tracking.obstacles import BeyondType, Obstacle
+from modelcheck.conformance.tracking.patterns import Fact, KeyOutOfRange, differing, show_pattern
+from modelcheck.conformance.tracking.replies import returns_a_value, show_replies, show_reported
+from modelcheck.conformance.tracking.transitions import Transitions, beyond_type, beyond_types
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.settings import Settings

@@ -14,10 +14,11 @@ from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.adapters.events import EventStep
 from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.drive.schedule import CallRecord, SystemEvent
-from modelcheck.conformance.logs.result import Obstacle
-from modelcheck.conformance.patterns import BadValue, Fact, Patterns, ValuePatterns, differing
-from modelcheck.conformance.replies import compare
-from modelcheck.conformance.steps import Move
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.tracking.obstacles import Obstacle
+from modelcheck.conformance.tracking.patterns import Fact, Patterns, ValuePatterns, differing
+from modelcheck.conformance.tracking.replies import compare
+from modelcheck.conformance.tracking.steps import Move
 from modelcheck.interpreter.choices import Selector
 from modelcheck.model.events import Reply
 from modelcheck.model.model import Model

@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, TypeAlias
 
-from modelcheck.conformance.patterns import UNKNOWN, Entries, Fact, Pattern, is_known
+from modelcheck.conformance.tracking.patterns import UNKNOWN, Entries, Fact, Pattern, is_known
 from modelcheck.model import types
 from modelcheck.model.model import Model
 from modelcheck.model.values import State, show, values_of

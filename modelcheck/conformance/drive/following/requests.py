@@ -24,9 +24,9 @@ from modelcheck.conformance.drive.planning.graph import Graph
 from modelcheck.conformance.drive.planning.orders import Part, orders
 from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.drive.schedule import CallRecord, Ending
-from modelcheck.conformance.patterns import Fact
-from modelcheck.conformance.replies import returns_a_value, show_replies, show_reported
-from modelcheck.conformance.steps import Move, with_arguments
+from modelcheck.conformance.tracking.patterns import Fact
+from modelcheck.conformance.tracking.replies import returns_a_value, show_replies, show_reported
+from modelcheck.conformance.tracking.steps import Move, with_arguments
 from modelcheck.model.model import Check, Model
 from modelcheck.model.values import State
 

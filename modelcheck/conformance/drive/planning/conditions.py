@@ -13,8 +13,8 @@ from typing import Any, NamedTuple
 from attrs import evolve
 
 from modelcheck.analysis.shared_calls import is_shared
-from modelcheck.conformance.drive.planning.footprints import Footprint
 from modelcheck.conformance.drive.planning.parameters import is_computed, widened
+from modelcheck.conformance.tracking.footprints import Footprint
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.interpreter.next_state import Written
 from modelcheck.interpreter.statements import Statements, guard_evaluator

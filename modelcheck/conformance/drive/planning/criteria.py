@@ -11,7 +11,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Any
 
 from modelcheck.conformance.drive.planning.graph import Edge, Graph
-from modelcheck.conformance.patterns import Entries, Fact, Pattern, is_known
+from modelcheck.conformance.tracking.patterns import Entries, Fact, Pattern, is_known
 from modelcheck.model.values import State
 
 

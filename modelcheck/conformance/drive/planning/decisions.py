@@ -13,10 +13,10 @@ from typing import Any, NamedTuple
 
 from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, Outcome
 from modelcheck.conformance.drive.planning.criteria import Criterion, shows_difference
-from modelcheck.conformance.drive.planning.footprints import Footprint
 from modelcheck.conformance.drive.planning.graph import Edge, Graph
-from modelcheck.conformance.patterns import Fact, is_known
-from modelcheck.conformance.steps import with_arguments
+from modelcheck.conformance.tracking.footprints import Footprint
+from modelcheck.conformance.tracking.patterns import Fact, is_known
+from modelcheck.conformance.tracking.steps import with_arguments
 from modelcheck.diagnose.blame import quoted
 from modelcheck.model.values import State, Value
 

@@ -12,11 +12,11 @@ from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.adapters.adapter import Interface
-from modelcheck.conformance.drive.planning.footprints import Footprint, RememberedMoves
 from modelcheck.conformance.drive.planning.parameters import with_parameter_guards
-from modelcheck.conformance.drive.planning.properties import PropertyChecker
 from modelcheck.conformance.drive.schedule import Entry, Input
-from modelcheck.conformance.steps import Move, Stepper, false_conditions, guard_conjuncts
+from modelcheck.conformance.tracking.footprints import Footprint, RememberedMoves
+from modelcheck.conformance.tracking.properties import PropertyChecker
+from modelcheck.conformance.tracking.steps import Move, Stepper, false_conditions, guard_conjuncts
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model import types
 from modelcheck.model.model import Model, Property

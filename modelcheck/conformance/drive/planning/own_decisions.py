@@ -11,8 +11,8 @@ from functools import cache
 
 from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, Outcome
 from modelcheck.conformance.drive.planning.decisions import Attempt, Decisions, Sign
-from modelcheck.conformance.drive.planning.footprints import Footprint
 from modelcheck.conformance.drive.planning.graph import Edge, Graph, Node
+from modelcheck.conformance.tracking.footprints import Footprint
 from modelcheck.diagnose.blame import quoted
 from modelcheck.model.model import Action
 from modelcheck.model.values import State

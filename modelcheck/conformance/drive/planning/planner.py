@@ -11,7 +11,7 @@ from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.planning.criteria import Criterion
 from modelcheck.conformance.drive.planning.graph import Edge, Graph, Node
-from modelcheck.conformance.patterns import Fact
+from modelcheck.conformance.tracking.patterns import Fact
 
 _ATTEMPTS = 5
 """How often a goal is tried. An attempt fails if the system takes another step that is allowed."""

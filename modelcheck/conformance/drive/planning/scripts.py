@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
 from modelcheck import api
-from modelcheck.conformance.broken_checks import BrokenCheck, broken_checks
 from modelcheck.conformance.drive.subject import Subject
+from modelcheck.conformance.tracking.broken_checks import BrokenCheck, broken_checks
 from modelcheck.diagnose.scenarios import run_scenarios
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits

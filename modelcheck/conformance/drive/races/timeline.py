@@ -11,8 +11,8 @@ from modelcheck.conformance.drive.planning.graph import Graph
 from modelcheck.conformance.drive.planning.orders import Order, Part, orders
 from modelcheck.conformance.drive.result import Event, RejectedOrder, Role
 from modelcheck.conformance.drive.schedule import CallRecord, Ending
-from modelcheck.conformance.patterns import Fact, differing, show_pattern
-from modelcheck.conformance.replies import show_reported
+from modelcheck.conformance.tracking.patterns import Fact, differing, show_pattern
+from modelcheck.conformance.tracking.replies import show_reported
 from modelcheck.model.model import Action
 from modelcheck.model.statements import Assign, Change, Lose
 from modelcheck.model.values import show

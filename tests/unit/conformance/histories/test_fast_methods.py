@@ -20,7 +20,7 @@ from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.reasons import result_notes
 from modelcheck.conformance.histories.result import HistoryResult
-from modelcheck.conformance.patterns import UNKNOWN
+from modelcheck.conformance.tracking.patterns import UNKNOWN
 from tests.markers import nightly_after
 from tests.random_logs import Line, write_log
 

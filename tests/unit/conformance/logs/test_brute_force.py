@@ -19,7 +19,7 @@ import pytest
 import modelcheck
 from modelcheck.conformance.logs import search
 from modelcheck.conformance.logs.opaque import OpaqueNumbers
-from modelcheck.conformance.patterns import Opaque
+from modelcheck.conformance.tracking.patterns import Opaque
 from tests.random_logs import Line, write_log
 
 MODEL = """

@@ -12,9 +12,9 @@ import pytest
 import modelcheck
 from modelcheck import Limits, LogResult, SpecError, Status, Stop, StopReason
 from modelcheck.conformance.logs import checker
-from modelcheck.conformance.logs.bounds import Instance
 from modelcheck.conformance.logs.report import record
-from modelcheck.conformance.logs.result import NeedsSettings
+from modelcheck.conformance.tracking.bounds import Instance
+from modelcheck.conformance.tracking.obstacles import NeedsSettings
 from modelcheck.model import memory_watch, stopping
 from modelcheck.model.deadline import Deadline
 from tests.command import run

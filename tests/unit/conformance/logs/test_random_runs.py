@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 import modelcheck
-from modelcheck.conformance.logs.bounds import Instance, Kind, Request
+from modelcheck.conformance.tracking.bounds import Instance, Kind, Request
 from modelcheck.reference.semantics import Semantics
 from tests import corpus
 from tests.random_logs import Line, random_run, write_log

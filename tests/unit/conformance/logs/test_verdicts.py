@@ -12,14 +12,13 @@ import modelcheck
 from benchmarks.real_code.workloads import write_counter_logs
 from modelcheck import Limits, LogResult, SpecError, Stop, StopReason
 from modelcheck.conformance.logs import index, search
-from modelcheck.conformance.logs.result import (
-    Differs,
+from modelcheck.conformance.logs.result import Differs, OutOfOrder
+from modelcheck.conformance.tracking.obstacles import (
     FaultSwitchedOff,
     NeedsSettings,
-    OutOfOrder,
     TooManyChoices,
-    Violation,
 )
+from modelcheck.conformance.tracking.properties import Violation
 from modelcheck.model.settings import Settings
 from tests import corpus
 from tests.random_logs import Line, write_log

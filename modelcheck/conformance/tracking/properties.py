@@ -4,12 +4,47 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from modelcheck.conformance.steps import Move, Stepper, with_arguments
+from attrs import field
+
+from modelcheck.conformance.tracking.events import RunStep
+from modelcheck.conformance.tracking.steps import Move, Stepper, with_arguments
+from modelcheck.diagnose.message import message_in
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.model import Check, Invariant, Property, Reachable, StepProperty
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.message import Message
+from modelcheck.model.model import (
+    Check,
+    Invariant,
+    Property,
+    Reachable,
+    StepProperty,
+)
+from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.reference.semantics import Instance
 from modelcheck.results.expectations import matters, should_hold
+from modelcheck.source import Span
+
+
+@frozen
+class Violation:
+    """The line `condition` of the property `name` is false in `frame`.
+
+    step  the step that violates it; None in an initial state
+    use   the user's `use`, if the property is that of a template
+    """
+
+    name: str
+    condition: Term
+    frame: Frame = field(eq=False, repr=False)
+    step: RunStep | None = None
+    messages: tuple[Message, ...] = field(default=(), eq=False, repr=False)
+    use: Span | None = field(default=None, eq=False, repr=False)
+
+    @property
+    def message(self) -> str | None:
+        """What went wrong in the property's own words; None if it has no message."""
+        return message_in(self.messages, self.frame)
 
 
 def expected_to_hold(check: Check) -> tuple[Property, ...]:

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import json
 from collections.abc import Sequence
+from typing import NamedTuple
 
-from modelcheck.conformance.patterns import (
-    BadValue,
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.tracking.patterns import (
     Pattern,
     ValuePatterns,
+    is_known,
     is_value,
     with_plain_maps,
 )
+from modelcheck.model import types
 from modelcheck.model.events import Reply
 from modelcheck.model.model import Action
 from modelcheck.model.statements import ReturnOperation
@@ -76,3 +79,23 @@ def show_replies(replies: Sequence[Reply]) -> str:
     if len(shown) > 1:
         return f"[{', '.join(shown)}]"
     return shown[0] if shown else "nothing"
+
+
+class LoggedReply(NamedTuple):
+    """The `return` of an event.
+
+    readings  its values as patterns, with each type that they may have
+    """
+
+    data: object
+    readings: tuple[tuple[types.Type, Pattern], ...]
+    patterns: ValuePatterns
+
+    @property
+    def is_known(self) -> bool:
+        """False if the reply says nothing about the step."""
+        return self.data is None or any(is_known(*each) for each in self.readings)
+
+    def matched(self, replies: Sequence[Reply]) -> list[Pattern] | None:
+        """Return a pattern for each value that a step returns; None if the values differ."""
+        return matched(self.patterns, replies, self.data)

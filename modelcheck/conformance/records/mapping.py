@@ -14,7 +14,7 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Any, TypeAlias
 
-from modelcheck.conformance.json_lines import Line
+from modelcheck.conformance.records.json_lines import Line
 from modelcheck.diagnostics import Diagnostic, Label, SpecError, hint
 from modelcheck.model.stopping import OutOfTime, polling
 

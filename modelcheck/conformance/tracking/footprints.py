@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable
 from operator import itemgetter
 
-from modelcheck.conformance.steps import Move
+from modelcheck.conformance.tracking.steps import Move
 from modelcheck.model.model import Action, Model
 from modelcheck.model.statements import Lose, Place
 from modelcheck.model.terms import Read

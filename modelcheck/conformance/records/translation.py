@@ -8,11 +8,11 @@ import tempfile
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeAlias
 
-from modelcheck.conformance.fields import Path, find, value_at
-from modelcheck.conformance.json_lines import JsonLines, Line, invalid_event
-from modelcheck.conformance.mapping import MappingFunction, mapped, wants_path
-from modelcheck.conformance.patterns import BadValue
-from modelcheck.conformance.times import exact_time
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.records.fields import Path, find, value_at
+from modelcheck.conformance.records.json_lines import JsonLines, Line, invalid_event
+from modelcheck.conformance.records.mapping import MappingFunction, mapped, wants_path
+from modelcheck.conformance.records.times import exact_time
 from modelcheck.model.stopping import poll
 
 Translate: TypeAlias = Callable[[Line], list[dict[str, Any]]]

@@ -7,8 +7,8 @@ from collections import defaultdict
 from collections.abc import Callable, Mapping
 from typing import NamedTuple, TypeAlias
 
-from modelcheck.conformance.json_lines import Line
-from modelcheck.conformance.patterns import BadValue
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.records.json_lines import Line
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.stopping import polling
 

@@ -1,12 +1,76 @@
-"""Finds the bounds that keep a model from following a system, and how large they must be."""
+"""What keeps a model from following a system, the bounds behind it, and the sizes they need."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import TypeAlias
 
-from modelcheck.conformance.logs.bounds import Bound, Instance, Kind
-from modelcheck.conformance.logs.result import BeyondType, LimitReached, Obstacle, RuntimeFailure
+from modelcheck.conformance.tracking.bounds import Bound, Instance, Kind
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.failure import Failure
+from modelcheck.model.limits import Stop
 from modelcheck.model.types import Bag, Range, Seq, Set, Type
+
+
+@frozen
+class LimitReached:
+    """A `limit` that could not be lifted has disabled a step."""
+
+    text: str
+
+
+@frozen
+class BeyondType:
+    """A logged number is outside a range, or a logged collection has too many elements."""
+
+    type: Type
+    number: int
+
+
+@frozen
+class RuntimeFailure:
+    """A step or a property has a runtime error, such as a value that is out of range."""
+
+    failure: Failure
+
+
+@frozen
+class TooManyChoices:
+    """An unknown argument has too many possible values, so only some of them were tried."""
+
+    action: str
+    parameter: str
+
+
+@frozen
+class FaultSwitchedOff:
+    """An event names a fault to which the check gives a budget of 0."""
+
+    fault: str
+
+
+@frozen
+class NeedsSettings:
+    """The model may explain more with these (parameter, value) pairs, which only the user can set.
+
+    in_rule  true if no `limit` or type was reached, so that the values may be part of the design
+    current  the same parameters with their present values
+    """
+
+    settings: tuple[tuple[str, int], ...]
+    current: tuple[tuple[str, int], ...]
+    in_rule: bool = False
+
+
+Obstacle: TypeAlias = (
+    LimitReached
+    | BeyondType
+    | RuntimeFailure
+    | TooManyChoices
+    | FaultSwitchedOff
+    | NeedsSettings
+    | Stop
+)
 
 
 def bounds_behind(instance: Instance, obstacles: Iterable[Obstacle]) -> dict[Bound, int]:

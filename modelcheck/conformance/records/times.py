@@ -10,10 +10,10 @@ from decimal import Context, Decimal
 from enum import Enum
 from typing import Any, NamedTuple, TypeAlias
 
-from modelcheck.conformance.fields import Path, value_at
-from modelcheck.conformance.json_lines import Line
-from modelcheck.conformance.patterns import BadValue
-from modelcheck.conformance.vector_clocks import VectorClock, vector_clock
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.records.fields import Path, value_at
+from modelcheck.conformance.records.json_lines import Line
+from modelcheck.conformance.records.vector_clocks import VectorClock, vector_clock
 from modelcheck.diagnostics import Diagnostic, SpecError
 
 Time: TypeAlias = int | Decimal | float

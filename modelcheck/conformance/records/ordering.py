@@ -18,10 +18,10 @@ from functools import partial
 from itertools import accumulate, chain, pairwise
 from typing import NamedTuple
 
-from modelcheck.conformance.json_lines import Line
-from modelcheck.conformance.patterns import BadValue
-from modelcheck.conformance.times import Stamp, Time, TimeFormat, is_date
-from modelcheck.conformance.vector_clocks import VectorClock
+from modelcheck.conformance.records.errors import BadValue
+from modelcheck.conformance.records.json_lines import Line
+from modelcheck.conformance.records.times import Stamp, Time, TimeFormat, is_date
+from modelcheck.conformance.records.vector_clocks import VectorClock
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.results.caveats import Gap
 from modelcheck.text import plural

@@ -1,4 +1,4 @@
-"""The steps that a search of logs may take, and the properties that it checks on them.
+"""The steps that may explain the events of a log or an adapter, and their properties.
 
 Whatever keeps a possible step from being followed is recorded as an obstacle. A search that has met
 an obstacle is incomplete, and must not reject a log.
@@ -9,23 +9,20 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from modelcheck.analysis.members import types_in
-from modelcheck.conformance.drive.planning.properties import step_frames
-from modelcheck.conformance.logs.bounds import Instance, Kind
-from modelcheck.conformance.logs.enumeration import depending_on_size
-from modelcheck.conformance.logs.events import Event
-from modelcheck.conformance.logs.incremental import Persistence
-from modelcheck.conformance.logs.obstacles import bounds_behind
-from modelcheck.conformance.logs.result import (
+from modelcheck.conformance.tracking.bounds import Instance, Kind
+from modelcheck.conformance.tracking.enumeration import depending_on_size
+from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.incremental import Persistence
+from modelcheck.conformance.tracking.obstacles import (
     BeyondType,
     FaultSwitchedOff,
     LimitReached,
     Obstacle,
     RuntimeFailure,
     TooManyChoices,
-    Violation,
+    bounds_behind,
 )
-from modelcheck.conformance.modes import Mode
-from modelcheck.conformance.patterns import (
+from modelcheck.conformance.tracking.patterns import (
     UNKNOWN,
     Entries,
     Pattern,
@@ -33,6 +30,7 @@ from modelcheck.conformance.patterns import (
     is_value,
     numbers_in,
 )
+from modelcheck.conformance.tracking.properties import Violation, step_frames
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.failure import Failure

@@ -24,7 +24,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, partial
 from typing import Any, NamedTuple, TypeAlias
 
-from modelcheck.diagnostics import did_you_mean, listing
+from modelcheck.conformance.records.errors import BadValue, unknown_name
+from modelcheck.diagnostics import listing
 from modelcheck.model import types
 from modelcheck.model.model import Action, Model
 from modelcheck.model.types import Type
@@ -41,19 +42,6 @@ from modelcheck.model.variables import Variable
 
 Pattern: TypeAlias = Any
 """A value in which any part may be `UNKNOWN`, `Entries` or `Opaque`."""
-
-
-class BadValue(ValueError):
-    """Reported data does not fit the names or the types of the model.
-
-    help     how to correct it
-    subject  the name or the value that is wrong, as it was reported
-    """
-
-    def __init__(self, message: str, help: str, subject: object = None) -> None:
-        super().__init__(message)
-        self.help = help
-        self.subject = subject
 
 
 class KeyOutOfRange(BadValue):
@@ -672,10 +660,3 @@ def _mismatch(data: object, expected: str) -> BadValue:
     if len(text) > 40:
         text = f"{text[:37]}..."
     return BadValue(f"expected {expected}, found {text}", 'write "?" if it is unknown', data)
-
-
-def unknown_name(message: str, name: object, known: Iterable[str]) -> BadValue:
-    """Build the error for a name that is not among the known ones, with a suggestion."""
-    names = list(known)
-    others = f"the choices are {listing(names)}" if names else "leave it out"
-    return BadValue(message, did_you_mean(str(name), names) or others, name)

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from attrs import field
 
 from modelcheck.analysis.members import types_in
-from modelcheck.conformance.logs.flow import Flow, Holder, holder_types
+from modelcheck.conformance.tracking.flow import Flow, Holder, holder_types
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms, types
 from modelcheck.model.model import Model

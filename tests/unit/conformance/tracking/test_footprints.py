@@ -7,8 +7,8 @@ from itertools import islice
 import pytest
 
 import modelcheck
-from modelcheck.conformance.drive.planning.footprints import Footprint, RememberedMoves
-from modelcheck.conformance.steps import Stepper
+from modelcheck.conformance.tracking.footprints import Footprint, RememberedMoves
+from modelcheck.conformance.tracking.steps import Stepper
 from tests import corpus
 
 

@@ -12,8 +12,9 @@ from typing import NamedTuple
 from attrs import evolve
 
 from modelcheck.analysis.antecedent import lines_of
-from modelcheck.conformance.logs.incremental import Persistence
-from modelcheck.conformance.logs.transitions import Transitions, step_frames
+from modelcheck.conformance.tracking.incremental import Persistence
+from modelcheck.conformance.tracking.properties import step_frames
+from modelcheck.conformance.tracking.transitions import Transitions
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model import terms
 from modelcheck.model.model import Invariant, Model, StepProperty

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import nullcontext, suppress
 from typing import IO, Any, NamedTuple
 
-from modelcheck.conformance.patterns import BadValue
+from modelcheck.conformance.records.errors import BadValue
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.model.stopping import poll
 from modelcheck.source import Source, Span

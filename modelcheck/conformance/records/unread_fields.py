@@ -14,9 +14,9 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from modelcheck.conformance.json_lines import READ_FIELDS, Line
-from modelcheck.conformance.stray_fields import LOGGER_LABELS, nested_fields
-from modelcheck.conformance.times import Time, is_date, read_moment
+from modelcheck.conformance.records.json_lines import READ_FIELDS, Line
+from modelcheck.conformance.records.stray_fields import LOGGER_LABELS, nested_fields
+from modelcheck.conformance.records.times import Time, is_date, read_moment
 from modelcheck.results.caveats import Gap
 from modelcheck.text import clipped, listed
 

@@ -1,0 +1,95 @@
+"""States what a pass rests on: lifted bounds, and properties that say nothing about it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+
+from modelcheck.conformance.tracking.bounds import Instance
+from modelcheck.conformance.tracking.enumeration import depending_on_size
+from modelcheck.conformance.tracking.triggers import PropertyLine, property_lines
+from modelcheck.results.caveats import Gap
+from modelcheck.results.expectations import should_hold
+from modelcheck.text import listed
+
+_MOST_UNCHECKED_NAMED = 3
+"""More properties that are never checked along a log are only counted."""
+
+
+def of_bounds(instance: Instance, literal_limits: Sequence[str]) -> Iterator[str]:
+    """Yield an assumption that names what was lifted or ignored, if anything was.
+
+    literal_limits  the `limit`s that were removed although they depend on no parameter
+    """
+    original = instance.check.model
+    lifted = [bound for bound in instance.raised if isinstance(bound, str)]
+    lifted += [f"the size of {sort}" for sort in instance.request.sorts.values]
+    lifted += [f"`limit {text}`" for text in literal_limits]
+    lifted += [f"the budget of {each.name}" for each in original.actions if each.at_most]
+    lifted += [] if original.constraint is None else ["the constraint"]
+    if lifted:
+        yield f"{listed(lifted)} only {'bounds' if len(lifted) == 1 else 'bound'} the check"
+
+
+def gaps_of_growth(instance: Instance) -> Iterator[Gap]:
+    """Yield a gap for each parameter whose growth may have changed a rule or a property."""
+    for bound, size in instance.raised.items():
+        if not isinstance(bound, str) or (influence := instance.influence_of(bound)) is None:
+            continue
+        if (name := next(depending_on_size(instance.checked, influence.types), None)) is not None:
+            yield Gap(
+                bound,
+                f"`{name}` with the check's own {bound}: it enumerates a type that had to grow",
+                f"give the system's real value, as in `-D {bound}={size}`",
+            )
+
+
+def gaps_of_disabled(doubts: Mapping[str, str]) -> Iterator[Gap]:
+    """Yield a gap for each of `Transitions.disabled_within`."""
+    for action, bound in doubts.items():
+        yield Gap(
+            bound,
+            f"whether `{action}` is enabled with a larger {bound}",
+            f"give its arguments, or the system's real value with `-D {bound}=...`",
+        )
+
+
+def of_unapplied(instance: Instance, unapplied: Collection[PropertyLine]) -> Iterator[str]:
+    """Yield an assumption that names the properties with lines that never applied, if any."""
+    checked = [each.name for each in instance.checked.properties]
+    applied = {line.name for line in property_lines(instance.checked) if line not in unapplied}
+    vacuous = [
+        ("part of " if name in applied else "") + _short_name(name, instance)
+        for name in checked
+        if any(line.name == name for line in unapplied)
+    ]
+    if vacuous:
+        yield f"{_hold(vacuous)} (never applied)"
+
+
+def of_properties(instance: Instance, unapplied: Collection[PropertyLine]) -> Iterator[str]:
+    """Yield the assumptions that name the properties for which the logs are no evidence."""
+    yield from of_unapplied(instance, unapplied)
+    checked = [each.name for each in instance.checked.properties]
+    others = [name for name in _property_names(instance) if name not in checked]
+    expected = [name for name in others if should_hold(instance.check, name)]
+    if len(expected) > _MOST_UNCHECKED_NAMED:
+        yield f"{len(expected)} properties hold (not checked along a log)"
+    elif expected:
+        yield f"{_hold(expected)} (not checked along a log)"
+    if left_out := [name for name in others if name not in expected]:
+        yield f"{listed(left_out)} may fail (not expected to hold)"
+
+
+def _property_names(instance: Instance) -> list[str]:
+    return [*instance.check.skipped, *(each.name for each in instance.check.model.properties)]
+
+
+def _short_name(name: str, instance: Instance) -> str:
+    """Return `NoLoss` for `ExactlyOnce.NoLoss`, unless another property has the same last part."""
+    last = name.rpartition(".")[2]
+    endings = [each.rpartition(".")[2] for each in _property_names(instance)]
+    return last if endings.count(last) == 1 else name
+
+
+def _hold(names: Sequence[str]) -> str:
+    return f"{listed(names)} {'holds' if len(names) == 1 else 'hold'}"

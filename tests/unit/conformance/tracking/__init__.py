@@ -1,0 +1,1 @@
+"""The parts that logs and `drive` share to take steps of a model, each tested by itself."""
