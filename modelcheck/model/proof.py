@@ -78,6 +78,11 @@ class Argument(Spanned):
         ranked = dict.fromkeys(each.name for each in self.rankings)
         return (*(each.name for each in self.goals), *ranked)
 
+    @property
+    def claims(self) -> tuple[Goal, ...]:
+        """The goals and the lemmas: all that this argument proves by induction."""
+        return (*self.goals, *self.lemmas)
+
 
 @frozen
 class Proof(Documented):

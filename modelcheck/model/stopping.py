@@ -65,6 +65,24 @@ class StopCondition:
             _CURRENT.reset(outer)
 
 
+class WorkLimit(StopCondition):
+    """A condition that is also met after an amount of work, whatever the load of the machine.
+
+    work  the units that are left. Each call of `poll` uses one, and `spend` uses more
+    """
+
+    def __init__(self, is_over: Callable[[], object], work: int) -> None:
+        super().__init__(is_over)
+        self.work = work
+        self.next_check = -math.inf
+
+    def check(self) -> None:
+        """Count one unit, and raise OutOfTime if none is left or `is_over` says so."""
+        self.work -= 1
+        if self.work < 0 or (self.work % 100 == 0 and self.is_over()):
+            raise OutOfTime
+
+
 _CURRENT: ContextVar[StopCondition | None] = ContextVar("stop condition", default=None)
 
 
@@ -87,6 +105,13 @@ def poll() -> None:
     """Raise OutOfTime if the current work must end. Costs about as much as reading the clock."""
     condition = _CURRENT.get()
     if condition is not None and time.monotonic() >= condition.next_check:
+        condition.check()
+
+
+def spend(work: int) -> None:
+    """Count work that does not `poll`, such as the solver's, against a current `WorkLimit`."""
+    if isinstance(condition := _CURRENT.get(), WorkLimit):
+        condition.work -= work
         condition.check()
 
 

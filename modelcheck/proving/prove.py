@@ -3,14 +3,13 @@
 The written lines are proved in their order. Then comes the absence of runtime errors, which may
 assume all of them, and last the self-check.
 
-When a line fails, the solver says that goals and lemmas allow a state from which a step breaks one
-of them. Whether the protocol ever gets there is for the search to say, in the same finite
-instance. It also says whether the goals are false, there or in larger instances, which no choice
-of lemmas would mend.
+A failure is explained in the order of what it costs. First every line gets its table of open pairs
+(`table.py`), and one short search tests the lemmas (`violations.py`). That is reported at once.
+Only then are the unanswered queries retried, a lemma suggested, and larger instances searched.
 
-A false goal ends the proof, because the remaining lines could take the solver minutes. The goals of
-all lines are searched for (`goal_search.py`) before the solver starts if a check expects one to
-fail, and otherwise as soon as a query is undecided or a line fails.
+So that one failure does not cause many more, a line assumes the earlier lines by induction even if
+they are not proved. It is then `conditional` at best. A false goal ends the proof, because no lemma
+can help it.
 """
 
 from __future__ import annotations
@@ -21,38 +20,34 @@ from ctypes import ArgumentError
 
 from attrs import Factory, evolve
 
-from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, CheckModels, CheckScope, Goal, Instances, Proof
 from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.stopping import OutOfTime
-from modelcheck.proving.goal_search import GoalSearch
 from modelcheck.proving.lemmas import prove_by_pdr, suggest_lemma
 from modelcheck.proving.non_vacuity import live_instance
-from modelcheck.proving.proof_search import nearest, reached, with_searches
 from modelcheck.proving.rank import by_rank
 from modelcheck.proving.self_check import self_check
-from modelcheck.proving.solver_trace import Disagreement, replayed
+from modelcheck.proving.solver_trace import Disagreement
+from modelcheck.proving.table import Table
+from modelcheck.proving.violations import FalseGoal, Violations
 from modelcheck.results.proof import (
-    Counterexample,
     GoalResult,
     Interrupted,
     ProofResult,
     ProofVerdict,
-    Reach,
+    QueryResult,
 )
-from modelcheck.results.trace import Trace
 from modelcheck.solver import engine
 from modelcheck.solver.assumed_sizes import assumed_sizes
 from modelcheck.solver.certificate import Certificate
-from modelcheck.solver.counterexample import SMALL, Example, scopes
+from modelcheck.solver.counterexample import SMALL, Example, Examples, scopes
+from modelcheck.solver.induction import Induction
 from modelcheck.solver.memory import Memory
-from modelcheck.solver.queries import TIME_UP, ProofOptions, ask_with_little_work
+from modelcheck.solver.queries import TIME_UP, ProofOptions, ask, ask_with_little_work
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
-
-_SECONDS_IN_DOUBT = 10.0
-"""The time for searches after the first undecided query, when the proof may still succeed."""
 
 
 def prove(
@@ -68,9 +63,9 @@ def prove(
 
     check_models  builds the models for the self-check
     on_progress  called with what is being done, in a few words
-    early        called with the counterexamples to induction, if there are any, before larger
-                 instances are searched and lemmas are looked for
-    checks       the sizes and fault budgets with which to search for a false goal
+    early        called with the result so far as soon as it has the table of open pairs, if there
+                 are any, before larger instances are searched and lemmas are looked for
+    checks       the sizes and fault budgets with which to search for violations
 
     Raises Interrupted at Ctrl-C, Disagreement if the solver and a search contradict each other,
     and OSError where a certificate is wanted and cannot be written.
@@ -80,12 +75,13 @@ def prove(
     if settings.certificate is not None:
         certificate = Certificate(settings.certificate / proof.name, proof.name)
     on_progress = on_progress or (lambda _: None)
-    goal_search = GoalSearch(proof, instances, checks, on_progress)
-    run = _Run(proof, instances, check_models, settings, certificate, on_progress, goal_search)
+    violations = Violations(proof, instances, checks, settings, on_progress)
+    run = _Run(proof, instances, check_models, settings, certificate, on_progress, violations)
     try:
         with settings.stopping():
             run.carry_out(early)
-    except _FalseGoal:
+    except FalseGoal:
+        run.check_agreement()
         return run.result(_FALSE_GOAL)
     except OutOfTime:
         return run.result(TIME_UP)
@@ -99,34 +95,19 @@ def prove(
     return run.result(TIME_UP if settings.deadline.has_expired else None)
 
 
-class _FalseGoal(Exception):
-    """Ends a proof after the violation of a goal has been recorded in the result of its line."""
-
-
-@frozen
-class _NotInductive:
-    """A proof line that has a counterexample to induction, kept for later analysis.
-
-    number  its position among all lines
-    known   the invariants that it could assume
-    """
-
-    number: int
-    example: Example
-    known: tuple[Invariant, ...]
-
-
 @define(eq=False)
 class _Run:
     """The state of one running proof, whose partial result is available at any time.
 
-    lines  the latest result of each written line, then that of the absence of runtime errors
-    alive  the sizes of an instance in which the axioms hold and a step can be taken
-    known   the declared invariants that are proved so far
-    lemmas  the lemmas that lines `by pdr` have found and proved
+    Lines are numbered from 0, and the last is the absence of runtime errors.
+
+    tables   those of the lines by induction that have been started
+    results  the results of other lines, and those that replace the result of a table
+    alive    the sizes of an instance in which the axioms hold and a step can be taken
+    known    the declared invariants that the next line assumes
+    lemmas   the lemmas that lines `by pdr` have found and proved
     module_lines  the lemmas of modules that are proved; None until a goal has asked for them
-    in_doubt  whether the solver has left a query undecided
-    sizes   the conditions on the open parameters that the proof assumes
+    sizes    the conditions on the open parameters that the proof assumes
     """
 
     proof: Proof
@@ -135,120 +116,152 @@ class _Run:
     settings: ProofOptions
     certificate: Certificate | None
     on_progress: Callable[[str], None]
-    goal_search: GoalSearch
-    in_doubt: bool = False
+    violations: Violations
     started: float = Factory(time.monotonic)
-    lines: list[GoalResult] = Factory(list)
+    tables: dict[int, Table] = Factory(dict)
+    results: dict[int, GoalResult] = Factory(dict)
     alive: dict[str, int] | None = None
     known: tuple[Invariant, ...] = ()
     lemmas: tuple[Invariant, ...] = ()
     module_lines: list[GoalResult] | None = None
     sizes: tuple[SizeCondition, ...] = ()
-    not_inductive: list[_NotInductive] = Factory(list)
 
-    def __attrs_post_init__(self) -> None:
-        arguments = (*self.proof.arguments, self.proof.runtime_errors)
-        self.lines = [GoalResult(each, ProofVerdict.UNKNOWN, ()) for each in arguments]
+    def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
+        """Prove each line and the absence of runtime errors, then self-check or explain."""
+        proof, settings = self.proof, self.settings
+        if settings.suggest:
+            self.violations.search_expected()
+        self.alive = live_instance(proof, self.instances, settings, self.certificate)
+        for number, argument in enumerate(proof.arguments):
+            self._check_time()
+            self._prove_line(number, argument)
+        self._check_time()
+        self._prove_no_runtime_errors(len(proof.arguments))
+        self._persist()
+        self._check_time()
+        self.check_agreement()
+        if self.result().verdict is not ProofVerdict.PROVED:
+            self._explain(early)
+        elif settings.self_check:
+            assert self.alive is not None
+            how = self.instances, self.check_models, settings, self.on_progress
+            brought = [name for each in self.module_lines or () for name in each.argument.names]
+            self_check(proof, self.alive, *how, brought)
+
+    def _check_time(self) -> None:
+        if self.settings.deadline.has_expired:
+            raise OutOfTime
+
+    # --- the result ---
 
     def result(self, stopped: str | None = None) -> ProofResult:
         """Return the result so far. `stopped` is the reason if the proof ended early."""
-        *written, errors = self.lines
+        *written, errors = (self._with_runs(*each) for each in enumerate(self._solver_results()))
         of_modules = self.module_lines or []
         if errors.verdict is not ProofVerdict.PROVED:
-            written, of_modules = _conditional(written), _conditional(of_modules)
+            written, of_modules = [*map(_conditional, written)], [*map(_conditional, of_modules)]
         alive = None if self.alive is None else self.proof.shown(self.alive)
         seconds = time.monotonic() - self.started
-        searched = tuple(self.goal_search.searched) if self._only_lemmas_are_false() else ()
+        searched = tuple(self.violations.searched)
         result = ProofResult(
             self.proof, tuple(written), errors, alive, seconds, stopped, searched, self.sizes
         )
         return evolve(result, module_results=tuple(of_modules))
 
-    def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
-        """Prove each line and the absence of runtime errors, then self-check or suggest lemmas."""
-        proof, settings = self.proof, self.settings
-        if settings.suggest:
-            self._stop_at(self.goal_search.expected(settings))
-        self.alive = live_instance(proof, self.instances, settings, self.certificate)
-        for number, argument in enumerate(proof.arguments):
-            if not settings.deadline.has_expired:
-                self._prove_line(number, argument)
-                if self.lines[number].verdict is not ProofVerdict.PROVED:
-                    self._search_after_failure()
-        if not settings.deadline.has_expired:
-            self._prove_no_runtime_errors()
-        if settings.deadline.has_expired:
-            return
-        if self.result().verdict is ProofVerdict.PROVED and settings.self_check:
-            assert self.alive is not None
-            how = self.instances, self.check_models, settings, self.on_progress
-            brought = [name for each in self.module_lines or () for name in each.argument.names]
-            self_check(proof, self.alive, *how, brought)
-        if self.not_inductive and settings.suggest:
-            if early is not None:
-                early(self.result())
-            for line in self.not_inductive:
-                # A later line may lack only what the first was to prove: it gets no suggestion.
-                for each in self._advice(line, suggest=line is self.not_inductive[0]):
-                    self.lines[line.number] = each
+    def _solver_results(self) -> Iterator[GoalResult]:
+        """Yield the result of each line, without what the searches have found."""
+        assumes_too_much = False
+        for number, argument in enumerate((*self.proof.arguments, self.proof.runtime_errors)):
+            table = self.tables.get(number)
+            each = GoalResult(argument, ProofVerdict.UNKNOWN, ())
+            each = self.results.get(number) or (each if table is None else table.result())
+            # Where no step can have a runtime error, nothing is asked, and so nothing is assumed.
+            is_trivial = number == len(self.proof.arguments) and not each.queries
+            yield _conditional(each) if assumes_too_much and not is_trivial else each
+            if self.settings.suggest and table is not None and not table.is_proved:
+                assumes_too_much = True
 
-    # --- false goals ---
+    def _with_runs(self, number: int, each: GoalResult) -> GoalResult:
+        """Add the runs that violate what a line has to prove, goals first."""
+        table = self.tables.get(number)
+        claims = (each.argument if table is None else table.induction.argument).claims
+        found = sorted(self.violations.found.values(), key=lambda run: run.line)
+        runs = [run for claim in claims for run in found if run.name == claim.name]
+        if not runs:
+            return each
+        steps = (e for e in each.counterexamples if (e.name, e.line) not in self.violations.found)
+        met = (*runs, *steps)
+        return GoalResult(each.argument, ProofVerdict.VIOLATED, each.queries, met, each.unasked)
 
-    def _violated(self) -> set[str]:
-        """Return the names of the goals and lemmas that a run is known to violate."""
-        lines = (each for each in self.lines[:-1] if each.verdict is ProofVerdict.VIOLATED)
-        return {each.counterexample.name for each in lines if each.counterexample is not None}
-
-    def _has_false_goal(self) -> bool:
-        ranked = (each.name for line in self.proof.arguments for each in line.rankings)
-        return not self._violated().isdisjoint((*self.proof.goal_names, *ranked))
-
-    def _only_lemmas_are_false(self) -> bool:
-        return bool(self._violated()) and not self._has_false_goal()
-
-    def _search_in_doubt(self) -> None:
-        """React to an undecided query, which is how the solver often answers for a false goal."""
-        if not self.settings.suggest:
-            return
-        if self._has_false_goal():
-            raise _FalseGoal
-        if not self.in_doubt:
-            self.in_doubt = True
-            self._stop_at(self.goal_search.in_checks(self.settings.within(_SECONDS_IN_DOUBT)))
-
-    def _search_after_failure(self) -> None:
-        """Find out whether a line has failed because a goal, perhaps of a later line, is false."""
-        if not self.settings.suggest or self._has_false_goal():
-            return
-        self._stop_at(self.goal_search.in_checks(self.settings))
-        if self._only_lemmas_are_false():
-            self._stop_at(self.goal_search.in_small_instances(self.settings))
-
-    def _stop_at(self, violations: Mapping[int, Counterexample]) -> None:
-        """Record violations of goals by the position of their line, and end the proof if any."""
-        for number, met in violations.items():
-            line = self.lines[number]
-            if line.verdict is ProofVerdict.PROVED:
-                raise Disagreement(f"the solver proves `{met.name}`, but a search violates it")
-            self.lines[number] = GoalResult(line.argument, ProofVerdict.VIOLATED, line.queries, met)
-        if violations:
-            raise _FalseGoal
+    def check_agreement(self) -> None:
+        """Raise Disagreement if a search has violated a line that the solver has proved."""
+        for number, each in enumerate(self._solver_results()):
+            run = self._with_runs(number, each).counterexample
+            if each.verdict is ProofVerdict.PROVED and run is not None:
+                raise Disagreement(f"the solver proves `{run.name}`, but a search violates it")
 
     # --- lines ---
 
     def _prove_line(self, number: int, argument: Argument) -> None:
-        induction = self._without_inference(argument) if argument.method == "pdr" else None
-        induction = induction or self._prove_argument(argument, self.known, self.instances)
-        for each in self._conclusions(induction):
-            if argument.rankings and each.verdict is ProofVerdict.PROVED:  # only the lemmas so far
-                how = self.instances, self.settings, self.certificate, self.on_progress
-                each = by_rank(self.proof, each, self.known, *how)
-            self.lines[number] = each
-        if self.lines[number].verdict is ProofVerdict.NOT_INDUCTIVE and induction.example:
-            self.not_inductive.append(_NotInductive(number, induction.example, self.known))
+        if argument.method == "pdr":
+            self._prove_by_pdr(number, argument)
+            return
+        table = self._fill_table(number, argument)
+        if table.is_proved or self.settings.suggest:
+            self.known = _with(self.known, argument.claims)
+        if argument.rankings and self._assumptions_are_proved() and table.is_proved:
+            lemmas = evolve(table.result(), verdict=ProofVerdict.PROVED)
+            how = self.instances, self.settings, self.certificate, self.on_progress
+            self.results[number] = by_rank(self.proof, lemmas, self.known, *how)
+
+    def _fill_table(
+        self, number: int, argument: Argument, proved: Iterable[QueryResult] = ()
+    ) -> Table:
+        lemmas = tuple(each for each in argument.lemmas if each not in self.known)
+        unproved = evolve(argument, lemmas=lemmas)
+        induction = Induction(self.proof, unproved, self.known, memory=self.settings.memory)
+        how = self.violations, self.settings, self.certificate, self.on_progress
+        table = Table(argument, Examples(induction, self.instances), *how, list(proved))
+        self.tables[number] = table
+        table.fill(self._is_failing())
+        if not self.settings.suggest:  # later lines may assume this one only if it is proved
+            for round_ in (table.retry, table.finish):
+                if not table.fails:
+                    round_()
+        return table
+
+    def _is_failing(self) -> bool:
+        """Return true if the proof cannot succeed, so that a quick report matters most."""
+        has_failed = self.violations.found or any(each.fails for each in self.tables.values())
+        return self.settings.suggest and bool(has_failed)
+
+    def _persist(self) -> None:
+        """Spend more and more time on the unanswered queries, while the proof may still succeed."""
+        for round_ in (Table.retry, Table.finish) if self.settings.suggest else ():
+            for table in self.tables.values():
+                if not self._is_failing():
+                    round_(table)
+
+    def _assumptions_are_proved(self) -> bool:
+        """Settle the tables so far. If one fails, no long work on later lines may delay it."""
+        self._persist()
+        return not self.settings.suggest or all(each.is_proved for each in self.tables.values())
+
+    def _prove_by_pdr(self, number: int, argument: Argument) -> None:
+        if not self._assumptions_are_proved():
+            return
+        induction = self._without_inference(argument) or self._with_inference(argument)
+        self.results[number] = _line_result(induction)
         if induction.proved:
-            self.known = _with(self.known, (*argument.goals, *argument.lemmas))
+            self.known = _with(self.known, argument.claims)
             self.lemmas = _with(self.lemmas, [induction.lemma] if induction.lemma else [])
+        else:  # a false goal spares the later lines their searches for lemmas
+            self._search_small_instances()
+            self._search_larger_instances(induction.broken_in)
+
+    def _with_inference(self, argument: Argument) -> engine.InductionResult:
+        how = self.instances, self.settings, self.certificate, self.on_progress
+        return prove_by_pdr(self.proof, argument, _with(self.known, self.lemmas), *how)
 
     def _without_inference(self, argument: Argument) -> engine.InductionResult | None:
         """Try a plain induction, then one with the lemmas of the modules; None if both fail.
@@ -285,114 +298,105 @@ class _Run:
                 self.known = _with(self.known, line.goals)
         return bool(self.module_lines)
 
-    def _prove_argument(
-        self, argument: Argument, known: tuple[Invariant, ...], instances: Instances
-    ) -> engine.InductionResult:
-        how = instances, self.settings, self.certificate, self.on_progress
-        if argument.method == "pdr":
-            return prove_by_pdr(self.proof, argument, _with(known, self.lemmas), *how)
-        return engine.prove_by_induction(self.proof, argument, known, *how, self._search_in_doubt)
-
-    def _prove_no_runtime_errors(self) -> None:
-        *written, _ = self.lines
+    def _prove_no_runtime_errors(self, number: int) -> None:
+        proof, argument = self.proof, self.proof.runtime_errors
+        self.sizes = assumed_sizes(proof, self.settings)
         how = self.instances, self.settings, self.certificate
-        self.sizes = assumed_sizes(self.proof, self.settings)
-        initial = engine.prove_initial_values(self.proof, self.sizes, *how)
-        induction = self._prove_steps() if initial.proved else evolve(initial, queries=())
-        induction = evolve(induction, queries=(*initial.queries, *induction.queries))
-        lacks_a_line = any(each.verdict is not ProofVerdict.PROVED for each in written)
-        for each in self._conclusions(induction, search_larger=not lacks_a_line):
-            if lacks_a_line and each.verdict in (ProofVerdict.NOT_INDUCTIVE, ProofVerdict.UNKNOWN):
-                # The line that failed may be just what is missing here. Only a real run is news.
-                each = GoalResult(each.argument, ProofVerdict.UNKNOWN, ())
-            self.lines[-1] = each
-        if self.lines[-1].verdict is not ProofVerdict.NOT_INDUCTIVE or induction.example is None:
+        initial = engine.prove_initial_values(proof, self.sizes, *how)
+        if not initial.proved:
+            self.results[number] = _line_result(initial)
             return
-        if any(each.method == "pdr" for each in self.proof.arguments):
-            by_pdr = evolve(self.proof.runtime_errors, method="pdr", k=1)
-            again = self._prove_argument(by_pdr, self.known, self.instances)
-            if again.proved:
-                queries = (*initial.queries, *again.queries)
-                self.lines[-1] = next(self._conclusions(evolve(again, queries=queries)))
-                return
-        self.not_inductive.append(_NotInductive(len(written), induction.example, self.known))
+        has_pdr = any(each.method == "pdr" for each in proof.arguments)
+        may_infer = has_pdr and self._assumptions_are_proved()
+        claims = (each for line in proof.arguments for each in line.claims)
+        lacks_a_line = _with(self.known, claims) != self.known
+        steps = self._without_inference(argument) if may_infer else None
+        if steps is None and (self.lemmas or lacks_a_line):
+            # No counterexample would be useful: the instances lack the lemmas that were found, and
+            # the line that has failed may be just what is missing here.
+            known = _with(self.known, self.lemmas)
+            steps = engine.try_induction(proof, argument, known, *how[1:], ask)
+        if steps is None and not lacks_a_line:
+            table = self._fill_table(number, argument, initial.queries)
+            self._persist()
+            if may_infer and table.broken and not self.violations.found:
+                steps = self._with_inference(evolve(argument, method="pdr", k=1))
+        if steps is not None and steps.proved:
+            self.tables.pop(number, None)
+            queries = (*initial.queries, *steps.queries)
+            self.results[number] = _line_result(evolve(steps, queries=queries))
 
-    def _prove_steps(self) -> engine.InductionResult:
-        """Try to prove that `init` and the steps have no runtime errors."""
-        argument = self.proof.runtime_errors
-        may_get_help = self.proof.module_lemmas and self.module_lines is None
-        if may_get_help and (induction := self._without_inference(argument)):
-            return induction
-        if self.lemmas:
-            # The file does not declare these lemmas, so its instances give no counterexamples.
-            induction = self._prove_argument(
-                argument, (*self.known, *self.lemmas), lambda sizes: None
-            )
-            if induction.proved:
-                return induction
-        return self._prove_argument(argument, self.known, self.instances)
+    # --- after a failure ---
 
-    # --- what the solver's answers mean ---
+    def _explain(self, early: Callable[[ProofResult], None] | None) -> None:
+        """Report the tables, and then refine them."""
+        tables = [each for each in self.tables.values() if each.open_queries]
+        if self.settings.suggest and tables:
+            self.violations.search_briefly()
+            if early is not None:
+                early(self.result())
+            for table in tables:
+                table.retry()
+        if not tables and all(_is_settled(each) for each in self.result().lines):
+            return
+        self._search_small_instances()
+        is_mended = self.settings.suggest and not self.violations.found and self._suggest()
+        if not (is_mended and len(tables) == 1):
+            self._search_larger_instances(filter(None, map(Table.suspected_sizes, tables)))
 
-    def _conclusions(
-        self, induction: engine.InductionResult, *, search_larger: bool = True
-    ) -> Iterator[GoalResult]:
-        """Yield successively more informative results for one line; each is valid by itself."""
-        proof, example = self.proof, induction.example
-        result = GoalResult(
-            induction.argument, ProofVerdict.UNKNOWN, induction.queries, None, induction.lemma_text
+    def _first_broken(self) -> tuple[int, Example] | None:
+        """Return the first counterexample to induction, with the number of its line."""
+        every = ((n, e) for n, table in self.tables.items() for e, _ in table.broken.values())
+        return next(every, None)
+
+    def _search_small_instances(self) -> None:
+        """Search them, that of the first counterexample, and those of the checks."""
+        small = list(scopes(self.proof, self.instances, SMALL))
+        if (first := self._first_broken()) is not None:
+            small.insert(0, (dict(first[1].sizes), first[1].proof))
+        self.violations.search_instances(sorted(small, key=lambda each: sum(each[0].values())))
+        if self.settings.suggest:
+            self.violations.search_checks()
+        self.check_agreement()
+
+    def _search_larger_instances(self, also: Iterable[Mapping[str, int]]) -> None:
+        first = self._first_broken()
+        if self.violations.found or (first is not None and not self.settings.suggest):
+            return
+        if first is not None:
+            also = [*also, {name: size + 1 for name, size in first[1].sizes}]
+        self.violations.search_instances(scopes(self.proof, self.instances, also=list(also)))
+        self.check_agreement()
+
+    def _suggest(self) -> bool:
+        """Look for a lemma for the first line that is not inductive; true if it completes it."""
+        if (first := self._first_broken()) is None:
+            return False
+        self._check_time()
+        number, example = first
+        table = self.tables[number]
+        how = self.instances, self.settings, self.on_progress
+        known = table.induction.known
+        found, is_cut_off = suggest_lemma(self.proof, table.argument, known, example, *how)
+        self.results[number] = evolve(
+            table.result(), suggestion=found, suggestion_cut_off=is_cut_off
         )
-        if induction.proved:
-            name = None if induction.lemma is None else induction.lemma.name
-            yield evolve(result, verdict=ProofVerdict.PROVED, lemma_name=name)
-        elif induction.rejected is not None:
-            yield evolve(result, verdict=ProofVerdict.VIOLATED, rejected=induction.rejected)
-        elif example is None:
-            result = evolve(result, reason=induction.unknown, partial=induction.partial)
-            yield result
-            if search_larger:
-                among = scopes(proof, self.instances, also=induction.broken_in)
-                yield from self._in_larger(result, among)
-        else:
-            met = replayed(proof, example)
-            result = _with_counterexample(result, met)
-            yield result
-            own = (dict(example.sizes), example.proof)
-            small = [each for each in scopes(proof, self.instances, SMALL) if each[0] != own[0]]
-            small = sorted([*small, own], key=lambda each: sum(each[0].values()))
-            for result in with_searches(proof, result, small, self.settings, self.on_progress):  # noqa: B020
-                yield result
-            if result.verdict is ProofVerdict.NOT_INDUCTIVE:
-                yield _with_counterexample(result, _classified(met, example.proof, self.settings))
+        return found is not None and found.proves
 
-    def _in_larger(
-        self, each: GoalResult, among: Iterable[tuple[dict[str, int], Proof]]
-    ) -> Iterator[GoalResult]:
-        for each in with_searches(self.proof, each, among, self.settings, self.on_progress):  # noqa: B020
-            yield each
-        yield evolve(each, searched_larger=not self.settings.deadline.has_expired)
 
-    def _advice(self, line: _NotInductive, *, suggest: bool) -> Iterator[GoalResult]:
-        """Yield refined results for a line that is not inductive: search, then suggest a lemma.
+def _line_result(of: engine.InductionResult) -> GoalResult:
+    result = GoalResult(of.argument, ProofVerdict.UNKNOWN, of.queries, lemma_text=of.lemma_text)
+    if of.proved:
+        name = None if of.lemma is None else of.lemma.name
+        return evolve(result, verdict=ProofVerdict.PROVED, lemma_name=name)
+    if of.rejected is not None:
+        return evolve(result, verdict=ProofVerdict.VIOLATED, rejected=of.rejected)
+    return evolve(result, reason=of.unknown, partial=of.partial)
 
-        Larger instances are searched first, because no lemma can help if the goal is false.
-        """
-        proof, settings, example = self.proof, self.settings, line.example
-        larger = {name: size + 1 for name, size in example.sizes}
-        each = self.lines[line.number]
-        for each in self._in_larger(each, scopes(proof, self.instances, also=[larger])):  # noqa: B020
-            yield each
-        if each.verdict is ProofVerdict.VIOLATED or settings.deadline.has_expired or not suggest:
-            return
-        met = each.counterexample
-        assert met is not None
-        how = self.instances, settings, self.on_progress
-        suggestion = suggest_lemma(proof, each.argument, line.known, example, *how)
-        if suggestion is not None:
-            yield evolve(each, counterexample=evolve(met, suggestion=suggestion))
-        elif met.reach is Reach.NOT_IN_SCOPE and not settings.deadline.has_expired:
-            state = nearest(example.proof, example.states[0], settings)
-            yield evolve(each, counterexample=evolve(met, nearest=state))
+
+def _is_settled(each: GoalResult) -> bool:
+    """Return true if searches can add nothing to a line. One `by rank` makes its own."""
+    return each.verdict is not ProofVerdict.UNKNOWN or bool(each.argument.rankings)
 
 
 def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invariant, ...]:
@@ -400,24 +404,6 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invaria
     return (*known, *new)
 
 
-def _conditional(lines: Iterable[GoalResult]) -> list[GoalResult]:
-    return [
-        evolve(each, verdict=ProofVerdict.CONDITIONAL)
-        if each.verdict is ProofVerdict.PROVED
-        else each
-        for each in lines
-    ]
-
-
-def _with_counterexample(each: GoalResult, met: Counterexample) -> GoalResult:
-    verdict = ProofVerdict.VIOLATED if met.reach is Reach.REACHABLE else ProofVerdict.NOT_INDUCTIVE
-    return evolve(each, verdict=verdict, counterexample=met)
-
-
-def _classified(met: Counterexample, instance: Proof, settings: ProofOptions) -> Counterexample:
-    """Add to a counterexample whether its first state is reachable, and a run to that state."""
-    reach, path = reached(instance, met.trace.states[0], settings)
-    if path is None:
-        return evolve(met, reach=reach)
-    witness = Trace((*path.states, *met.trace.states[1:]), (*path.steps, *met.trace.steps))
-    return evolve(met, reach=reach, witness=witness)
+def _conditional(each: GoalResult) -> GoalResult:
+    is_proved = each.verdict is ProofVerdict.PROVED
+    return evolve(each, verdict=ProofVerdict.CONDITIONAL) if is_proved else each

@@ -70,7 +70,7 @@ def by_rank(
                 # The solver's counterexample may need an instance that is not among the small ones.
                 violated = _violated(proof, ranking, _instance_of(prover.example(failed)), settings)
             if violated is not None:
-                return evolve(each, verdict=ProofVerdict.VIOLATED, counterexample=violated)
+                return evolve(each, verdict=ProofVerdict.VIOLATED, counterexamples=(violated,))
             return _explained(each, prover, failed)
     return each
 
@@ -103,7 +103,7 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
         why = prover.unreliable[fair]
         doubted = f"the proof cannot rely on `{fair}`: {why}"
         return _explained(each, prover, doubted if isinstance(why, str) else why)
-    return evolve(queried, verdict=ProofVerdict.NOT_INDUCTIVE, counterexample=met)
+    return evolve(queried, verdict=ProofVerdict.NOT_INDUCTIVE, counterexamples=(met,))
 
 
 def _confirmed(

@@ -15,7 +15,6 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Invariant, Property, StepProperty
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
-from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.reference.safety import step_frame
 from modelcheck.reference.semantics import Instance, Semantics
@@ -62,7 +61,8 @@ def _with_violation(
         assert last.after is not None
         trace = Trace((*trace.states, last.after), (*trace.steps, last.step))
     each = semantics.model.property(example.name)
-    if _holds(semantics, each, trace.states, last, example.line):
+    line = first_false_line(semantics, each, trace.states, last)
+    if line is None or line > example.line:
         raise Disagreement(f"`{example.name}` is violated for the solver only")
     return evolve(start, trace=trace)
 
@@ -115,28 +115,22 @@ def _instance(semantics: Semantics, example: Example) -> Instance:
     raise Disagreement(f"`{example.action}` is possible for the solver only")
 
 
-def _holds(
-    semantics: Semantics,
-    each: Property,
-    states: Sequence[State],
-    last: Instance | None,
-    line: int,
-) -> bool:
-    """Return true if the property's lines up to `line` hold in the last state or step."""
-    if isinstance(each, Invariant):
-        return _true(semantics, each.parts[: line + 1], Frame(states[-1], {}))
-    assert isinstance(each, StepProperty) and last is not None and last.after is not None
-    edge: Any = last  # it has the arguments and the result that a frame asks for
-    events = (None,) if each.events is None else each.events
-    return all(
-        _true(semantics, each.parts[: line + 1], step_frame(states[-2], edge, last.after, event))
-        for event in events
-        if event is None or event.action == last.action.name
-    )
-
-
-def _true(semantics: Semantics, parts: Sequence[Term], frame: Frame) -> bool:
-    try:
-        return all(semantics.evaluators.of(part)(frame) for part in parts)
-    except Failed:
-        return False
+def first_false_line(
+    semantics: Semantics, each: Property, states: Sequence[State], last: Instance | None
+) -> int | None:
+    """Return the index of a property's first line that fails in the last state or step, if any."""
+    assert isinstance(each, Invariant | StepProperty)
+    frames = [Frame(states[-1], {})]
+    if isinstance(each, StepProperty):
+        assert last is not None
+        edge: Any = last  # it has the arguments and the result that a frame asks for
+        events = (None,) if each.events is None else each.events
+        own = (event for event in events if event is None or event.action == last.action.name)
+        frames = [step_frame(states[-2], edge, states[-1], event) for event in own]
+    for index, part in enumerate(each.parts):
+        try:
+            if not all(map(semantics.evaluators.of(part), frames)):
+                return index
+        except Failed:
+            return index
+    return None

@@ -10,13 +10,13 @@ from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.failure import Failure
-from modelcheck.model.model import Model
+from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import (
     Argument,
     Proof,
 )
 from modelcheck.model.size_conditions import SizeCondition
-from modelcheck.model.values import State
+from modelcheck.model.terms import Term
 from modelcheck.model.variables import Variable
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.outcome import PropertyResult
@@ -38,7 +38,11 @@ class ProofVerdict(Enum):
     """A state that the goals and lemmas allow, and a step from it that breaks one of them."""
     UNKNOWN = "unknown"
     CONDITIONAL = "conditional"
-    """For a line only: it is proved on the unproved assumption that there are no runtime errors."""
+    """For a line only: it is proved, but assumes another line that is not.
+
+    Every line assumes the absence of runtime errors. If a failure is to be explained, it also
+    assumes the lines above it that have failed, so that only its own open pairs are reported.
+    """
 
 
 @frozen
@@ -61,7 +65,7 @@ class QueryResult:
 
 
 class Reach(Enum):
-    """The reachability of the first state of a counterexample to induction, found by search."""
+    """The reachability of the first state of a counterexample to induction, as searches show."""
 
     REACHABLE = "reachable"
     NOT_IN_SCOPE = "unreachable in this instance"
@@ -91,12 +95,11 @@ class Counterexample:
     name              the goal or lemma that fails
     line              which of its lines, from 0
     reach             whether the first state is reachable in this instance
-    witness           then a run to the first state, followed by the trace
+    witness           for a ranking function: a run to the first state, followed by the trace
     failed_condition  for a ranking function: the condition that the trace fails
     result            of a liveness property that is false, and of a runtime error: the details
     action            of a runtime error in a counterexample to induction: the action that has it
-    nearest           where no lemma is suggested: a reachable state that differs least from the
-                      first
+    variables         those that matter in a counterexample to induction; () stands for all
     """
 
     instance: tuple[tuple[str, str], ...]
@@ -107,16 +110,22 @@ class Counterexample:
     initial: bool
     reach: Reach
     witness: Trace | None = field(default=None, repr=False)
-    suggestion: Suggestion | None = None
     failed_condition: FailedCondition | None = None
     result: PropertyResult | None = None
-    nearest: State | None = None
     action: str | None = None
+    variables: tuple[Variable, ...] = field(default=(), repr=False)
 
     @property
     def failure(self) -> Failure | None:
         """The runtime error that ends the trace; None if it is a property that fails."""
         return None if self.result is None else self.result.failure
+
+    @property
+    def part(self) -> Term:
+        """The expression of the line that fails. Only for an invariant or a `step` property."""
+        claim = self.model.property(self.name)
+        assert isinstance(claim, Invariant | StepProperty)
+        return claim.parts[self.line]
 
 
 @frozen
@@ -132,7 +141,7 @@ class RejectedInstance:
 
 @frozen
 class Searched:
-    """An instance in which the search found no run that breaks a goal or a lemma.
+    """An instance in which a search has tested all goals and lemmas of a proof.
 
     complete  whether it visited every state, for every value of the open sets and maps
     """
@@ -146,26 +155,37 @@ class Searched:
 class GoalResult:
     """The result of one line of a proof, such as `A, B by induction using L`.
 
-    queries          the solver queries, in the order in which they were answered
+    queries          the solver queries that were asked: one for each pair of a line of a goal or
+                     lemma and an action that can change it. Those that are proved come first
+    counterexamples  a run for each line that is false, then a step for each other pair that has one
+    unasked          the actions, or the initial states, whose queries were not all asked because
+                     the proof was stopped
     lemma_text       for `pdr`: the lemma that it found, as a declaration; `lemma_name` is its name
-    reason           a message that explains UNKNOWN, or that an axiom makes the proof vacuous
-    searched         the instances in which no run was found that violates a goal or a lemma
-    searched_larger  true if that search went on to the largest instances that are tried
+    reason           a message that explains UNKNOWN, if the queries do not
     rejected         for the absence of runtime errors: an initial value that does not fit its type
     partial          for `pdr`: what it has achieved if it has failed
+    suggestion       for the first line that is not inductive: a lemma that helps
+    suggestion_cut_off  true if the search for that lemma ended at its limit without one that
+                     completes the line
     """
 
     argument: Argument
     verdict: ProofVerdict
     queries: tuple[QueryResult, ...]
-    counterexample: Counterexample | None = None
+    counterexamples: tuple[Counterexample, ...] = ()
+    unasked: tuple[str, ...] = ()
     lemma_text: str | None = None
     reason: str | None = None
-    searched: tuple[Searched, ...] = ()
-    searched_larger: bool = False
     rejected: RejectedInstance | None = None
     partial: PartialProof | None = field(default=None, kw_only=True)
     lemma_name: str | None = None
+    suggestion: Suggestion | None = None
+    suggestion_cut_off: bool = False
+
+    @property
+    def counterexample(self) -> Counterexample | None:
+        """The first counterexample, which is a run if any is; None if there is none."""
+        return next(iter(self.counterexamples), None)
 
 
 @frozen
@@ -180,8 +200,8 @@ class ProofResult(Result):
                     none was found, and then the proof is not `proved`
     stopped         what ended the work early, as a message: a timeout, an interruption, or a
                     false goal
-    goals_searched  if a lemma is violated: the instances in which a search found no violation of
-                    any goal of the proof
+    searched        after a failure: the instances that were searched. Each violation that was found
+                    is among the counterexamples
     size_conditions  what the types and initial values require of the open parameters, as far as it
                     does not follow from the axioms
     module_results  the lines of `Proof.module_lemmas` that were needed and have been proved
@@ -194,7 +214,7 @@ class ProofResult(Result):
     alive: tuple[tuple[str, str], ...] | None
     seconds: float = field(default=0.0, eq=False)
     stopped: str | None = None
-    goals_searched: tuple[Searched, ...] = ()
+    searched: tuple[Searched, ...] = ()
     size_conditions: tuple[SizeCondition, ...] = ()
     module_results: tuple[GoalResult, ...] = ()
     waivers: tuple[str, ...] = ()

@@ -8,12 +8,13 @@ and the explicit search can examine it.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from itertools import product
 
 import z3
-from attrs import evolve
+from attrs import evolve, field
 
-from modelcheck.lazy_attrs import frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.proof import (
     NO_RUNTIME_ERRORS,
@@ -57,6 +58,9 @@ LARGER_CAPACITIES = (
 
 _ALONE = 4
 """The size tried for one number alone, or for sorts with small numbers (2 of 4 is no majority)."""
+
+_SHRINKING_WORK = 500_000
+"""Z3's work limit for each attempt to make a counterexample smaller."""
 
 
 @frozen
@@ -149,46 +153,101 @@ def _sized(
         seen += [each, sizes]
 
 
-def example(
-    induction: Induction,
-    query: Query,
-    instances: Instances,
-    settings: ProofOptions,
-    seconds: float | None = None,
-) -> Example | None:
-    """Find the smallest counterexample to an induction query in small instances, or None.
+@define(eq=False)
+class Examples:
+    """Finds the smallest counterexamples to the queries of one induction for any size.
 
-    seconds  after this time, no further instance is tried
+    Each finite instance is encoded once for all queries.
     """
-    proof = induction.proof
-    trying = settings.within(seconds)
 
-    def wanted() -> Iterator[Mapping[str, int]]:
-        yield from _wanted(proof, SMALL)
-        if not trying.deadline.has_expired and (own := solvers_sizes(proof, query, trying)):
-            yield own
-        yield from _wanted(proof)
+    induction: Induction
+    instances: Instances
+    _finite: dict[int, Induction] = field(factory=dict, init=False)
+    """By the `id` of the instance, which the value keeps alive."""
+    _tried: set[tuple[Query, int]] = field(factory=set, init=False)
 
-    def candidates() -> Iterator[tuple[dict[str, int], Proof]]:
-        truncated = []
-        for sizes, instance in _sized(proof, instances, wanted()):
-            yield sizes, instance
-            if instance.capacities:
-                truncated.append((sizes, instance))
-        for least in LARGER_CAPACITIES:
-            for sizes, instance in truncated[:LARGEST]:
-                yield sizes, with_capacities(instance, least)
+    def small(self, query: Query, settings: ProofOptions) -> Example | None:
+        """Find a counterexample in the instances up to the size `SMALL`, or None."""
+        proof = self.induction.proof
+        candidates = _sized(proof, self.instances, _wanted(proof, SMALL))
+        return self._first(query, candidates, settings, settings)
 
-    for sizes, instance in candidates():
-        if trying.deadline.has_expired:
-            break
-        found = _in_instance(sizes, instance, induction, query, settings)
-        if found is not None:
-            found = _smaller(found, induction, query, instances, settings)
-            ready = searchable(found.proof, found.states[0])
-            assert ready is not None
-            return evolve(found, proof=ready)
-    return None
+    def find(
+        self, query: Query, settings: ProofOptions, seconds: float | None = None
+    ) -> Example | None:
+        """Find a counterexample in any instance that is worth trying, or None.
+
+        seconds  after this time, no further instance is tried
+        """
+        proof = self.induction.proof
+        trying = settings.within(seconds)
+
+        def wanted() -> Iterator[Mapping[str, int]]:
+            yield from _wanted(proof, SMALL)
+            if not trying.deadline.has_expired and (own := solvers_sizes(proof, query, trying)):
+                yield own
+            yield from _wanted(proof)
+
+        def candidates() -> Iterator[tuple[dict[str, int], Proof]]:
+            truncated = []
+            for sizes, instance in _sized(proof, self.instances, wanted()):
+                yield sizes, instance
+                if instance.capacities:
+                    truncated.append((sizes, instance))
+            for least in LARGER_CAPACITIES:
+                for sizes, instance in truncated[:LARGEST]:
+                    yield sizes, with_capacities(instance, least)
+
+        return self._first(query, candidates(), settings, trying)
+
+    def _first(
+        self,
+        query: Query,
+        candidates: Iterable[tuple[dict[str, int], Proof]],
+        settings: ProofOptions,
+        trying: ProofOptions,
+    ) -> Example | None:
+        for sizes, instance in candidates:
+            if trying.deadline.has_expired:
+                break
+            if (found := self._in_instance(sizes, instance, query, settings)) is not None:
+                found = self._smaller(found, query, settings)
+                ready = searchable(found.proof, found.states[0])
+                assert ready is not None
+                return evolve(found, proof=ready)
+        return None
+
+    def _smaller(self, found: Example, query: Query, settings: ProofOptions) -> Example:
+        """Shrink a counterexample by lowering each of its sizes in turn."""
+        for name, size in found.sizes:
+            for fewer in range(1, min(size, _ALONE + 1)):  # empty for a Boolean parameter
+                sizes = {**dict(found.sizes), name: fewer}
+                instance = None if settings.deadline.has_expired else self.instances(sizes)
+                if instance and (again := self._in_instance(sizes, instance, query, settings)):
+                    found = again
+                    break
+        return found
+
+    def _in_instance(
+        self, sizes: Mapping[str, int], instance: Proof, query: Query, settings: ProofOptions
+    ) -> Example | None:
+        if id(instance) not in self._finite:
+            general = self.induction
+            known = tuple(_invariant(instance, each.name) for each in general.known)
+            argument = in_instance(general.argument, instance)
+            self._finite[id(instance)] = Induction(instance, argument, known, strict=True)
+        if (query, id(instance)) in self._tried:
+            return None
+        self._tried.add((query, id(instance)))
+        induction = self._finite.pop(id(instance))  # it is not kept if its encoding is cut off
+        with suppress(Unsupported, OutOfTime):
+            # Building the query gets as much time as answering it.
+            with settings.within(settings.seconds).stopping():
+                situation = induction.situation_of(query.about, query.name, query.line)
+            self._finite[id(instance)] = induction
+            if situation is not None and (solution := smallest(situation, settings)) is not None:
+                return _decoded(sizes, instance, situation, Decoder(solution))
+        return None
 
 
 def solvers_sizes(proof: Proof, query: Query, settings: ProofOptions) -> dict[str, int] | None:
@@ -196,23 +255,6 @@ def solvers_sizes(proof: Proof, query: Query, settings: ProofOptions) -> dict[st
     if not sizable(proof):
         return None
     return nearest_sizes(proof, query.assertions, _wanted(proof, 1)[0], settings)
-
-
-def _smaller(
-    found: Example, induction: Induction, query: Query, instances: Instances, settings: ProofOptions
-) -> Example:
-    """Shrink a counterexample by lowering each of its sizes in turn."""
-    for name, size in found.sizes:
-        for fewer in range(1, min(size, _ALONE + 1)):  # empty for a Boolean parameter
-            sizes = {**dict(found.sizes), name: fewer}
-            instance = instances(sizes)
-            if instance is None or settings.deadline.has_expired:
-                continue
-            again = _in_instance(sizes, instance, induction, query, settings)
-            if again is not None:
-                found = again
-                break
-    return found
 
 
 def in_instance(argument: Argument, instance: Proof) -> Argument:
@@ -238,30 +280,6 @@ def _invariant(instance: Proof, name: str) -> Invariant:
     return each
 
 
-def _in_instance(
-    sizes: Mapping[str, int],
-    instance: Proof,
-    general: Induction,
-    query: Query,
-    settings: ProofOptions,
-) -> Example | None:
-    known = tuple(_invariant(instance, each.name) for each in general.known)
-    induction = Induction(instance, in_instance(general.argument, instance), known, strict=True)
-    try:
-        # Building the query gets as much time as answering it.
-        with settings.within(settings.seconds).stopping():
-            situation = induction.situation_of(query.about, query.name, query.line)
-        solution = None if situation is None else smallest(situation, settings)
-    except (Unsupported, OutOfTime):
-        return None
-    if situation is None or solution is None:
-        return None
-    try:
-        return _decoded(sizes, instance, situation, Decoder(solution))
-    except Unsupported:
-        return None
-
-
 def _decoded(
     sizes: Mapping[str, int], instance: Proof, situation: Situation, decoder: Decoder
 ) -> Example:
@@ -284,7 +302,24 @@ def _decoded(
 
 
 def smallest(situation: Situation, settings: ProofOptions) -> z3.ModelRef | None:
-    """Find a solver model of the query with few elements and small numbers, or None."""
+    """Find a solver model of the query with few elements and small numbers, or None.
+
+    To minimise the sum of all scalars of a state takes the solver many seconds. So those that are
+    in no unsat core are simply set to zero, and only the sum of the others is minimised.
+    """
     solver = Incremental(settings)
     solver.add(*situation.query.assertions)
-    return lightest(solver, total(weight(e) for state in situation.states for e in leaves(state)))
+    if solver.check() != z3.sat:
+        return None
+    first = solver.model()
+    solver.configure({"rlimit": _SHRINKING_WORK})
+    scalars = [each for state in situation.states for each in leaves(state)]
+    zeros = [(each, z3.Not(each) if z3.is_bool(each) else each == 0) for each in scalars]
+    needed = []
+    while solver.check(*(zero for _, zero in zeros)) == z3.unsat:
+        core = set(map(id, solver.core()))
+        needed += [each for each, zero in zeros if id(zero) in core]
+        zeros = [(each, zero) for each, zero in zeros if id(zero) not in core]
+    solver.add(*(zero for _, zero in zeros))
+    solution = lightest(solver, total(map(weight, needed)))
+    return first if solution is None else solution

@@ -15,6 +15,7 @@ from collections import deque
 from collections.abc import Generator, Iterable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import AbstractContextManager
+from enum import Enum
 from math import ceil
 from pathlib import Path
 from threading import Event
@@ -45,6 +46,16 @@ def _shared(context: z3.Context) -> z3.Context:
 _shared(z3.main_ctx())
 
 
+class Effort(Enum):
+    """Which of the solver's strategies `ask` tries, as the start and end of a slice of them."""
+
+    LITTLE = 0, 10
+    """Those with a small limit on their work. Together they take under a second when they fail."""
+    MORE = 10, 17
+    REST = 17, None
+    ALL = 0, None
+
+
 @frozen
 class ProofOptions:
     """The options of the prover: time limits, threads, random seed and optional stages.
@@ -60,6 +71,7 @@ class ProofOptions:
     self_check   whether a proof that goes through is compared with searches of small instances;
                  only tests of the encoding switch this off
     memory       the formulas and answers so far; by default each proof starts with an empty one
+    effort       the strategies that a query gets; the prover sets this for each of its rounds
     """
 
     seconds: float | None = 20.0
@@ -71,6 +83,7 @@ class ProofOptions:
     pdr_seconds: float = 120.0
     self_check: bool = True
     memory: Memory | None = field(default=None, eq=False)
+    effort: Effort = Effort.ALL
 
     def within(self, seconds: float | None) -> ProofOptions:
         """Return a copy whose overall deadline is at most `seconds` from now."""
@@ -227,10 +240,6 @@ _STRATEGIES = (
 )
 
 
-_SHORT = 10
-"""The number of leading strategies that have a small `rlimit`."""
-
-
 class Incremental:
     """An incremental Z3 solver in a context of its own, which makes its results reproducible.
 
@@ -339,7 +348,8 @@ def ask(query: Query, settings: ProofOptions, dropped: Event | None = None) -> A
     The answer is "unknown" when the time is up, or soon after `dropped` is set.
     """
     is_shortcut = isinstance(query.about, Consequence)
-    strategies = [each for each in _STRATEGIES if not (each.long and is_shortcut)]
+    allowed = _STRATEGIES[slice(*settings.effort.value)]
+    strategies = [each for each in allowed if not (each.long and is_shortcut)]
     return _ask(query, settings, strategies, dropped)
 
 
@@ -355,7 +365,7 @@ def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
 
 def ask_with_little_work(query: Query, settings: ProofOptions) -> Answer:
     """Try all short attempts at a query. Together they take well under a second when they fail."""
-    return _ask(query, settings, _STRATEGIES[:_SHORT], None)
+    return _ask(query, settings, _STRATEGIES[slice(*Effort.LITTLE.value)], None)
 
 
 def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:

@@ -8,7 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.reference.replay import replay
-from modelcheck.report.proofs.text import run_of
+from modelcheck.report.proofs.counterexamples import run_of
 from modelcheck.results.proof import ProofVerdict
 
 # For each case the instance with the violation; None if the proof goes through.

@@ -5,11 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+from attrs import evolve
 
 from modelcheck.api.settings import as_overrides
 from modelcheck.model.settings import Settings
-from modelcheck.resolve.proof import instances, open_proof
-from modelcheck.solver import engine
+from modelcheck.proving.prove import prove
+from modelcheck.resolve.proof import check_models, instances, open_proof
 from tests import declared
 from tests.unit.solver import proof_checks
 from tests.unit.solver.proof_checks import SETTINGS, loaded, proofs
@@ -96,9 +97,10 @@ def test_raft_with_a_volatile_vote_is_not_proved() -> None:
     first, *_ = proof.arguments
     assert "OnePerTerm" in first.names
     sized = instances(resolved, "AnySize", without)
-    result = engine.prove_by_induction(proof, first, (), sized, SETTINGS)
-    assert not result.proved
-    assert result.example is not None
+    models = check_models(resolved, proof, without)
+    result = prove(evolve(proof, arguments=(first,)), sized, models, SETTINGS)
+    assert result.goal_results[0].counterexamples
+    proof_checks.judge(result)
 
 
 @pytest.mark.release

@@ -19,7 +19,7 @@ from attrs import evolve
 
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Instances, Proof
-from modelcheck.model.stopping import OutOfTime
+from modelcheck.model.stopping import OutOfTime, WorkLimit
 from modelcheck.model.terms import Term
 from modelcheck.proving.lemmas.instance import Violated
 from modelcheck.proving.lemmas.partial import partial_proof
@@ -30,13 +30,14 @@ from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example
 from modelcheck.solver.engine import InductionResult
 from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.queries import Effort, ProofOptions
 from modelcheck.solver.steps import NoAnswer
 
 __all__ = ["prove_by_pdr", "suggest_lemma"]
 
-SUGGESTION_SECONDS = 30.0
-"""The time to find lemmas that complete a proof. The fallback search gets half as much again."""
+SUGGESTION_WORK = 1_500_000
+"""The work for lemmas that complete a proof, in the units of `WorkLimit`: about 20 processor
+seconds. The fallback search gets a third as much again."""
 
 _SALVAGE_SHARE, _SALVAGE_SECONDS = 0.15, 10.0
 """The part of the time of `by pdr` that is kept for the report of a failure, and its maximum."""
@@ -102,35 +103,43 @@ def suggest_lemma(
     instances: Instances,
     settings: ProofOptions,
     on_progress: Callable[[str], None],
-) -> Suggestion | None:
+) -> tuple[Suggestion | None, bool]:
     """Find a lemma that completes a failed induction, or at least excludes its counterexample.
 
-    Either is proved for any size, so no larger instance contradicts it. None if neither is found
-    in time.
+    Either is proved for any size, so no larger instance contradicts it. Return the lemma or None,
+    and whether the search for the first kind was cut off. It is bounded by its work, so that the
+    load of the machine does not change the suggestion.
     """
     name = _unused("Suggested", proof)
 
     def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
         return Suggestion(declaration(Invariant(name, tuple(lines)), proof), proves)
 
-    limited = settings.within(SUGGESTION_SECONDS)
-    whole = Search(proof, argument, known, instances, limited, on_progress)
-    with suppress(Violated, NoAnswer, OutOfTime, Unsupported):
-        with suppress(NoAnswer, OutOfTime, Unsupported), limited.stopping():
-            if (result := whole.prove(name)) is not None and result.lemma is not None:
-                # A rank is checked only later.
-                return suggestion(result.lemma.parts, not argument.rankings)
-        limited = settings.within(SUGGESTION_SECONDS / 2)
+    settings = evolve(settings, effort=Effort.LITTLE)
+    whole = Search(proof, argument, known, instances, settings, on_progress)
+    is_cut_off = False
+    try:
+        with WorkLimit(settings.deadline.is_over, SUGGESTION_WORK).applied():
+            result = whole.prove(name)
+        if result is not None and result.lemma is not None:
+            # A rank is checked only later.
+            return suggestion(result.lemma.parts, not argument.rankings), False
+    except (NoAnswer, OutOfTime):
+        is_cut_off = True
+    except (Violated, Unsupported):
+        return None, False
 
-        def search(*lemmas: Invariant) -> Search:
-            alone = Argument((), lemmas, "induction")
-            return Search(proof, alone, known, instances, limited, on_progress, whole)
+    def search(*lemmas: Invariant) -> Search:
+        alone = Argument((), lemmas, "induction")
+        return Search(proof, alone, known, instances, settings, on_progress, whole)
 
-        with limited.stopping():
-            for line in search().against(example):
-                if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
-                    return suggestion([line, *(result.lemma.parts if result.lemma else ())], False)
-    return None
+    limit = WorkLimit(settings.deadline.is_over, SUGGESTION_WORK // 3)
+    with suppress(Violated, NoAnswer, OutOfTime, Unsupported), limit.applied():
+        for line in search().against(example):
+            if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
+                lines = [line, *(result.lemma.parts if result.lemma else ())]
+                return suggestion(lines, False), is_cut_off
+    return None, is_cut_off
 
 
 def _unused(stem: str, proof: Proof, skipped: int = 0) -> str:

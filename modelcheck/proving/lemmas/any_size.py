@@ -26,7 +26,7 @@ from modelcheck.proving.lemmas.samples import Samples
 from modelcheck.proving.lemmas.solver import Solver
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.certificate import Certificate
-from modelcheck.solver.counterexample import LARGER_CAPACITIES, LARGEST, example
+from modelcheck.solver.counterexample import LARGER_CAPACITIES, LARGEST, Examples
 from modelcheck.solver.engine import InductionResult, try_induction
 from modelcheck.solver.formulas.listing import listing_for
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -190,7 +190,7 @@ class AnySize:
             found = tuple(each for each in lemmas if each.name not in declared)
             return with_lemmas(self._samples.instances(sizes), sizes, found)
 
-        found = example(induction, query, instance, self._settings.within(_QUICK_SECONDS))
+        found = Examples(induction, instance).find(query, self._settings.within(_QUICK_SECONDS))
         return None if found is None else self._samples.instance(dict(found.sizes))
 
 

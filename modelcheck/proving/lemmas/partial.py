@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from random import Random
 from textwrap import dedent
 
 from attrs import evolve
@@ -12,12 +13,15 @@ from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, NoRuntimeErrors
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.proving.lemmas.clauses import Clause
-from modelcheck.proving.lemmas.relevance import sliced_step
 from modelcheck.proving.lemmas.search import Search
 from modelcheck.proving.lemmas.solver import Cti, Solver
 from modelcheck.proving.lemmas.text import declaration
-from modelcheck.results.partial_proof import OpenLemma, PartialProof
+from modelcheck.proving.relevance import variables_of_step
+from modelcheck.proving.solver_trace import first_false_line
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.partial_proof import OpenLemma, PartialProof, SlicedStep
 from modelcheck.results.query_subject import InductiveStep
+from modelcheck.results.trace import Trace
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
@@ -25,6 +29,9 @@ from modelcheck.solver.steps import NoAnswer
 
 _MOST_CANDIDATES = 30
 """An inductive subset is sought among so many relevant candidates, and so many cheap ones."""
+
+_DONORS = 30
+"""The number of reachable states whose values show which variables of a counterexample matter."""
 
 _QUERY_SECONDS = 1.0
 """Seconds after which a candidate counts as not proved."""
@@ -136,14 +143,32 @@ def _another_cti(
 
 def _open(search: Search) -> OpenLemma | None:
     match search.stuck:
-        case Cti(goal, instance, _, action) as cti if not isinstance(goal, NoRuntimeErrors):
-            step = sliced_step(search.proof, cti, search.samples.states(instance.sizes))
+        case Cti(goal, _, _, action) as cti if not isinstance(goal, NoRuntimeErrors):
+            step = _sliced_step(search, cti)
             return None if step is None else OpenLemma(*_named(search, goal), action, step)
         case goal, query if not isinstance(goal, NoRuntimeErrors):
             action = query.about.action if isinstance(query.about, InductiveStep) else None
             return OpenLemma(*_named(search, goal), action, None)
         case _:
             return None
+
+
+def _sliced_step(search: Search, cti: Cti) -> SlicedStep | None:
+    """Replay a counterexample; None if it is no step, or the interpreter does not confirm it."""
+    before, model = cti.before, cti.instance.proof.model
+    if before is None or cti.action is None:
+        return None
+    semantics, goal = Semantics(model), cti.instance.instantiated(cti.goal)
+    for each in semantics.steps_of(cti.action, before):
+        states = before, cti.after
+        line = first_false_line(semantics, goal, states, each) if each.after == cti.after else None
+        if line is not None:
+            reachable = search.samples.states(cti.instance.sizes)
+            donors = Random(0).sample(reachable, min(len(reachable), _DONORS))
+            variables = variables_of_step(model, before, each.step, goal.parts[line], donors)
+            shown = search.proof.shown(cti.instance.sizes)
+            return SlicedStep(shown, model, Trace(states, (each.step,)), variables)
+    return None
 
 
 def _named(search: Search, goal: Goal) -> tuple[str | None, str | None]:

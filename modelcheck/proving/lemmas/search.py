@@ -23,6 +23,7 @@ from typing import TypeAlias
 
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Goal, Instances, Proof
+from modelcheck.model.stopping import spend
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.proving.lemmas.any_size import AnySize
@@ -68,6 +69,10 @@ _CANDIDATES_PER_SAMPLE = 15
 _FEWEST_TESTED, _NODES = 6, 40
 """Candidates are tested on random runs once there are so many new ones, and one more for every so
 many nodes of the actions. A test compiles the model, which takes longer for a larger one."""
+
+_QUERY_WORK, _RUN_WORK, _ATTEMPT_WORK = 200, 100, 300
+"""For a `WorkLimit`: the units for a query about an instance, plus one for each node of the
+actions. Then the cost, in such queries, of running an instance, and of an attempt for any size."""
 
 Claim: TypeAlias = int | Clause
 """A goal or a given lemma, by its number, or a candidate."""
@@ -123,6 +128,7 @@ class Search:
         self._dropped: set[Clause] = set()
         self._tested: set[Clause] = set()
         self._test_interval = _FEWEST_TESTED + size_of(proof.model) // _NODES
+        self._query_work = _QUERY_WORK + size_of(proof.model)
         self._needs: dict[Claim, list[Clause]] = {}
         """The candidates that keep steps from breaking a claim."""
         self._bad_states: deque[Rows] = deque(maxlen=_REMEMBERED)
@@ -155,6 +161,7 @@ class Search:
                 return outcome
             self.stuck = outcome.goal, outcome.query
             self._check_time()
+            spend(_ATTEMPT_WORK * self._query_work)
             if self._solve_in(outcome.instance) or not set(self.candidates).issuperset(chosen):
                 continue
             if not chosen:
@@ -210,7 +217,9 @@ class Search:
     def _add_sample(self, sizes: Sizes) -> bool:
         self._check_time()
         self._on_progress("looking for lemmas: running small instances")
-        return self.samples.add(sizes, [each.name for each in self.goals], self._settings)
+        is_new = self.samples.add(sizes, [each.name for each in self.goals], self._settings)
+        spend(_RUN_WORK * self._query_work * is_new)
+        return is_new
 
     def _sample(self, wanted: Iterable[Sizes]) -> None:
         """Sample more instances, and drop the candidates that they refute."""
@@ -228,6 +237,7 @@ class Search:
             return False
         self._tested.update(untested)
         self._on_progress("looking for lemmas: testing them on random runs")
+        spend(_RUN_WORK * self._query_work)
         lemmas = [self._lemma(each) for each in untested]
         before = len(self.candidates)
         for instance in filter(None, map(self.samples.instance, self.samples.sizes.tested(sizes))):
@@ -322,6 +332,7 @@ class Search:
         If they do not, return the solver that has such a step.
         """
         self._check_time()
+        spend(self._query_work * len(self.solvers))
         goal = self._lemma(claim) if isinstance(claim, Clause) else self.goals[claim]
         lemmas = [self._lemma(each) for each in assumed]
         used: set[int] = set()

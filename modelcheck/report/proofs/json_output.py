@@ -10,7 +10,8 @@ from modelcheck.model.model import Invariant, Liveness, StepProperty
 from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
 from modelcheck.report.proofs import default_proof, partial_proof, rank
-from modelcheck.report.proofs.text import run_of, verdict
+from modelcheck.report.proofs.counterexamples import action_of, run_of
+from modelcheck.report.proofs.text import verdict
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
@@ -20,7 +21,6 @@ from modelcheck.results.proof import (
     RejectedInstance,
     Searched,
 )
-from modelcheck.results.trace import Trace
 from modelcheck.source import Span
 
 
@@ -37,7 +37,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
         "nonvacuous_instance": None if proof_result.alive is None else dict(proof_result.alive),
         "seconds": round(proof_result.seconds, 3),
         "stopped": proof_result.stopped,
-        "goals_searched": [_searched(each) for each in proof_result.goals_searched],
+        "searched": [_searched(each) for each in proof_result.searched],
         "properties_not_covered": list(proof.uncovered),
         "default": _default(proof_result),
         "module_lemmas": [_goal_result(each) for each in proof_result.module_results],
@@ -61,7 +61,6 @@ def _default(of: ProofResult) -> dict[str, Any] | None:
 
 
 def _goal_result(of: GoalResult) -> dict[str, Any]:
-    met = of.counterexample
     partial = of.partial if of.verdict is ProofVerdict.UNKNOWN else None
     return {
         "goals": list(of.argument.names),
@@ -73,10 +72,11 @@ def _goal_result(of: GoalResult) -> dict[str, Any]:
         "found": of.lemma_text,
         "partial": None if partial is None else partial_proof.record(partial),
         "queries": [_query(each) for each in of.queries],
-        "counterexample": None if met is None else _counterexample(met),
+        "unasked": list(of.unasked),
+        "counterexamples": [_counterexample(each) for each in of.counterexamples],
         "rejected": None if of.rejected is None else _rejected(of.rejected),
-        "searched": [_searched(each) for each in of.searched],
-        "searched_larger": of.searched_larger,
+        "suggestion": None if of.suggestion is None else asdict(of.suggestion),
+        "suggestion_cut_off": of.suggestion_cut_off,
     }
 
 
@@ -116,22 +116,17 @@ def _counterexample(met: Counterexample) -> dict[str, Any]:
     at = _place(met)
     failure = met.failure
     run = run_of(met)
-    suggestion = met.suggestion
     return {
         "name": met.name,
         "line": met.line + 1,
         "place": None if at is None else place(at),
         "instance": dict(met.instance),
         "trace": entries_of(met.model, met.trace),
+        "action": action_of(met),
+        "variables": [each.full_name for each in met.variables or met.model.variables],
         "reach": met.reach.value,
         "run": None if run is None else entries_of(met.model, run),
         "loop": met.trace.loop,
         "error": None if failure is None else {"kind": failure.kind, "message": failure.reason},
         "rank": None if met.failed_condition is None else rank.record(met.failed_condition),
-        "nearest": (
-            None
-            if met.nearest is None
-            else entries_of(met.model, Trace((met.nearest,), ()))[0]["state"]
-        ),
-        "suggestion": (None if suggestion is None else asdict(suggestion)),
     }

@@ -23,7 +23,7 @@ def paragraphs(of: PartialProof, width: int, *, with_lemma: bool = True) -> Iter
             "these lemmas were proved for any size, but are not enough; "
             f"to keep them, add them to the file and write `using {of.lemma_name}`:"
         )
-        yield _with_source(intro, of.lemma_text, width)
+        yield with_source(intro, of.lemma_text, width)
     if of.open is not None:
         yield from _open(of.open, width)
 
@@ -39,7 +39,7 @@ def _open(of: OpenLemma, width: int) -> Iterator[str]:
     if of.text is None:
         yield "\n".join(wrap(head, width))
     else:
-        yield _with_source(f"{head}:", of.text, width)
+        yield with_source(f"{head}:", of.text, width)
     if of.step is None:
         notes = ["note: no instance that was tried has a counterexample"]
     else:
@@ -62,7 +62,8 @@ def _table(of: SlicedStep, width: int) -> str:
     return table(model, of.trace, width=width, start="assumed", only=names)
 
 
-def _with_source(intro: str, source: str, width: int) -> str:
+def with_source(intro: str, source: str, width: int) -> str:
+    """Format a sentence, followed by indented source text that can be pasted into a file."""
     return "\n".join([*wrap(intro, width), "", *(f"    {visible(e)}" for e in source.splitlines())])
 
 

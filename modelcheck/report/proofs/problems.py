@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from modelcheck.model.model import Check
 from modelcheck.report.checks.problems import Subject, in_file, violation_problem
-from modelcheck.report.proofs import rank
+from modelcheck.report.proofs import counterexamples, rank
 from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.reports import Problem
 from modelcheck.report.trace import violation
@@ -22,21 +22,23 @@ def proof_problems(
     A counterexample to induction is not a run, so it has neither a flow nor a diagram.
     """
     subject = Subject(path, proof_result.proof.name, at)
-    for met in filter(None, (line.counterexample for line in proof_result.lines)):
+    for met in counterexamples.of_proof(proof_result):
         said = ""
         if met.failed_condition is not None:
             title = rank.headline(met, met.failed_condition)
             place = rank.place(met.failed_condition)
-        elif proof_text.run_of(met) is None:
-            title = f"{met.name} is not inductive"
+        elif counterexamples.run_of(met) is None:
+            title = f"{met.name} is not inductive: {counterexamples.action_of(met)} breaks it"
             if met.failure is not None:
                 title = f"no lemma rules out a runtime error: {met.failure.reason}"
-            explanation = violation.explained(met.model, proof_text.as_property_result(met))
+            explanation = violation.explained(met.model, counterexamples.as_property_result(met))
             place = explanation.use or explanation.at
             said = f": {explanation.message}" if explanation.message else ""
         else:
             check = Check(subject.name, met.model, ())
-            yield violation_problem(subject, check, proof_text.as_property_result(met), command)
+            yield violation_problem(
+                subject, check, counterexamples.as_property_result(met), command
+            )
             continue
         message = f"{subject.name}: {title}{said}\nreproduce: {command}"
         rule = f"not-inductive/{met.name if met.failure is None else met.failure.kind}"

@@ -1,49 +1,34 @@
-"""Formats the result of a proof as text: a summary, counterexamples, and advice on lemmas.
+"""Formats the result of a proof as text: a summary, the open pairs, and advice on lemmas.
 
-    FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.4 s)
-          FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
-          NoLostUpdate by induction: not inductive, 4 queries
-
-The state in which a counterexample to induction starts need not be reachable. It is shown in
-full and labelled `assumed`, and a note says whether it can be reached.
+FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.4 s)
+      FenceWasGranted by induction using TokenWasGranted: proved, 8 queries
+      NoLostUpdate by induction: not inductive, 3 of 4 queries proved
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from attrs import evolve
-
 from modelcheck.diagnostics import listing
-from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
 from modelcheck.model.settings import Settings
-from modelcheck.model.values import State, show
 from modelcheck.report.caveats import caveat_lines
-from modelcheck.report.proofs import default_proof, partial_proof, rank
+from modelcheck.report.proofs import counterexamples, default_proof, open_pairs, partial_proof, rank
+from modelcheck.report.proofs.counterexamples import instance
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.status import INDENT, result_line
-from modelcheck.report.trace.cells import lanes, step_name
-from modelcheck.report.trace.table import table
-from modelcheck.report.trace.violation import violation
-from modelcheck.results.outcome import PropertyKind, PropertyResult, Verdict
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
     ProofResult,
     ProofVerdict,
-    QueryResult,
-    Reach,
     RejectedInstance,
     Searched,
 )
-from modelcheck.results.query_subject import BaseCase, BaseStep, RankCondition
-from modelcheck.results.trace import Trace
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
-_MOST_OPEN = 6
 _NO_ERRORS = "the absence of runtime errors"
-_CONDITIONAL = "a `conditional` line is proved only if there are no runtime errors"
+_CONDITIONAL = "a `conditional` line is proved only if the other lines are"
 _NOT_ALIVE = (
     "no instance was found in which the axioms hold and a step can be taken, "
     "so the proof may be vacuous and is not accepted"
@@ -65,47 +50,62 @@ def details(proof_result: ProofResult, command: str, width: int) -> list[str]:
     return [*_findings(proof_result, command, width), *_advice(proof_result, width)]
 
 
-def sequel(
-    early: ProofResult, proof_result: ProofResult, command: str = "", width: int = WIDTH
-) -> str:
-    """Format the rest of a proof's report, after the `findings` of an early result were printed."""
-    if any(
-        a.verdict is not b.verdict for a, b in zip(early.lines, proof_result.lines, strict=True)
-    ):
-        intro = "a larger instance has a real violation, so no lemma can fix the proof:"
-        return f"{intro}\n\n{report(proof_result, command, width)}"
-    stopped = [] if proof_result.stopped is None else [f"not finished: {proof_result.stopped}"]
-    return "\n\n".join([*_advice(proof_result, width), *stopped])
-
-
 def findings(proof_result: ProofResult, command: str = "", width: int = WIDTH) -> str:
     """Format the first part of a proof's report: summary and counterexamples, without advice."""
     return "\n\n".join([summary(proof_result, width), *_findings(proof_result, command, width)])
 
 
-def _findings(proof_result: ProofResult, command: str, width: int) -> list[str]:
+def sequel(
+    early: ProofResult, proof_result: ProofResult, command: str = "", width: int = WIDTH
+) -> str:
+    """Format the rest of a proof's report, after the `findings` of an early result were printed."""
+    parts = [] if proof_result.stopped is None else [f"not finished: {proof_result.stopped}"]
+    parts = [*_advice(proof_result, width), *parts]
+    if [*map(_came, early.lines)] != [*map(_came, proof_result.lines)] or any(
+        open_pairs.overview(one, width) != open_pairs.overview(other, width)
+        for one, other in zip(early.lines, proof_result.lines, strict=True)
+    ):
+        new = _findings(proof_result, command, width, counterexamples.of_proof(early))
+        intro = "larger instances and more time for the solver have changed the result:"
+        parts = [intro, summary(proof_result, width), *new, *_advice(proof_result, width)]
+    return "\n\n".join(parts)
+
+
+def _findings(
+    proof_result: ProofResult, command: str, width: int, shown: Sequence[Counterexample] = ()
+) -> list[str]:
+    """Return the paragraphs on what has failed, without the counterexamples that were `shown`."""
+    every = counterexamples.of_proof(proof_result)
+    goals = proof_result.proof.goal_names
+    if false := [each for each in every if each.initial and each.name in goals]:
+        # In a broken protocol many lemmas fail too, and the first goal of a line says enough.
+        firsts = [each.counterexample for each in proof_result.lines]
+        return counterexamples.paragraphs([e for e in false if e in firsts], goals, command, width)
     parts: list[str] = []
-    known: list[str] = []
+    is_in_block = proof_result.proof.chosen is not None
     for each in proof_result.lines:
-        is_in_block = proof_result.proof.chosen is not None
         if each.lemma_text is not None and each.verdict is ProofVerdict.PROVED and not is_in_block:
-            goals = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
-            intro = f"lemmas that were found and proved for {goals}:"
-            parts.append("\n".join([*wrap(intro, width), "", *_indented(each.lemma_text)]))
-        if each.counterexample is not None:
-            parts.append(counterexample(each, each.counterexample, command, width, known))
+            names = _NO_ERRORS if is_about_errors(each.argument) else listing(each.argument.names)
+            parts.append(
+                partial_proof.with_source(
+                    f"lemmas that were found and proved for {names}:", each.lemma_text, width
+                )
+            )
         if each.rejected is not None:
             parts.append(rejected(each.rejected, command, width))
-        if each.verdict is ProofVerdict.UNKNOWN and (each.reason or each.queries):
-            parts.append(unknown(each, command, width, proof_result.stopped))
+        if each.verdict is ProofVerdict.UNKNOWN and each.reason not in (None, proof_result.stopped):
+            notes = [f"note: {each.reason}", *([f"reproduce: {command}"] if command else [])]
+            parts.append(_noted(f"unknown: {argument(each.argument)}", notes, width))
         if each.verdict is ProofVerdict.UNKNOWN and each.partial is not None:
             parts += partial_proof.paragraphs(each.partial, width, with_lemma=not is_in_block)
-        if each.verdict in (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL):
-            known += [name for name in _invariants(each.argument) if name not in known]
-    if proof_result.goals_searched:
-        goals = listing(proof_result.proof.goal_names, "or")
-        head = f"a lemma is false, but the search found no run that violates {goals}"
-        parts.append(_noted(head, _searched(proof_result.goals_searched), width))
+    rows = [row for each in proof_result.lines for row in open_pairs.overview(each, width)]
+    if rows:
+        parts.append("\n".join(["what is not proved:", "", *rows]))
+    old = {counterexamples.pair_of(each) for each in shown}
+    new = [each for each in every if counterexamples.pair_of(each) not in old]
+    parts += counterexamples.paragraphs(new, goals, "" if rows else command, width)
+    if rows and not shown:
+        parts.append(open_pairs.help_text(proof_result, command, width))
     return parts
 
 
@@ -125,10 +125,10 @@ def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
         text += f" {scope}" if proof_result.verdict is ProofVerdict.PROVED else f"; claimed {scope}"
     text += f"  ({proof_result.seconds:.1f} s)"
     lines = [result_line(proof_result.status, proof.name, text, width=width)]
-    ended_early = proof_result.verdict is ProofVerdict.VIOLATED and proof_result.stopped is not None
+    has_failed = proof_result.verdict is not ProofVerdict.UNKNOWN
     for each in proof_result.lines:
-        skipped = ended_early and each.verdict is ProofVerdict.UNKNOWN and not each.queries
-        outcome = "skipped" if skipped else _came(each)
+        is_untried = each == GoalResult(each.argument, ProofVerdict.UNKNOWN, ())
+        outcome = "skipped" if has_failed and is_untried else _came(each)
         lines += _hanging(f"{argument(each.argument)}: {outcome}", width)
         if each.reason is not None and each.verdict is not ProofVerdict.UNKNOWN:
             lines += _hanging(f"note: {each.reason}", width)
@@ -172,11 +172,6 @@ def claim(general: Sequence[str], settings: Settings) -> str:
     return ", ".join([*parts, *Settings(rules=settings.rules).phrases().values()])
 
 
-def instance(sizes: Iterable[tuple[str, str]]) -> str:
-    """Format the sizes and parameter values of an instance: `Node = 2, MAX = 3`."""
-    return ", ".join(f"{name} = {value}" for name, value in sizes)
-
-
 def argument(of: Argument) -> str:
     """Format a line of a proof in source syntax: `A, B by k-induction 2 using L`."""
     if is_about_errors(of):
@@ -195,67 +190,13 @@ def is_about_errors(of: Argument) -> bool:
 
 def _came(of: GoalResult) -> str:
     queries = f"{len(of.queries):,} {'query' if len(of.queries) == 1 else 'queries'}"
+    proved = sum(each.answer == "proved" for each in of.queries)
+    if of.unasked or proved < len(of.queries):
+        queries = f"{proved:,} of {queries} proved{' so far' if of.unasked else ''}"
     return f"{of.verdict.value}, {queries}"
 
 
-# --- counterexamples -----------------------------------------------------------------
-
-
-def counterexample(
-    of: GoalResult,
-    met: Counterexample,
-    command: str,
-    width: int = WIDTH,
-    known: Sequence[str] = (),
-) -> str:
-    """Format a proof's counterexample: its trace, then the source excerpt of what fails.
-
-    known  the invariants that earlier lines of the proof have proved
-    """
-    run = run_of(met)
-    trace = met.trace if run is None else run
-    start = "assumed" if run is None else "init"
-    # An assumed state may be unreachable only because of its private variables.
-    model = evolve(met.model, shows_private=run is None)
-    shown = table(model, trace, width=width, start=start, fairness=rank.fairness(met))
-    return f"{shown}\n\n{_excerpt(of, met, command, width, known)}"
-
-
-def run_of(met: Counterexample) -> Trace | None:
-    """Return a counterexample's trace from an initial state; None if no such trace is known."""
-    if met.witness is not None:
-        return met.witness
-    return met.trace if met.initial else None
-
-
-def _indented(text: str) -> list[str]:
-    return [f"    {visible(line)}" for line in text.splitlines()]
-
-
-def _excerpt(
-    of: GoalResult, met: Counterexample, command: str, width: int, known: Sequence[str]
-) -> str:
-    run = run_of(met)
-    notes = [f"the instance is {instance(met.instance)}"] if met.instance else []
-    if met.failed_condition is not None:
-        why = [] if run else [_assumed(of, met, known), _reached(met)]
-        return rank.explained(met, met.failed_condition, [*why, *notes], command, width)
-    result = as_property_result(met)
-    if run is not None:
-        lemmas = [lemma.name for lemma in of.argument.lemmas]
-        if met.name in lemmas:
-            notes.append(
-                f"the lemma `{met.name}` is false in a reachable state, so the proof cannot use it"
-            )
-        return violation(met.model, result, command, width, notes)
-    kind = result.kind
-    notes = [_assumed(of, met, known), _reached(met), *notes]
-    if met.failure is not None:
-        headline = f"unproved[{kind}]: {met.failure.reason}, in {met.action}"
-    else:
-        kept = "is violated by" if kind == "step" else "is not preserved by"
-        headline = f"unproved[{kind}]: {met.name} {kept} {step_name(met.trace.steps[-1])}"
-    return violation(met.model, result, command, width, notes, headline)
+# --- an initial value that does not fit ----------------------------------------------
 
 
 def rejected_headline(of: RejectedInstance) -> str:
@@ -275,84 +216,33 @@ def rejected(of: RejectedInstance, command: str, width: int = WIDTH) -> str:
     return excerpt(f"violated[initial-range]: {rejected_headline(of)}", marks, footers, width=width)
 
 
-def as_property_result(met: Counterexample) -> PropertyResult:
-    """Convert a proof's counterexample to the `PropertyResult` that a search would have given.
-
-    Not applicable to a failed condition of a ranking function.
-    """
-    run = run_of(met)
-    trace = met.trace if run is None else run
-    if met.result is not None:
-        return (
-            evolve(met.result, trace=trace, steps=len(trace.steps)) if met.witness else met.result
-        )
-    prop = met.model.property(met.name)
-    assert isinstance(prop, Invariant | StepProperty), "only these are proved"
-    kind: PropertyKind = "invariant" if isinstance(prop, Invariant) else "step"
-    return PropertyResult(
-        met.name, kind, Verdict.FAILS, len(trace.steps), trace, prop.parts[met.line]
-    )
-
-
-def _assumed(of: GoalResult, met: Counterexample, known: Sequence[str]) -> str:
-    """Return a note on the invariants that are assumed in the states before the last."""
-    own = _invariants(of.argument)
-    names = [*own, *(name for name in known if name not in own)]
-    # No state follows a runtime error.
-    states = len(met.trace.states) if met.failure else max(1, len(met.trace.states) - 1)
-    which = "the assumed state" if states == 1 else f"the first {states} states"
-    if not names:
-        return f"{which} can be arbitrary: no invariant is assumed"
-    verb = "satisfies" if states == 1 else "satisfy"
-    return f"{which} {verb} {listing(names)}"
-
-
-def _invariants(of: Argument) -> list[str]:
-    return [each.name for each in (*of.goals, *of.lemmas) if isinstance(each, Invariant)]
-
-
-def _reached(met: Counterexample) -> str:
-    match met.reach:
-        case Reach.REACHABLE:
-            return "the assumed state is reachable, so no lemma can rule it out"
-        case Reach.NOT_IN_SCOPE:
-            return "the assumed state is unreachable in this instance"
-        case Reach.UNKNOWN:
-            return "it is not known whether the assumed state is reachable"
-
-
 # --- what is missing -----------------------------------------------------------------
 
 
 def _advice(proof_result: ProofResult, width: int) -> Iterator[str]:
-    """Yield advice on each counterexample to induction: searched instances, a lemma or a hint."""
+    """Yield what follows the counterexamples: the searched instances, and a suggested lemma."""
+    goals = proof_result.proof.goal_names
+    false = [each.name for each in counterexamples.of_proof(proof_result) if each.initial]
+    if searched := list(_searched(proof_result.searched)):
+        if not false:
+            yield _noted("the search found no run that violates a goal or a lemma", searched, width)
+        elif goals and set(false).isdisjoint((*goals, NO_RUNTIME_ERRORS.name)):
+            head = "a lemma is false, but the search found no run that violates"
+            yield _noted(f"{head} {listing(goals, 'or')}", searched, width)
     for each in proof_result.lines:
-        met = each.counterexample
-        if met is None or each.verdict is not ProofVerdict.NOT_INDUCTIVE:
-            continue
-        if each.searched:
-            if each.searched_larger:
-                end = ": a lemma seems to be missing"
-            else:
-                end = "; larger instances may have one"
-            what = "has a runtime error" if met.failure else f"violates `{met.name}`"
-            head = f"the search found no run that {what}{end}"
-            yield _noted(head, _searched(each.searched), width)
-        if met.suggestion is not None:
-            intro = "this lemma is true and rules out the assumed state, but may not be enough:"
-            if met.suggestion.proves:
-                intro = "add this lemma and name it after `using` to prove the line:"
-            if met.suggestion.proves and met.failure is not None:
-                intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
-            yield "\n".join([*wrap(intro, width), "", *_indented(met.suggestion.text)])
-        if met.nearest is not None:
-            intro = (
-                "no lemma was found; "
-                "it would have to distinguish the assumed state from the nearest "
-                "reachable state, which differs only in these variables:"
+        if each.suggestion_cut_off:
+            text = (
+                "the search for a lemma that completes the proof was cut off; to search for "
+                "longer, write `by pdr` in place of `by induction`"
             )
-            rows = _beside(met.model, met.trace.states[0], met.nearest, width)
-            yield "\n".join([*wrap(intro, width), "", *rows])
+            yield "\n".join(wrap(text, width))
+        if each.suggestion is not None:
+            intro = "this lemma is true and rules out an assumed state, but may not be enough:"
+            if each.suggestion.proves:
+                intro = "add this lemma and name it after `using` to prove the line:"
+            if each.suggestion.proves and is_about_errors(each.argument):
+                intro = "prove this lemma `by induction` in a last line to rule out runtime errors:"
+            yield partial_proof.with_source(intro, each.suggestion.text, width)
     yield from default_proof.advice(proof_result, width)
 
 
@@ -381,70 +271,3 @@ def _searched(searched: Sequence[Searched]) -> Iterator[str]:
             yield f"note: {how}: {together(list(some[0]))} = {values}"
         elif some and not complete:
             yield f"note: {how}"
-
-
-def _beside(model: Model, assumed: State, reachable: State, width: int) -> list[str]:
-    """The variables in which the states differ: a table, or a list if that is too wide."""
-    rows = [
-        (
-            f"{lane.head}.{slot.variable.name}",
-            *(visible(show(slot.variable.type, slot.value(each))) for each in (assumed, reachable)),
-        )
-        for lane in lanes(model)
-        for slot in lane.slots
-        if slot.value(assumed) != slot.value(reachable)
-    ]
-    rows += [
-        (f"steps of {action.name}", str(assumed[at]), str(reachable[at]))
-        for action in model.counters
-        if (at := action.counter) is not None and assumed[at] != reachable[at]
-    ]
-    head = ("", "assumed", "reachable")
-    widths = [max(map(len, column)) + 2 for column in zip(head, *rows, strict=True)]
-    if sum(widths) + 2 <= width:
-        return [f"    {''.join(map(str.ljust, row, widths))}".rstrip() for row in (head, *rows)]
-    texts = (
-        text
-        for name, one, other in rows
-        for text in (name, f"  assumed    {one}", f"  reachable  {other}")
-    )
-    return [line for text in texts for line in wrap_values(f"    {text}", width, " " * 17)]
-
-
-# --- what was not answered -----------------------------------------------------------
-
-
-def unknown(of: GoalResult, command: str, width: int = WIDTH, stopped: str | None = None) -> str:
-    """Format the report of an undecided proof line: the unanswered solver queries, and why.
-
-    stopped  why the whole proof ended early. The summary gives that reason, so it is left out here
-    """
-    notes = [] if of.reason in (None, stopped) else [f"note: {of.reason}"]
-    unanswered = [each for each in of.queries if each.answer == "unknown"]
-    said = {stopped, of.reason}
-    for each in unanswered[:_MOST_OPEN]:
-        notes.append(f"note: {query(evolve(each, reason=None) if each.reason in said else each)}")
-    if len(unanswered) > _MOST_OPEN:
-        notes.append(f"note: and {len(unanswered) - _MOST_OPEN} more")
-    notes += _searched(of.searched)
-    if command:
-        notes.append(f"reproduce: {command}")
-    return _noted(f"unknown: {argument(of.argument)}", notes, width)
-
-
-def query(of: QueryResult) -> str:
-    """Describe a solver query that was not answered, with the reason.
-
-    Example: the solver could not decide line 2 of `NoLostUpdate` (after accept): timeout
-    """
-    match of.about:
-        case RankCondition():
-            where = str(of.about)
-        case BaseCase(0) | BaseStep():
-            where = f"in {of.about}"
-        case _:
-            where = f"after {of.about}"
-    reason = f": {of.reason}" if of.reason else ""
-    if of.name == NO_RUNTIME_ERRORS.name:
-        return f"the solver could not rule out runtime errors in {of.about}{reason}"
-    return f"the solver could not decide line {of.line + 1} of `{of.name}` ({where}){reason}"

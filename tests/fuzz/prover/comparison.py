@@ -108,7 +108,9 @@ def _is_confirmed(file: api.File, drawn: Drawn, line: GoalResult) -> bool:
         return True  # the value of `GIVEN` is part of the run, and a check may be unable to say it
     if line.rejected is not None:
         return oracle.refuted_in(file, drawn, dict(line.rejected.instance), Limits(1)) is None
-    example = line.counterexample
-    assert example is not None
-    refuted = oracle.refuted_in(file, drawn, dict(example.instance), _CONFIRMING)
-    return refuted is not None and example.name in refuted
+    runs = [each for each in line.counterexamples if each.initial]
+    assert runs
+    return all(
+        each.name in (oracle.refuted_in(file, drawn, dict(each.instance), _CONFIRMING) or ())
+        for each in runs
+    )

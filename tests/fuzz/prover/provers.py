@@ -9,7 +9,7 @@ from unittest.mock import patch
 from modelcheck import api
 from modelcheck.model.proof import Argument
 from modelcheck.model.settings import Settings
-from modelcheck.proving import non_vacuity, prove, rank
+from modelcheck.proving import non_vacuity, prove, rank, table, violations
 from modelcheck.results.proof import ProofResult
 from modelcheck.solver import engine, queries
 from modelcheck.solver.queries import ProofOptions
@@ -63,9 +63,9 @@ def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
 def _without_instances() -> Iterator[None]:
     with ExitStack() as stack:
         stack.enter_context(patch.object(queries, "_STRATEGIES", _STRATEGIES))
-        for module in (prove, rank, engine, prover, non_vacuity):
+        for module in (prove, rank, engine, prover, non_vacuity, violations):
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
-        for module in (engine, prover):
+        for module in (engine, prover, table):
             stack.enter_context(patch.object(module, "solvers_sizes", lambda *_: None))
-        stack.enter_context(patch.object(engine, "example", lambda *_: None))
+        stack.enter_context(patch.object(table.Table, "_find_example", lambda *_, **__: False))
         yield

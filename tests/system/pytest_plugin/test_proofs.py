@@ -38,7 +38,7 @@ def test_what_is_not_proved_fails_with_the_report(
     assert "unproved[invariant]: FenceWasGranted is not preserved by write(n1)" in str(
         report.longrepr
     )
-    assert "= reproduce: modelcheck prove tokens.model Fencing" in str(report.longrepr)
+    assert "reproduce: modelcheck prove tokens.model Fencing" in str(report.longrepr)
 
 
 def test_what_has_no_answer_fails(

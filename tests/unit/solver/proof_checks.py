@@ -111,8 +111,8 @@ def is_not_proved(file: api.File, variant: Variant) -> None:
 def judge(proved: ProofResult) -> None:
     """That every counterexample is what it is said to be."""
     for each in proved.goal_results:
-        if each.counterexample is not None:
-            judge_counterexample(each.counterexample)
+        for met in each.counterexamples:
+            judge_counterexample(met)
 
 
 def judge_counterexample(each: Counterexample) -> None:

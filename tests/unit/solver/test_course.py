@@ -32,7 +32,7 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     """A proof that goes through and one that lacks a lemma; no lemma is found."""
     monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + KEPT + PROOF, "utf-8")
-    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: None)
+    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: (None, False))
 
 
 def prove(*arguments: str) -> tuple[int, str]:
@@ -48,41 +48,31 @@ def interrupt(*_: Any) -> None:
 def test_the_counterexample_is_printed_before_a_lemma_is_looked_for(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    def look(*_: Any) -> None:
+    def look(*_: Any) -> tuple[None, bool]:
         print("LOOKING")
+        return None, False
 
     monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", look)
     before, after = prove("tokens.model")[1].split("LOOKING")
-    assert "is not preserved by write(n1)" in before and "lemma" not in before
-    assert "a lemma seems to be missing" in after and "not inductive" not in after
-
-
-@pytest.mark.slow
-def test_without_a_suggestion_two_states_stand_beside_each_other() -> None:
-    code, shown = prove("tokens.model")
-    assert code == 1
-    assert "= note: searched: (Node, MAX) = (1, 1), (2, 1), (2, 2), (2, 4), (3, 1)," in shown
-    assert shown.endswith(
-        "\n\n              assumed  reachable\n    n1.token  1        0\n\n"
-        "1 passed, 1 failed in 0.0 s\n"
-    )
+    assert "is not preserved by write(n1)" in before and "not preserved by  write" in before
+    assert "the search found no run" in after and "not inductive" not in after
 
 
 def test_the_document_has_all_of_it() -> None:
     (file,) = json.loads(prove("tokens.model", "Fencing", "--format", "json")[1])["files"]
-    first = file["proofs"][0]["arguments"][0]
-    assert first["searched_larger"]
-    assert {"instance": {"Node": "1", "MAX": "1"}, "states": 3, "complete": True} in first[
-        "searched"
-    ]
-    assert first["counterexample"]["nearest"]["service.granted"] == 0
+    (proof,) = file["proofs"]
+    for size in ("1", "3"):
+        instance = {"Node": size, "MAX": size}
+        assert any(e["instance"] == instance and e["complete"] for e in proof["searched"])
+    (met,) = proof["arguments"][0]["counterexamples"]
+    assert met["reach"] == "unreachable in this instance"
 
 
 def test_a_violation_in_a_larger_instance_follows_the_counterexample() -> None:
     Path("late.model").write_text(LATE, "utf-8")
     code, shown = prove("late.model")
-    before, after = shown.split("a larger instance has a real violation")
-    assert code == 1 and before.startswith("FAIL  ") and "lemma" not in before
+    before, after = shown.split("have changed the result")
+    assert code == 1 and before.startswith("FAIL  ") and "not inductive" in before
     assert "violated[invariant]: Quiet, after step 5" in after
 
 

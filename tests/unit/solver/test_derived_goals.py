@@ -71,7 +71,7 @@ def test_two_false_invariants_do_not_prove_each_other(monkeypatch: pytest.Monkey
     assert line(monkeypatch, text, "Goal", "First").verdict is ProofVerdict.UNKNOWN
 
 
-def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
+def test_a_line_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     ask = queries._ask
@@ -87,7 +87,7 @@ def test_a_lemma_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
     (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED
-    assert limited == {"Goal": False, "First": True}
+    assert limited == {"Goal": True, "First": True}
     of_lemma = [each.about for each in result.goal_results[1].queries if each.name == "First"]
     assert of_lemma == [Consequence()]
 

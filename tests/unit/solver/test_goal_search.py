@@ -10,12 +10,12 @@ import pytest
 from modelcheck import api
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.model.settings import Settings, SettingsLike
+from modelcheck.proving import table
 from modelcheck.proving.proof_search import LIMITS, first_finding, search_model
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.report.proofs import text as proof_text
 from modelcheck.resolve.proof import check_scopes, open_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict
-from modelcheck.solver import engine
 from modelcheck.solver.queries import Answer, ProofOptions, Query
 from modelcheck.source import Source
 
@@ -69,7 +69,7 @@ BROKEN = TANK.replace("STRICT: bool = true", "STRICT: bool = false")
 
 @pytest.fixture(autouse=True)
 def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: None)
+    monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: (None, False))
 
 
 def prove(text: str, replaced: SettingsLike = None, **settings: Any) -> ProofResult:
@@ -119,23 +119,22 @@ def test_a_check_outside_the_proof_does_not_refute_it(text: str, replaced: Setti
 def test_the_search_after_a_failure_does_not_raise_a_budget() -> None:
     text = BROKEN.replace("at most 1", "at most 0").replace("not tank.warm", "tank.level == 0")
     lemma, goal = prove(text).goal_results
-    assert (lemma.verdict, goal.verdict) == (ProofVerdict.VIOLATED, ProofVerdict.PROVED)
+    assert (lemma.verdict, goal.verdict) == (ProofVerdict.VIOLATED, ProofVerdict.CONDITIONAL)
 
 
 def test_a_failed_lemma_leads_to_the_false_goal_of_a_later_line() -> None:
     result = prove(BROKEN)
     goal = result.goal_results[1]
     assert goal.verdict is ProofVerdict.VIOLATED and not goal.queries
-    assert not result.goals_searched
 
 
 def test_an_undecided_query_leads_to_the_false_goal(monkeypatch: pytest.MonkeyPatch) -> None:
     def undecided(queries: Iterable[Query], _: ProofOptions) -> Iterator[tuple[Query, Answer]]:
         yield from ((each, Answer("unknown", 0.0, "timeout")) for each in queries)
 
-    monkeypatch.setattr(engine, "ask_all", undecided)
-    monkeypatch.setattr(engine, "example", lambda *_: pytest.fail("the solver continued"))
-    monkeypatch.setattr("modelcheck.proving.prove._SECONDS_IN_DOUBT", None)
+    monkeypatch.setattr(table, "ask_all", undecided)
+    monkeypatch.setattr(table.Table, "_find_example", lambda *_, **__: False)
+    monkeypatch.setattr(table.Table, "finish", lambda _: pytest.fail("the solver continued"))
     assert prove(BROKEN).goal_results[1].verdict is ProofVerdict.VIOLATED
 
 
@@ -145,7 +144,7 @@ def test_the_report_says_when_only_a_lemma_is_false() -> None:
     shown = " ".join(proof_text.report(result).split())
     assert "a lemma is false, but the search found no run that violates `NoOverflow`" in shown
     assert "note: searched: LIMIT = 1, 2, 6" in shown
-    searched = proof_json.record(result)["goals_searched"]
+    searched = proof_json.record(result)["searched"]
     assert {"instance": {"LIMIT": "6"}, "states": 7, "complete": True} in searched
 
 

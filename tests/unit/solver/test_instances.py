@@ -9,7 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
-from modelcheck.report.proofs.text import run_of
+from modelcheck.report.proofs.counterexamples import run_of
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.proof import Counterexample, ProofResult, ProofVerdict, Reach
 from modelcheck.solver.counterexample import scopes
@@ -125,10 +125,8 @@ def test_a_counterexample_to_induction_has_a_ring_of_three() -> None:
     (concluded,) = proved.goal_results
     met = concluded.counterexample
     assert met is not None
-    assert (dict(met.instance)["Node"], met.reach) == ("3", Reach.NOT_IN_SCOPE)
-    assert [each.complete for each in concluded.searched if each.instance == met.instance] == [
-        False
-    ]
+    assert (dict(met.instance)["Node"], met.reach) == ("3", Reach.UNKNOWN)
+    assert {each.complete for each in proved.searched if each.instance == met.instance} == {False}
 
 
 @pytest.mark.slow
@@ -177,16 +175,16 @@ def test_a_broken_protocol_is_not_said_to_lack_a_lemma() -> None:
     early: list[ProofResult] = []
     (proved,) = api.prove(opened(LATE), early=early.append)
     ((first,),) = (each.goal_results for each in early)
-    assert first.verdict is ProofVerdict.NOT_INDUCTIVE and not first.searched_larger
+    assert first.verdict is ProofVerdict.NOT_INDUCTIVE
     assert violation(proved).instance == (("MAX", "4"),)
-    assert violation(proved).suggestion is None
+    assert proved.goal_results[0].suggestion is None
 
 
-def test_no_lemma_is_looked_for_once_a_larger_instance_breaks_the_goal(
+def test_no_lemma_is_looked_for_once_a_check_breaks_the_goal(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: pytest.fail("asked"))
-    (proved,) = opened(LATE).prove()
+    (proved,) = opened(f"{LATE}\ncheck five\n  MAX = 5\n  expect holds\n").prove()
     assert proved.verdict is ProofVerdict.VIOLATED
 
 
@@ -199,8 +197,8 @@ def test_the_instance_of_a_check_is_searched_too() -> None:
 def test_larger_instances_are_left_alone_if_no_advice_is_wanted() -> None:
     (proved,) = opened(LATE).prove(options=ProofOptions(suggest=False))
     (concluded,) = proved.goal_results
-    assert concluded.verdict is ProofVerdict.NOT_INDUCTIVE and not concluded.searched_larger
-    assert [each.instance for each in concluded.searched] == [(("MAX", "1"),), (("MAX", "2"),)]
+    assert concluded.verdict is ProofVerdict.NOT_INDUCTIVE
+    assert [each.instance for each in proved.searched] == [(("MAX", "1"),), (("MAX", "2"),)]
 
 
 REPORTS = """protocol Reports

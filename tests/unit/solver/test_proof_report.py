@@ -25,7 +25,6 @@ from .tokens import (
     no_answer,
     not_inductive,
     run_to_violation,
-    stray_token,
 )
 
 AGAIN = "modelcheck prove tokens Fencing"
@@ -52,14 +51,14 @@ def test_settings_stand_behind_what_is_left_open() -> None:
 def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> None:
     assert report(not_inductive(), AGAIN).splitlines() == [
         "FAIL  Fencing  not inductive; claimed for any Node, MAX  (0.8 s)",
-        "      FenceWasGranted by induction: not inductive, 4 queries",
+        "      FenceWasGranted by induction: not inductive, 3 of 4 queries proved",
         "      FenceNeverFalls by induction using TokenWasGranted: proved, 2 queries",
         "      no runtime errors: proved, 1 query",
         "",
-        "    step       service  store  n1",
-        "               granted  fence  token",
-        " 0  assumed    0        0      1",
-        " 1  write(n1)           1",
+        "what is not proved:",
+        "",
+        "    FenceWasGranted, line 28: store.fence <= service.granted",
+        "      not preserved by  write",
         "",
         "unproved[invariant]: FenceWasGranted is not preserved by write(n1)",
         "  --> tokens.model:28:3",
@@ -68,28 +67,24 @@ def test_a_counterexample_to_induction_is_two_states_and_the_false_line() -> Non
         "   |   ^^^^^^^^^^^    ^^^^^^^^^^^^^^^",
         "   |   = 1            = 0",
         "   |",
-        "   = note: the assumed state satisfies `FenceWasGranted`",
-        "   = note: the assumed state is unreachable in this instance",
         "   = note: the instance is Node = 1, MAX = 1",
-        f"   = reproduce: {AGAIN}",
+        "",
+        "    step       service  store  n1",
+        "               granted  fence  token",
+        " 0  assumed    0        0      1",
+        " 1  write(n1)           1",
+        "",
+        "help: each `assumed` state satisfies all goals and lemmas, and shows only the variables "
+        "that matter;",
+        "  state in a lemma why it is unreachable",
+        "help: `modelcheck explain lemmas` shows how to write lemmas",
+        f"reproduce: {AGAIN}",
     ]
-
-
-def test_what_earlier_arguments_have_proved_is_said_to_be_assumed() -> None:
-    proved = not_inductive()
-    first, second = proved.goal_results
-    swapped = report(evolve(proved, goal_results=(second, first)))
-    assert "the assumed state satisfies `FenceWasGranted` and `TokenWasGranted`" in swapped
-
-
-def test_whether_the_first_state_can_be_reached_is_said() -> None:
-    assert "the assumed state is reachable" in report(not_inductive(stray_token(Reach.REACHABLE)))
-    assert "is not known" in report(not_inductive(stray_token(Reach.UNKNOWN)))
 
 
 def test_a_suggested_lemma_stands_below_as_the_file_would_have_it() -> None:
     guess = Suggestion("lemma Guess\n  forall n in Node: n.token <= service.granted", False)
-    shown = report(not_inductive(stray_token(suggestion=guess)))
+    shown = report(not_inductive(guess))
     assert "but may not be enough" in shown
     assert shown.endswith("\n\n    lemma Guess\n      forall n in Node: n.token <= service.granted")
 
@@ -99,16 +94,6 @@ def test_a_run_is_a_violation_like_any_other() -> None:
     assert " 0  init       0" in shown
     assert "violated[invariant]: FenceWasGranted, after step 1" in shown
     assert "assumed" not in shown
-
-
-def test_a_witness_replaces_the_two_states() -> None:
-    model = instance().model
-    grant = Step(model.actions[0], (0,), Process("Node", 0))
-    write = Step(model.actions[1], (0,), Process("Node", 0))
-    states = ((0, 0, (0,)), (0, 0, (1,)), (0, 1, (1,)))
-    met = evolve(stray_token(Reach.REACHABLE), witness=Trace(states, (grant, write)))
-    shown = report(not_inductive(met))
-    assert "violated[invariant]: FenceWasGranted, after step 2" in shown
 
 
 def test_a_false_lemma_is_said_to_prove_nothing() -> None:
@@ -121,7 +106,7 @@ def test_a_false_lemma_is_said_to_prove_nothing() -> None:
         everything_proved(),
         goal_results=(
             GoalResult(first, ProofVerdict.PROVED, ()),
-            GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), met),
+            GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), (met,)),
         ),
     )
     assert (
@@ -138,7 +123,7 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
     first, second = fencing().arguments
     concluded = (
         GoalResult(first, ProofVerdict.PROVED, ()),
-        GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), met),
+        GoalResult(second, ProofVerdict.NOT_INDUCTIVE, (), (met,)),
     )
     shown = report(evolve(everything_proved(), goal_results=concluded))
     assert "unproved[step]: FenceNeverFalls is violated by write(n1)" in shown
@@ -147,12 +132,11 @@ def test_a_step_that_breaks_a_step_property_does_not_keep_it() -> None:
 def test_without_an_answer_it_is_said_which_query_had_none() -> None:
     shown = report(no_answer(), AGAIN)
     assert shown.startswith("UNDECIDED  Fencing  unknown; claimed for any Node, MAX  (20.5 s)\n")
-    assert shown.endswith(
-        "unknown: FenceWasGranted by induction\n"
-        "  = note: one query has no answer\n"
-        "  = note: the solver could not decide line 2 of `FenceWasGranted` (after write): timeout\n"
-        f"  = reproduce: {AGAIN}"
+    assert "unknown, 3 of 4 queries proved" in shown
+    assert (
+        "line 28: store.fence <= service.granted\n      no answer for     write (timeout)" in shown
     )
+    assert shown.endswith(f"reproduce: {AGAIN}")
 
 
 def test_a_proof_about_nothing_is_not_proved() -> None:
@@ -167,10 +151,11 @@ def test_the_record_has_the_same_content() -> None:
     first, second = made["arguments"]
     assert second["lemmas"] == ["TokenWasGranted"]
     assert [each["answer"] for each in first["queries"]][-1] == "counterexample"
-    met = first["counterexample"]
+    (met,) = first["counterexamples"]
+    assert met["action"] == "write"
     assert (met["name"], met["line"], met["place"]["line"]) == ("FenceWasGranted", 2, 28)
     assert met["instance"] == {"Node": "1", "MAX": "1"}
     assert [each["action"] for each in met["trace"]] == [None, "write"]
     assert (met["reach"], met["run"]) == ("unreachable in this instance", None)
-    assert record(run_to_violation())["arguments"][0]["counterexample"]["run"] is not None
-    assert second["counterexample"] is None
+    assert record(run_to_violation())["arguments"][0]["counterexamples"][0]["run"] is not None
+    assert second["counterexamples"] == []

@@ -87,7 +87,7 @@ def test_the_report_is_printed_with_the_command_that_repeats_it(solver: Solver) 
     solver.answers = not_inductive()
     shown = prove("tokens.model", "--query-seconds", "5", "--seed", "7").output
     assert shown.startswith("FAIL  Fencing  not inductive; claimed for any Node, MAX")
-    assert "= reproduce: modelcheck prove --query-seconds 5 --seed 7 tokens.model Fencing" in shown
+    assert "reproduce: modelcheck prove --query-seconds 5 --seed 7 tokens.model Fencing" in shown
 
 
 def test_options_reach_the_solver(solver: Solver, tmp_path: Path) -> None:

@@ -484,7 +484,7 @@ def test_json_and_reports_for_ci_say_what_fails() -> None:
     result = proved(box(DOWN, "(0, MAX - box.x)"))
     (argument,) = proof_json.record(result)["arguments"]
     assert (argument["goals"], argument["method"]) == (["Live"], "rank")
-    assert argument["counterexample"]["rank"] == {
+    assert argument["counterexamples"][0]["rank"] == {
         "condition": "raised",
         "binding": {},
         "values": [["0", "0"], ["0", "1"]],

@@ -238,9 +238,9 @@ def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> 
     assert result.proof.span is not None
     (problem,) = proof_problems("errors.model", result.proof.span, result, "")
     assert problem.title.startswith("no lemma rules out a runtime error")
-    met = result.runtime_errors.counterexample
-    assert met is not None and met.suggestion is not None and met.suggestion.proves
-    repaired = f"{FOLLOWER}  Suggested by induction\n{met.suggestion.text}\n"
+    suggestion = result.runtime_errors.suggestion
+    assert suggestion is not None and suggestion.proves
+    repaired = f"{FOLLOWER}  Suggested by induction\n{suggestion.text}\n"
     assert proved(repaired).verdict is ProofVerdict.PROVED
 
 

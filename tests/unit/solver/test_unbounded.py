@@ -107,9 +107,10 @@ def test_a_written_bound_beside_an_unbounded_number_is_still_a_claim() -> None:
 
 @pytest.mark.slow
 def test_a_search_that_is_cut_by_a_bound_does_not_call_a_state_unreachable() -> None:
-    (line,) = proved(file("x: int = 0", "v.x += 2", "v.x != 3")).goal_results
+    result = proved(file("x: int = 0", "v.x += 2", "v.x != 3"))
+    (line,) = result.goal_results
     assert line.counterexample is not None and line.counterexample.reach is Reach.UNKNOWN
-    assert line.searched and not any(each.complete for each in line.searched)
+    assert result.searched and not any(each.complete for each in result.searched)
 
 
 CHECKED = """\

@@ -51,16 +51,12 @@ def instance() -> Proof:
     return proof_instance(tokens().resolved, "Fencing", {"Node": 1, "MAX": 1})
 
 
-def stray_token(
-    reach: Reach = Reach.NOT_IN_SCOPE, suggestion: Suggestion | None = None
-) -> Counterexample:
+def stray_token() -> Counterexample:
     """A node has a token that was never granted, and writes with it."""
     model = instance().model
     write = Step(model.actions[1], (0,), Process("Node", 0))
     trace = Trace(((0, 0, (1,)), (0, 1, (1,))), (write,))
-    return Counterexample(
-        INSTANCE, model, trace, "FenceWasGranted", 1, False, reach, suggestion=suggestion
-    )
+    return Counterexample(INSTANCE, model, trace, "FenceWasGranted", 1, False, Reach.NOT_IN_SCOPE)
 
 
 def proved_queries(name: str, line: int) -> tuple[QueryResult, ...]:
@@ -91,7 +87,7 @@ def everything_proved() -> ProofResult:
     )
 
 
-def not_inductive(met: Counterexample | None = None) -> ProofResult:
+def not_inductive(suggestion: Suggestion | None = None) -> ProofResult:
     """The first argument has a counterexample, the second is proved."""
     proof = fencing()
     first, second = proof.arguments
@@ -102,7 +98,9 @@ def not_inductive(met: Counterexample | None = None) -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofVerdict.NOT_INDUCTIVE, asked, met or stray_token()),
+            GoalResult(
+                first, ProofVerdict.NOT_INDUCTIVE, asked, (stray_token(),), suggestion=suggestion
+            ),
             GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
@@ -122,7 +120,7 @@ def no_answer() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofVerdict.UNKNOWN, asked, reason="one query has no answer"),
+            GoalResult(first, ProofVerdict.UNKNOWN, asked),
             GoalResult(second, ProofVerdict.PROVED, proved_queries("FenceNeverFalls", 0)[1:]),
         ),
         no_runtime_errors(),
@@ -142,7 +140,7 @@ def run_to_violation() -> ProofResult:
     return ProofResult(
         proof,
         (
-            GoalResult(first, ProofVerdict.VIOLATED, (), met),
+            GoalResult(first, ProofVerdict.VIOLATED, (), (met,)),
             GoalResult(second, ProofVerdict.PROVED, ()),
         ),
         no_runtime_errors(),

@@ -121,7 +121,7 @@ def test_what_holds_in_small_instances_only_is_not_proved() -> None:
 @pytest.mark.parametrize("steps", [4, 6])
 def test_what_is_false_in_a_larger_instance_is_not_suggested(steps: int) -> None:
     found = line(ALARM.replace("by pdr", "by induction").replace(">= 6", f">= {steps}"))
-    assert found.counterexample is not None and found.counterexample.suggestion is None
+    assert found.counterexample is not None and found.suggestion is None
 
 
 @pytest.mark.slow
@@ -130,20 +130,18 @@ def test_a_true_lemma_is_suggested_though_it_is_not_enough() -> None:
     text = text.replace("Quiet by pdr", "Quiet, Thirds by induction").replace("< MAX", "+ 3 <= MAX")
     ring = text[text.index("action ring") : text.index("invariant Quiet")]
     text = text.replace(ring, "").replace("action tick", f"{ring}action tick")
-    found = line(f"{text}invariant Thirds\n  clock.time != 20\n").counterexample
-    assert found is not None
+    found = line(f"{text}invariant Thirds\n  clock.time != 20\n")
     assert found.suggestion == Suggestion("lemma Suggested\n  not clock.late", proves=False)
 
 
 @pytest.mark.slow
-def test_one_suggestion_makes_up_for_a_lemma(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.proving.lemmas.SUGGESTION_SECONDS", 1e6)
+def test_one_suggestion_makes_up_for_a_lemma() -> None:
     *kept, _ = re.split(r"\n  (?! )", line(TICKETS).lemma_text or "")
     text = "\n  ".join(kept) + "\n"
     text = TICKETS.replace("by pdr", "by induction using Found") + text
-    met = line(text).counterexample
-    assert met is not None and met.suggestion is not None and met.suggestion.proves
-    pasted = text.replace("using Found", "using Found, Suggested") + met.suggestion.text
+    suggestion = line(text).suggestion
+    assert suggestion is not None and suggestion.proves
+    pasted = text.replace("using Found", "using Found, Suggested") + suggestion.text
     assert line(f"{pasted}\n").verdict is ProofVerdict.PROVED
 
 

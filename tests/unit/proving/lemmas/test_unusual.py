@@ -45,9 +45,9 @@ def test_the_name_is_none_that_the_file_has() -> None:
     more = "lemma Found\n  s.ticked or not s.ticked\nreachable Suggested\n  s.ticked"
     text = alarm("s.armed", more=more)
     assert line(text).lemma_text == "lemma Found2\n  not s.armed"
-    met = line(text.replace("by pdr", "by induction")).counterexample
-    assert met is not None and met.suggestion is not None
-    assert met.suggestion.text == "lemma Suggested2\n  not s.armed"
+    suggestion = line(text.replace("by pdr", "by induction")).suggestion
+    assert suggestion is not None
+    assert suggestion.text == "lemma Suggested2\n  not s.armed"
 
 
 def test_each_line_has_a_name_of_its_own() -> None:
@@ -152,9 +152,9 @@ use Panel(Owner = bool) as desk
 def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
     text = alarm("s.armed", more="liveness Armed\n  eventually s.armed")
     text = text.replace("invariant", "lemma")
-    met = line(text.replace("Quiet by pdr", "Armed by rank s.ticked using Quiet")).counterexample
-    assert met is not None and met.suggestion is not None
-    assert not met.suggestion.proves
+    suggestion = line(text.replace("Quiet by pdr", "Armed by rank s.ticked using Quiet")).suggestion
+    assert suggestion is not None
+    assert not suggestion.proves
 
 
 def test_no_reachable_state_need_be_known(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -215,7 +215,7 @@ def test_a_lemma_that_only_a_larger_instance_needs_is_found_without_the_solvers_
 ) -> None:
     """With quantifiers, the solver often has no counterexample to offer for any size."""
     monkeypatch.setattr("modelcheck.proving.lemmas.any_size._NEAREST_INSTANCES", 0)
-    monkeypatch.setattr("modelcheck.proving.lemmas.any_size.example", lambda *_: None)
+    monkeypatch.setattr("modelcheck.proving.lemmas.any_size.Examples.find", lambda *_: None)
     is_found(alarm("A >= 4 and s.armed", more="param A: int", general="A"))
 
 

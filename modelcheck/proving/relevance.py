@@ -1,0 +1,82 @@
+"""Cuts a counterexample to induction down to the variables that matter.
+
+The solver gives every variable some value, and most of them are noise. A variable matters if the
+broken line reads it, or if another value of it disables the step or changes what the step does to
+the line. This is finer than the static slice, which has all that a module's guards read.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from itertools import islice
+from random import Random
+
+from modelcheck.analysis.dependencies import read_in
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.model import Model
+from modelcheck.model.types import Map
+from modelcheck.model.values import State, Value, cardinality, is_finite, values_of
+from modelcheck.model.variables import Variable
+from modelcheck.reference.replay import selector
+from modelcheck.reference.semantics import Semantics
+from modelcheck.results.proof import Counterexample
+from modelcheck.results.trace import Step
+
+_MOST_LISTED, _MOST_TRIED = 1024, 8
+"""The size of a type from whose values some are drawn, and how many are."""
+
+
+def variables_that_matter(met: Counterexample) -> tuple[Variable, ...]:
+    """Return the variables that explain a counterexample to induction; () if it needs all."""
+    if len(met.trace.steps) != 1:
+        return ()
+    line = None if met.failure else met.part
+    return variables_of_step(met.model, met.trace.states[0], met.trace.steps[0], line)
+
+
+def variables_of_step(
+    model: Model, before: State, step: Step, line: object, reachable: Iterable[State] = ()
+) -> tuple[Variable, ...]:
+    """Return the variables that a line reads, and those that decide what the step does to them.
+
+    reachable  some states, whose values are tried besides initial and random ones
+
+    Cost: the interpreter takes the step about ten times for each variable that its action reads.
+    """
+    semantics = Semantics(model)
+    read = sorted(read_in(line))
+    select = selector(step.action, step.arguments)
+
+    def effect(state: State) -> object:
+        for each in semantics.steps_of(step.action.name, state, select):
+            if each.arguments == step.arguments:
+                return each.failure if each.after is None else [each.after[at] for at in read]
+        return None
+
+    def matters(variable: Variable) -> bool:
+        at = variable.position
+        values = dict.fromkeys((*(each[at] for each in donors), *_some_values(variable)))
+        others = [(*before[:at], each, *before[at + 1 :]) for each in values if each != before[at]]
+        return not others or any(effect(each) != original for each in others)
+
+    original = effect(before)
+    taken = semantics.steps_of(step.action.name, before, select)
+    donors = [*reachable, *(each.after for each in taken if each.after is not None)]
+    with suppress(Failed):
+        donors += islice(semantics.combinations(), 1)
+    in_action = read_in(step.action)
+    return tuple(
+        each
+        for each in model.variables
+        if each.position in read or (each.position in in_action and matters(each))
+    )
+
+
+def _some_values(variable: Variable) -> Iterator[Value]:
+    key = variable.owner.key
+    type_ = variable.type if key is None else Map(key, variable.type)
+    if is_finite(type_) and cardinality(type_) <= _MOST_LISTED:
+        values = values_of(type_)
+        yield from (*values[:1], *values[-1:])
+        yield from Random(0).sample(values, min(len(values), _MOST_TRIED))

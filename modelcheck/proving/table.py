@@ -1,0 +1,276 @@
+"""The table of a proof line by induction: the answer for each pair of a line and an action.
+
+The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
+instance shows that at once. So the work is done in three rounds, and `prove.py` reports the table
+as soon as a round has shown that the proof fails:
+
+1. `fill` asks every query with little work, and looks for counterexamples in small instances.
+2. `retry` tries larger instances and the solver's other strategies on what has no answer.
+3. `finish` gives the rest the whole time limit of a query.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import closing
+
+from attrs import Factory, evolve, field
+
+from modelcheck.lazy_attrs import define
+from modelcheck.model.proof import Argument
+from modelcheck.model.stopping import OutOfTime
+from modelcheck.proving.relevance import variables_that_matter
+from modelcheck.proving.solver_trace import replayed
+from modelcheck.proving.violations import Violations
+from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, QueryResult
+from modelcheck.results.query_subject import BaseCase, InductiveStep, Subject
+from modelcheck.solver.certificate import Certificate
+from modelcheck.solver.counterexample import Example, Examples, solvers_sizes
+from modelcheck.solver.engine import query_result
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask_all, ask_cheaply
+
+_QUICK = 3.0
+"""The seconds that a query gets before the last round, for the solver and for larger instances."""
+
+
+@define(eq=False)
+class Table:
+    """The queries of one line of a proof, with what is known about each at any time.
+
+    The rounds raise OutOfTime at the deadline, and pass on what `Violations` raises.
+
+    argument     the line as it is written. That of `examples.induction` lacks the known lemmas
+    certificate  receives the queries that are proved
+    open_queries the queries that are not proved, with the solver's last answer
+    broken       those of them that have a counterexample to induction
+    """
+
+    argument: Argument
+    examples: Examples
+    violations: Violations
+    settings: ProofOptions
+    certificate: Certificate | None
+    on_progress: Callable[[str], None]
+    proved: list[QueryResult] = Factory(list)
+    open_queries: dict[Query, Answer] = Factory(dict)
+    broken: dict[Query, tuple[Example, Counterexample]] = Factory(dict)
+    _asking: Subject | None = field(default=BaseCase(), init=False)
+    """The subject of the latest query of the first round; None once all have been asked."""
+    _unsupported: str | None = field(default=None, init=False)
+    _done: set[tuple[str, int]] = field(factory=set, init=False)
+    """The lines that follow from others, and so need no induction."""
+    _derived: set[str] = field(factory=set, init=False)
+    _tried: set[tuple[str, Effort]] = field(factory=set, init=False)
+    _is_retried: bool = field(default=False, init=False)
+    _is_finished: bool = field(default=False, init=False)
+
+    @property
+    def induction(self) -> Induction:
+        """What builds the queries."""
+        return self.examples.induction
+
+    @property
+    def is_proved(self) -> bool:
+        """True if every query was asked and proved."""
+        return self._asking is None and not self.open_queries
+
+    @property
+    def fails(self) -> bool:
+        """True if the line is known not to go through, however much time the solver gets."""
+        return bool(self.broken) or any(map(self._is_false, self.open_queries))
+
+    def result(self) -> GoalResult:
+        """Return what the solver has shown so far. A line `by rank` needs more than this table."""
+        if self._unsupported is not None:
+            return GoalResult(self.argument, ProofVerdict.UNKNOWN, (), reason=self._unsupported)
+        steps = [met for query, (_, met) in self.broken.items() if not self._is_false(query)]
+        verdict = ProofVerdict.NOT_INDUCTIVE if steps else ProofVerdict.UNKNOWN
+        if self.is_proved and not self.argument.rankings:
+            verdict = ProofVerdict.PROVED
+        rest = (
+            query_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
+            for query, answer in self.open_queries.items()
+        )
+        met = tuple(evolve(each, reach=self.violations.reach(each)) for each in steps)
+        return GoalResult(self.argument, verdict, (*self.proved, *rest), met, self._unasked())
+
+    def _unasked(self) -> tuple[str, ...]:
+        names = [each.name for each in self.induction.proof.model.actions]
+        if isinstance(self._asking, InductiveStep):
+            return tuple(names[names.index(self._asking.action) :])
+        return () if self._asking is None else (str(BaseCase()), *names)
+
+    # --- the rounds ---
+
+    def fill(self, proof_fails: bool) -> None:
+        """Ask every query with little work, and explain those that are not proved.
+
+        proof_fails  whether an earlier line is known to fail
+        """
+        try:
+            # A line seldom follows from earlier proof lines, and the solver can seldom show that.
+            for query in self.induction.consequence_queries(self.induction.invariants):
+                self._keep_consequence(query, ask_cheaply(query, self.settings))
+            for query in self._unproved(self.induction.queries(self._done), Effort.LITTLE):
+                self._examine(query, proof_fails or self.fails)
+        except Unsupported as unsupported:
+            self._unsupported = f"the solver does not support {unsupported.what}"
+        else:
+            self._check_time()
+            self._asking = None
+
+    def retry(self) -> None:
+        """Try larger instances and the remaining strategies on the queries without an answer."""
+        if self._is_retried:
+            return
+        self._is_retried = True
+        for query in self._undecided():
+            self._find_example(query, None if self._is_refuted(query) else _QUICK)
+        for query in self._unproved(self._unanswered(), Effort.REST):
+            self.violations.search_briefly()  # this is how the solver answers for a false goal
+            self._derive(query.name, Effort.REST)
+
+    def finish(self) -> None:
+        """Give the queries without an answer all strategies and their whole time limit."""
+        if self._is_finished:
+            return
+        self._is_finished = True
+        for query in self._unproved(self._unanswered(), Effort.ALL):
+            if self._find_example(query, self.settings.seconds):
+                return
+            self._derive(query.name, Effort.ALL)
+
+    def _examine(self, query: Query, proof_fails: bool) -> None:
+        """Decide a query that little work has not proved, if that takes little more."""
+        # While the proof may succeed, the query is probably true, and instances are a detour.
+        if not proof_fails and self._is_proved_with_more(query):
+            return
+        if self._is_false(query) or self._find_example(query, _QUICK, is_first_round=True):
+            return
+        if not (proof_fails and self._is_proved_with_more(query)):
+            self._derive(query.name, Effort.LITTLE)
+
+    # --- the solver ---
+
+    def _unproved(self, queries: Iterable[Query], effort: Effort) -> Iterator[Query]:
+        """Ask the queries, record the answers, and yield the queries that are still open."""
+        with closing(ask_all(queries, self._with(effort))) as answers:
+            for query, answer in answers:
+                if self._asking is not None:
+                    self._asking = query.about
+                if (query.name, query.line) in self._done:
+                    continue
+                if answer.status == "unsat":
+                    self._keep(query, answer)
+                else:
+                    self.open_queries[query] = answer
+                self._check_time()
+                counts = f"{len(self.proved)} queries proved, {len(self.open_queries)} open"
+                self.on_progress(f"{counts}, at {query.about}")
+                if query in self.open_queries:
+                    yield query
+
+    def _is_proved_with_more(self, query: Query) -> bool:
+        return not self._is_refuted(query) and not list(self._unproved([query], Effort.MORE))
+
+    def _with(self, effort: Effort) -> ProofOptions:
+        """The settings for one effort. The work of the first strategies is bounded without time."""
+        is_timed = effort in (Effort.MORE, Effort.REST)
+        settings = self.settings.each_within(_QUICK) if is_timed else self.settings
+        return evolve(settings, effort=effort)
+
+    def _keep(self, query: Query, answer: Answer) -> None:
+        self.open_queries.pop(query, None)
+        self.proved.append(query_result(query, answer))
+        if self.certificate is not None:
+            self.certificate.add(query, "unsat")
+
+    def _keep_consequence(self, query: Query, answer: Answer) -> None:
+        """If a line follows from other invariants, record that in place of its open queries."""
+        if answer.status == "unsat":
+            self._keep(query, answer)
+            self._done.add((query.name, query.line))
+            for each in [e for e in self.open_queries if (e.name, e.line) in self._done]:
+                del self.open_queries[each]
+
+    def _derive(self, name: str, effort: Effort) -> None:
+        """Try to derive the undecided lines of an invariant from other invariants."""
+        own = [each for each in self.open_queries if each.name == name]
+        if (name, effort) in self._tried or any(e in self.broken or self._is_false(e) for e in own):
+            return
+        self._tried.add((name, effort))
+        settings = self._with(effort)
+        if effort is Effort.REST:  # the first strategies may not have been tried on these queries
+            settings = evolve(settings, effort=Effort.ALL)
+        invariants = [each for each in self.induction.invariants if each.name == name]
+        lines = {each.line for each in own}
+        queries = (e for e in self.induction.consequence_queries(invariants) if e.line in lines)
+        for query, answer in ask_all(queries, settings):
+            self._keep_consequence(query, answer)
+        if any(each in self.open_queries for each in own):
+            self._derive_from_lemmas(name, settings)
+
+    def _derive_from_lemmas(self, name: str, settings: ProofOptions) -> None:
+        """Try to derive all lines of an invariant from the other goals and lemmas of this table."""
+        answered = []
+        queries = self.induction.derivation_queries(name, self._derived)
+        with closing(ask_all(queries, settings)) as answers:
+            for query, answer in answers:
+                if answer.status != "unsat":
+                    return
+                answered.append((query, answer))
+        for query, answer in answered:
+            self._keep_consequence(query, answer)
+            self._derived.add(name)
+
+    def _check_time(self) -> None:
+        if self.settings.deadline.has_expired:
+            raise OutOfTime
+
+    # --- counterexamples ---
+
+    def _find_example(
+        self, query: Query, seconds: float | None, is_first_round: bool = False
+    ) -> bool:
+        """Look for a counterexample in finite instances. Return true if there is one.
+
+        seconds  after this time, no further instance is tried, apart from the smallest ones in the
+                 first round. That round tries no others unless the solver has a counterexample
+        """
+        self.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
+        example = self.examples.small(query, self.settings) if is_first_round else None
+        if example is None and (self._is_refuted(query) or not is_first_round):
+            example = self.examples.find(query, self.settings, seconds)
+        if example is None:
+            return False
+        met = replayed(self.induction.proof, example)
+        if met.initial:
+            self.violations.add([met])
+        else:
+            self.broken[query] = example, evolve(met, variables=variables_that_matter(met))
+        self.violations.search_briefly(example)
+        return True
+
+    def suspected_sizes(self) -> dict[str, int] | None:
+        """Return the sizes of a counterexample of the solver that no instance has confirmed."""
+        query = next(filter(self._is_refuted, self._undecided()), None)
+        return None if query is None else solvers_sizes(self.induction.proof, query, self.settings)
+
+    def _is_refuted(self, query: Query) -> bool:
+        """Return true if the solver has a counterexample for any size, which may be spurious."""
+        return self.open_queries[query].status == "sat"
+
+    def _is_false(self, query: Query) -> bool:
+        return (query.name, query.line) in self.violations.found
+
+    def _undecided(self) -> Iterator[Query]:
+        """Yield the open queries that have no counterexample by the time that it is their turn."""
+        for query in list(self.open_queries):
+            self._check_time()
+            if query in self.open_queries and not (query in self.broken or self._is_false(query)):
+                yield query
+
+    def _unanswered(self) -> Iterator[Query]:
+        return (each for each in self._undecided() if not self._is_refuted(each))

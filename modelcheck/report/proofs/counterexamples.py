@@ -1,0 +1,139 @@
+"""Formats the counterexamples of a proof: runs that violate a line, and steps that break one.
+
+The state in which a counterexample to induction starts need not be reachable. It is labelled
+`assumed`, and shows only the variables that matter for the step.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Container, Iterable, Iterator, Sequence
+
+from attrs import evolve
+
+from modelcheck.model.model import Invariant
+from modelcheck.model.proof import NO_RUNTIME_ERRORS
+from modelcheck.report.proofs import rank
+from modelcheck.report.trace.cells import step_name
+from modelcheck.report.trace.table import table
+from modelcheck.report.trace.violation import explained, violation
+from modelcheck.results.outcome import PropertyKind, PropertyResult, Verdict
+from modelcheck.results.proof import Counterexample, ProofResult, Reach
+from modelcheck.results.trace import Trace
+from modelcheck.text import visible, wrap
+
+_REACH = {
+    Reach.REACHABLE: "the assumed state is reachable, so no lemma can rule it out",
+    Reach.NOT_IN_SCOPE: "the assumed state is unreachable in this instance",
+    Reach.UNKNOWN: "it is not known whether the assumed state is reachable",
+}
+
+
+def of_proof(proof_result: ProofResult) -> list[Counterexample]:
+    """List the counterexamples of all lines, each once: runs first, then steps by broken line."""
+    every: dict[tuple[str, int, str | None], Counterexample] = {}
+    for line in proof_result.lines:
+        names = [*line.argument.names, *(each.name for each in line.argument.lemmas)]
+        order = {name: position for position, name in enumerate(names)}
+        for each in sorted(line.counterexamples, key=lambda e: (order.get(e.name, 0), e.line)):
+            every.setdefault(pair_of(each), each)
+    return sorted(every.values(), key=lambda each: not each.initial)
+
+
+def pair_of(met: Counterexample) -> tuple[str, int, str | None]:
+    """Return what a counterexample is about: a goal or lemma, its line, and `action_of` it."""
+    return met.name, met.line, action_of(met)
+
+
+def action_of(met: Counterexample) -> str | None:
+    """Return the action of a counterexample to induction; None for a run, or without a step."""
+    if met.initial:
+        return None
+    if met.action is not None:  # an error in a guard leaves no step in the trace
+        return met.action.partition("(")[0]
+    return met.trace.steps[-1].action.name if met.trace.steps else None
+
+
+def run_of(met: Counterexample) -> Trace | None:
+    """Return a counterexample's trace from an initial state; None if no such trace is known."""
+    if met.witness is not None:
+        return met.witness
+    return met.trace if met.initial else None
+
+
+def instance(sizes: Iterable[tuple[str, str]]) -> str:
+    """Format the sizes and parameter values of an instance: `Node = 2, MAX = 3`."""
+    return ", ".join(f"{name} = {value}" for name, value in sizes)
+
+
+def as_property_result(met: Counterexample) -> PropertyResult:
+    """Convert a proof's counterexample to the `PropertyResult` that a search would have given.
+
+    Not applicable to a failed condition of a ranking function.
+    """
+    if met.result is not None:
+        return met.result
+    is_invariant = isinstance(met.model.property(met.name), Invariant)
+    kind: PropertyKind = "invariant" if is_invariant else "step"
+    return PropertyResult(met.name, kind, Verdict.FAILS, len(met.trace.steps), met.trace, met.part)
+
+
+def paragraphs(
+    every: Sequence[Counterexample], goals: Container[str], command: str, width: int
+) -> list[str]:
+    """Format counterexamples. The source of a line that several actions break is quoted once."""
+    parts: list[str] = []
+    quoted = set()
+    for met in every:
+        if met.initial or met.failed_condition is not None:
+            parts += [_trace(met, width), _below_trace(met, goals, command, width)]
+        else:
+            is_repeated = met.failure is None and (met.name, met.line) in quoted
+            parts += _step(met, is_repeated, width)
+            quoted.add((met.name, met.line))
+    return parts
+
+
+def _trace(met: Counterexample, width: int) -> str:
+    run = run_of(met)
+    # An assumed state may be unreachable only because of its private variables.
+    return table(
+        evolve(met.model, shows_private=run is None),
+        met.trace if run is None else run,
+        width=width,
+        start="assumed" if run is None else "init",
+        only=[each.full_name for each in met.variables],
+        fairness=rank.fairness(met),
+    )
+
+
+def _below_trace(met: Counterexample, goals: Container[str], command: str, width: int) -> str:
+    """Format the source excerpt for a run, or for a failed condition of a ranking function."""
+    notes = [f"the instance is {instance(met.instance)}"] if met.instance else []
+    if met.failed_condition is not None:
+        why = ["the assumed state satisfies the lemmas of this line", _REACH[met.reach]]
+        notes = notes if run_of(met) else [*why, *notes]
+        return rank.explained(met, met.failed_condition, notes, command, width)
+    result = as_property_result(met)
+    if result.kind != "liveness" and met.name not in goals and met.name != NO_RUNTIME_ERRORS.name:
+        notes.append(
+            f"the lemma `{met.name}` is false in a reachable state, so the proof cannot use it"
+        )
+    return violation(met.model, result, command, width, notes)
+
+
+def _step(met: Counterexample, is_repeated: bool, width: int) -> Iterator[str]:
+    """Yield the paragraphs of a counterexample to induction: what breaks, and then the step."""
+    result = as_property_result(met)
+    if met.failure is not None:
+        headline = f"unproved[{result.kind}]: {met.failure.reason}, in {met.action}"
+    else:
+        kept = "is violated by" if result.kind == "step" else "is not preserved by"
+        headline = f"unproved[{result.kind}]: {met.name} {kept} {step_name(met.trace.steps[-1])}"
+    sizes = [f"the instance is {instance(met.instance)}"] if met.instance else []
+    if is_repeated:
+        notes = "; ".join(["the same line", *explained(met.model, result).notes, *sizes])
+        lines = [*wrap(headline, width, "    "), *wrap(f"  = note: {notes}", width, "    ")]
+        yield "\n".join(map(visible, lines))
+    else:
+        yield violation(met.model, result, "", width, sizes, headline)
+    yield _trace(met, width)

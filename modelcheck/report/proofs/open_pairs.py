@@ -1,0 +1,94 @@
+"""Formats the table of what a proof has left open, by line of a goal or lemma and by action.
+
+Held, line 31: forall n in Node: n.token <= service.granted
+  not preserved by  grant, write
+  no answer for     crash (the time limit was reached)
+Quiet, line 35: not store.locked
+  false             after 3 steps
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+
+from modelcheck.model.proof import Goal, NoRuntimeErrors, line_count
+from modelcheck.report.proofs.counterexamples import of_proof
+from modelcheck.results.proof import GoalResult, ProofResult, QueryResult
+from modelcheck.results.query_subject import InitialValue, RankCondition
+from modelcheck.text import plural, visible, wrap
+
+_LABEL = len("      not preserved by  ")
+
+
+def overview(of: GoalResult, width: int) -> list[str]:
+    """Return the rows of the table for one line of a proof; [] if nothing is open."""
+    runs = {(each.name, each.line): each for each in of.counterexamples if each.initial}
+    pairs = defaultdict[tuple[str, int], list[QueryResult]](list)
+    for query in of.queries:
+        if query.answer != "proved" and not isinstance(query.about, InitialValue | RankCondition):
+            pairs[query.name, query.line].append(query)
+    lines: list[str] = []
+    for claim in of.argument.claims:
+        for index in range(line_count(claim)):
+            rows = list(_rows(claim, pairs[claim.name, index]))
+            if (run := runs.get((claim.name, index))) is not None:
+                steps = len(run.trace.steps)
+                when = f"after {plural(steps, 'step')}" if steps else "in an initial state"
+                rows = [("false", when)]
+            if rows:
+                lines.append(_heading(claim, index, width))
+                lines += (part for label, text in rows for part in _row(label, text, width))
+    if of.unasked:
+        lines.append("    the proof was stopped")
+        lines += _row("not finished", ", ".join(of.unasked), width)
+    return lines
+
+
+def _rows(claim: Goal, queries: Sequence[QueryResult]) -> Iterator[tuple[str, str]]:
+    if broken := [str(each.about) for each in queries if each.answer == "counterexample"]:
+        label = "may happen in" if isinstance(claim, NoRuntimeErrors) else "not preserved by"
+        yield label, ", ".join(broken)
+    by_reason = defaultdict[str | None, list[str]](list)
+    for each in queries:
+        if each.answer == "unknown":
+            by_reason[each.reason].append(str(each.about))
+    for reason, subjects in by_reason.items():
+        yield "no answer for", f"{', '.join(subjects)} ({reason})"
+
+
+def _heading(claim: Goal, index: int, width: int) -> str:
+    """Name a line of a goal or lemma, with its number in the file and as much text as fits."""
+    if isinstance(claim, NoRuntimeErrors):
+        return "    runtime errors"
+    span = claim.parts[index].span
+    if span is None:
+        return f"    {claim.name}"
+    text = visible(f"    {claim.name}, line {span.line}: {' '.join(span.text.split())}")
+    return text if len(text) <= width else f"{text[: width - 3]}..."
+
+
+def _row(label: str, text: str, width: int) -> list[str]:
+    first, *rest = wrap(visible(text), max(width - _LABEL, _LABEL))
+    return [f"      {label}".ljust(_LABEL) + first, *(" " * _LABEL + each for each in rest)]
+
+
+def help_text(proof_result: ProofResult, command: str, width: int) -> str:
+    """Say what to do about each kind of row that the table has."""
+    every = [each for each in of_proof(proof_result) if each.failed_condition is None]
+    notes = []
+    if any(each.initial and each.failure is None for each in every):
+        notes.append("help: weaken or correct each false line; further lemmas cannot mend it")
+    if any(not each.initial for each in every):
+        notes.append(
+            "help: each `assumed` state satisfies all goals and lemmas, and shows only the "
+            "variables that matter; state in a lemma why it is unreachable"
+        )
+    if any(query.answer == "unknown" for line in proof_result.lines for query in line.queries):
+        notes.append(
+            "help: a pair without an answer may be true; the solver gets its full time "
+            "(`--query-seconds`) only when no other pair has a counterexample"
+        )
+    notes.append("help: `modelcheck explain lemmas` shows how to write lemmas")
+    notes += [f"reproduce: {command}"] if command else []
+    return "\n".join(line for each in notes for line in wrap(visible(each), width, "  "))
