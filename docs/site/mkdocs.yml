@@ -29,6 +29,7 @@ nav:
       - Compare designs: docs/how-to/matrix.md
       - Simulate: docs/how-to/simulate.md
       - Prove for every size: docs/how-to/prove.md
+      - Write lemmas: docs/how-to/lemmas.md
       - Prove liveness: docs/how-to/ranks.md
       - Record counterexamples: docs/how-to/counterexamples.md
       - Test your code: docs/how-to/test-your-code.md

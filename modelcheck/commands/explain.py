@@ -62,7 +62,7 @@ def _document(name: str) -> str:
 def contents(with_ids: bool) -> str:
     """Return the list of help topics, followed by all diagnostic ids if `with_ids` is true."""
     ids = "A diagnostic has its id in brackets: `modelcheck explain two-writes`. --list shows all."
-    pages = "The references: `modelcheck explain sheet`, `language`, `modules` and `templates`."
+    pages = "Whole pages: `modelcheck explain sheet`, `language`, `modules`, `templates`, `lemmas`."
     terms = "Any term of the glossary works too: `modelcheck explain blocks`."
     diagnostics = explanations.overview() if with_ids else ids
     return f"{topics.overview()}\n\n{terms}\n{pages}\n\n{diagnostics}"

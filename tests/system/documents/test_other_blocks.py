@@ -57,6 +57,14 @@ def test_the_proof_goes_through(tmp_path: Path) -> None:
     assert re.match(r"PASS  Fencing  proved for any Node, MAX", output("prove", path))
 
 
+def test_the_page_on_lemmas_quotes_its_example_and_is_explained() -> None:
+    page = (ROOT / "docs/how-to/lemmas.md").read_text("utf-8")
+    example = (ROOT / "docs/examples/upload.model").read_text("utf-8")
+    quoted = re.findall(r"^```model\n(.*?)^```$", page, re.M | re.S)
+    assert quoted and all(piece in example for each in quoted for piece in each.split("\n\n"))
+    assert output("explain", "lemmas") == page
+
+
 def test_the_json_has_these_keys(tmp_path: Path) -> None:
     real = json.loads(output("check", tmp_path / "missing.model", "--format", "json"))
     shown = json.loads(block("reference/json.md", "json"))
