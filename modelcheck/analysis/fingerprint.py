@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from enum import Enum
 from functools import cache
+from hashlib import sha256
 from typing import Any
 
 from attrs import fields
@@ -50,6 +51,11 @@ class Content:
             if number == len(self._parts):
                 self._parts.append(part)
         return f"#{number}"
+
+
+def digest(node: object) -> str:
+    """Return a hash of the `Content` of a model or of a part of it."""
+    return sha256(Content(node).text.encode()).hexdigest()
 
 
 def _content(part: Any) -> tuple[object, ...]:

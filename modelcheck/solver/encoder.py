@@ -9,20 +9,19 @@ those of the pieces that it uses.
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterable, Sequence
-from hashlib import sha256
 from typing import Any, TypeVar
 
 import z3
 from attrs import Factory, evolve
 
-from modelcheck.analysis.fingerprint import Content
+from modelcheck.analysis.fingerprint import digest
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Action, StepProperty
 from modelcheck.model.proof import Proof
 from modelcheck.model.terms import Read, Term
 from modelcheck.model.visit import walk
 from modelcheck.results.query_subject import Subject
-from modelcheck.solver.formulas.algebra import Expr
+from modelcheck.solver.formulas.algebra import Expr, operands_of
 from modelcheck.solver.formulas.finite_sets import FiniteSets, facts_of
 from modelcheck.solver.formulas.names import name_scope
 from modelcheck.solver.formulas.space import Space
@@ -82,7 +81,7 @@ class Encoding:
     def digest(self, code: object) -> str:
         """Return a text that is equal only for nodes of a model with the same content."""
         if id(code) not in self._digests:
-            self._digests[id(code)] = sha256(Content(code).text.encode()).hexdigest(), code
+            self._digests[id(code)] = digest(code), code
         return self._digests[id(code)][0]
 
     def reads(self, line: Term) -> set[int]:
@@ -151,7 +150,9 @@ class Encoder:
             if number > 0:
                 return [system.typed(state.values)]
             types, *axioms = allowed_state(system, proof, state.values)
-            return [*(types.children() if z3.is_and(types) else [types]), *axioms]  # type: ignore[union-attr]
+            if isinstance(types, bool) or system.strict:  # a finite instance has too many parts
+                return [types, *axioms]
+            return [*operands_of(types, z3.Z3_OP_AND), *axioms]
 
         code = self.encoding.digest(proof.axioms), self.encoding.digest(proof.numbers)
         self.add(self._piece(f"{name} allowed", code, allowed))
@@ -176,10 +177,10 @@ class Encoder:
     def holds(self, line: Term, state: Point, assumed: bool = False) -> Expr:
         """Build `System.holds` of one line of an invariant."""
         label = f"{state.name} {'assumes' if assumed else 'has'} "
-        digest = self.encoding.digest(line)
+        code = self.encoding.digest(line)
         return self._piece(
-            label + digest[:12],
-            (state.origin, digest),
+            label + code[:12],
+            (state.origin, code),
             lambda system: system.holds((line,), state.values, assumed),
         )
 
@@ -191,17 +192,17 @@ class Encoder:
         strict  whether they must know every runtime error, even if the encoding is not strict
         """
         strict = strict or self.encoding.strict
-        label = f"{state.name} {action.name}{' strict' * strict}"
-        digest = self.encoding.digest(action)
+        label = f"{state.name} {'strict ' * strict}step {action.name}"
+        code = self.encoding.digest(action)
 
         def build(system: System) -> list[Step]:
             transitions = evolve(system, strict=strict).steps_of(action, state.values)
             return [
-                Step(each, state, Point(f"{label} {number}", each.after, digest))
+                Step(each, state, Point(f"{label} {number}", each.after, code))
                 for number, each in enumerate(transitions)
             ]
 
-        return self._piece(label, digest, build)
+        return self._piece(label, code, build)
 
     def may_change(self, step: Step, line: Term) -> bool:
         """Return false if the step writes no variable that the line of an invariant reads.
@@ -215,9 +216,9 @@ class Encoder:
 
     def step_holds(self, each: StepProperty, line: int, step: Step) -> Expr:
         """Build `System.step_holds`."""
-        digest = self.encoding.digest(each)
+        code = self.encoding.digest(each)
         return self._piece(
-            f"{step.after.name} obeys {digest[:12]} {line}",
-            (step.after.origin, digest),
+            f"{step.after.name} obeys {code[:12]} {line}",
+            (step.after.origin, code),
             lambda system: system.step_holds(each, line, step.transition, step.before.values),
         )

@@ -6,17 +6,18 @@ Z3 to return. The call therefore runs in a thread of its own while the caller wa
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from concurrent.futures import Future, wait
-from threading import Event, Thread
+from threading import Thread
 from typing import Any
 
 _POLL_SECONDS = 0.05
 
 
-def check(solver: Any, *assumptions: Any, cancelled: Event | None = None) -> Any:
+def check(solver: Any, *assumptions: Any, cancelled: Callable[[], bool] = bool) -> Any:
     """Run `solver.check(*assumptions)`, and return z3.sat, z3.unsat or z3.unknown.
 
-    cancelled  once it is set, the solver is stopped and the answer is z3.unknown
+    cancelled  once it returns true, the solver is stopped and the answer is z3.unknown
 
     If a signal handler raises an exception meanwhile, the solver is stopped before the exception
     is passed on.
@@ -36,7 +37,7 @@ def check(solver: Any, *assumptions: Any, cancelled: Event | None = None) -> Any
     try:
         Thread(target=run, daemon=True).start()
         while not wait([answer], _POLL_SECONDS).done:
-            if cancelled is not None and cancelled.is_set():
+            if cancelled():
                 solver.interrupt()
     finally:
         # An interrupt is lost if it arrives before Z3 has begun, so it is repeated.

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import time
 from collections import deque
-from collections.abc import Generator, Iterable, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import AbstractContextManager
 from enum import Enum
@@ -30,7 +30,8 @@ from modelcheck.model.stopping import stopping_when
 from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
-from modelcheck.solver.formulas.finite_sets import is_about_a_change, is_costly, is_prolific
+from modelcheck.solver.formulas.finite_sets import CHANGE, COSTLY, HALF
+from modelcheck.solver.formulas.sums import PROLIFIC
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.order import ordered
 
@@ -45,14 +46,18 @@ def _shared(context: z3.Context) -> z3.Context:
 
 _shared(z3.main_ctx())
 
+_OF_MODELS = _shared(z3.Context())
+"""The context in which models are read. A copy passes on the counter by which Z3 names its own
+constants, so a model in the main context would change the solver's work on all later queries."""
+
 
 class Effort(Enum):
     """Which of the solver's strategies `ask` tries, as the start and end of a slice of them."""
 
-    LITTLE = 0, 10
+    LITTLE = 0, 11
     """Those with a small limit on their work. Together they take under a second when they fail."""
-    MORE = 10, 17
-    REST = 17, None
+    MORE = 11, 19
+    REST = 19, None
     ALL = 0, None
 
 
@@ -171,6 +176,7 @@ class _Strategy(NamedTuple):
     counting whether the facts about sizes and sums that differ in one element replace the prolific
              ones, since both together have too many instances. Such an attempt is skipped if the
              query has no such facts, and only its answer "unsat" counts
+    lean     like `counting`, but for any query, and without the facts about the size of a majority
     at_most  an absolute time limit in seconds
     simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
              up the whole `rlimit` on the guard of a large action before the search begins. The
@@ -185,6 +191,7 @@ class _Strategy(NamedTuple):
     costly: bool = False
     bare: bool = False
     counting: bool = False
+    lean: bool = False
     at_most: float | None = None
     simple: bool = False
     long: bool = False
@@ -214,23 +221,28 @@ _DEPTHS = (
     _shallow(4.0, 8.0, mbqi=True),
 )
 
-_SHARED = _Strategy(0.1, _shallow(5.0, 20.0, rlimit=200_000))
+_FEW_MODELS = {"mbqi": True, "mbqi.max_iterations": 3}
+"""Z3 options that try a few candidate models once E-matching has found all that it can."""
+
+_SHARED = _Strategy(0.1, _shallow(5.0, 20.0, **_FEW_MODELS, rlimit=200_000), lean=True)
 """The strategy of the solver that the queries about one action share."""
 
 # Strategies that answer quickly or never are bounded by Z3's deterministic work limit, `rlimit`.
 _STRATEGIES = (
     _Strategy(0.1, {"rlimit": 100_000}),
     _Strategy(0.2, _shallow(5.0, 20.0, rlimit=200_000), simple=True),
-    _Strategy(0.2, {**_MATCHING, "rlimit": 600_000}, counting=True),
+    _Strategy(0.2, {**_MATCHING, **_FEW_MODELS, "rlimit": 600_000}, counting=True),
+    _Strategy(0.2, _shallow(3.0, 8.0, rlimit=500_000), simple=True),
     *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in _DEPTHS),
     _Strategy(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
     _Strategy(0.1, {"rlimit": 300_000}, bare=True),
     _Strategy(0.2, {}, order=True, at_most=0.3),
     *(_Strategy(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
+    # The hardest queries of `consensus/raft` need about half of this, most of it to preprocess. The
+    # work varies with the seed and with every change of the model: keep a wide margin.
+    _Strategy(1.0, {"rlimit": 4_000_000}, long=True),
     _Strategy(0.2, {}, order=True),
     _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
-    # The hardest query of `consensus/raft` needs about half of this. The work varies with the seed
-    # and with every change of the model: keep a wide margin.
     _Strategy(1.0, _shallow(3.0, 8.0, rlimit=5_000_000), long=True),
     _Strategy(0.05, _shallow(2.0, 2.0, mbqi=True)),
     _Strategy(0.15, {"random_seed": 17}, costly=True),
@@ -295,15 +307,16 @@ class Incremental:
             if each.ast.value not in self._copies:
                 copy = self._copies[each.ast.value] = each.translate(self._context)
                 self._originals[copy.ast.value] = each
-        return interruptible.check(self._solver, *(self._copies[e.ast.value] for e in assumptions))
+        copies = (self._copies[each.ast.value] for each in assumptions)
+        return interruptible.check(self._solver, *copies, cancelled=self._settings.deadline.is_over)
 
     def core(self) -> list[Any]:
         """Return the unsat core of the last `check`: assumptions that contradict the assertions."""
         return [self._originals[each.ast.value] for each in self._solver.unsat_core()]
 
     def model(self) -> z3.ModelRef:
-        """Return the satisfying model that the last `check` found."""
-        return self._solver.model().translate(z3.main_ctx())
+        """Return the satisfying model that the last `check` found, for a `Decoder`."""
+        return self._solver.model().translate(_OF_MODELS)
 
 
 @define(eq=False)
@@ -376,13 +389,13 @@ def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:
     addresses = memory.addresses(query.assertions)
     if not memory.refutes(addresses):
         key = addresses, settings.seed
-        if key in memory.attempts or (chosen := _chosen(_SHARED, query.assertions)) is None:
+        if key in memory.done or (chosen := _chosen(_SHARED, _kinds(query))) is None:
             return None
         solver = memory.latest("solver", (query.about, settings.seed), lambda: _CoreFinder(_SHARED))
         core = solver.core([query.assertions[i] for i in chosen], settings)
         if core is None:
-            if not settings.deadline.has_expired:
-                memory.attempts[key] = None
+            if not settings.deadline.is_over():
+                memory.done.add(key)
             return None
         memory.add_core([addresses[chosen[i]] for i in core])
     return Answer("unsat", time.monotonic() - started)
@@ -391,26 +404,30 @@ def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:
 def _ask(
     query: Query, settings: ProofOptions, strategies: Sequence[_Strategy], dropped: Event | None
 ) -> Answer:
+    def is_over() -> bool:
+        return settings.deadline.is_over() or (dropped is not None and dropped.is_set())
+
     started = time.monotonic()
     if not isinstance(query, _Copy) and (answer := _first_answer(query, settings)):
         return answer
     reason = "no solver strategy was tried"
     too_weak: list[_Strategy] = []
+    kinds = _kinds(query)
     memory = settings.memory or Memory()
     addresses = memory.addresses((query.original if isinstance(query, _Copy) else query).assertions)
     for strategy in strategies:
-        if settings.deadline.has_expired or (dropped is not None and dropped.is_set()):
+        if is_over():
             reason = TIME_UP
             break
         if any(
             strategy.order >= each.order and strategy.costly <= each.costly for each in too_weak
         ):
             continue
-        if (chosen := _chosen(strategy, query.assertions)) is None:
+        if (chosen := _chosen(strategy, kinds)) is None:
             continue
         assertions = [query.assertions[i] for i in chosen]
         key = addresses, settings.seed, repr(strategy)
-        outcome = memory.attempts.get(key) or _attempt(strategy, assertions, settings, dropped)
+        outcome = memory.attempts.get(key) or _attempt(strategy, assertions, settings, is_over)
         if outcome.status == z3.unsat:
             core = None
             if memory.is_kept and not strategy.order:
@@ -424,7 +441,7 @@ def _ask(
         if outcome.status != z3.sat:
             reason = outcome.reason
             continue
-        has_all = strategy.costly or not any(map(is_costly, query.assertions))
+        has_all = strategy.costly or COSTLY not in kinds
         if has_all and not outcome.is_rewritten:
             return Answer("sat", time.monotonic() - started)
         # A model of a weakened query (ordered sorts, or facts left out) may be spurious.
@@ -446,7 +463,10 @@ class _Outcome(NamedTuple):
 
 
 def _attempt(
-    strategy: _Strategy, assertions: Sequence[Any], settings: ProofOptions, dropped: Event | None
+    strategy: _Strategy,
+    assertions: Sequence[Any],
+    settings: ProofOptions,
+    is_over: Callable[[], bool],
 ) -> _Outcome:
     copies = _copied(assertions)
     rewritten = ordered(copies) if strategy.order else None
@@ -460,10 +480,10 @@ def _attempt(
             solver.set(name, value)
     for each in rewritten or copies:
         z3.Z3_solver_assert(solver.ctx.ref(), solver.solver, each.ast)  # `add` is slow
-    status = interruptible.check(solver, cancelled=dropped)
+    status = interruptible.check(solver, cancelled=is_over)
     is_late = seconds is not None and time.monotonic() - started >= 0.9 * seconds
-    is_stopped = is_late or (dropped is not None and dropped.is_set())
-    return _Outcome(status, solver.reason_unknown(), rewritten is not None, not is_stopped)
+    is_repeatable = not (is_late or is_over())
+    return _Outcome(status, solver.reason_unknown(), rewritten is not None, is_repeatable)
 
 
 def _copied(assertions: Sequence[Any]) -> list[Any]:
@@ -474,29 +494,32 @@ def _copied(assertions: Sequence[Any]) -> list[Any]:
     return list(vector.translate(_shared(z3.Context())))
 
 
-def _chosen(strategy: _Strategy, assertions: Sequence[Any]) -> list[int] | None:
+def _chosen(strategy: _Strategy, kinds: Sequence[str | None]) -> list[int] | None:
     """Return the indices of the assertions that an attempt gets; None to skip the attempt.
 
     Leaving out assertions is sound: if the others contradict each other, so do all.
     """
-    if strategy.counting and not any(map(is_about_a_change, assertions)):
+    left_out = {CHANGE} if strategy.costly else {CHANGE, COSTLY}
+    if strategy.lean:
+        left_out = {COSTLY, PROLIFIC, HALF}
+    if strategy.counting:
+        left_out = {COSTLY, PROLIFIC}
+    if strategy.bare:
+        left_out = {each for each in kinds if each is not None}
+    if not left_out or (strategy.counting and CHANGE not in kinds):
         return None
-    if strategy.bare and not any(map(_is_background, assertions)):
-        return None
-
-    def is_left_out(fact: Any) -> bool:
-        if strategy.bare or not _is_background(fact):
-            return _is_background(fact)
-        if strategy.counting:
-            return is_prolific(fact)
-        return is_about_a_change(fact) or (is_costly(fact) and not strategy.costly)
-
-    return [i for i, each in enumerate(assertions) if not is_left_out(each)] or None
+    return [i for i, each in enumerate(kinds) if each not in left_out] or None
 
 
-def _is_background(assertion: Any) -> bool:
-    """Return true for an axiom of the encoding. Only these have instantiation patterns."""
-    return isinstance(assertion, z3.QuantifierRef) and assertion.num_patterns() > 0
+def _kinds(query: Query) -> list[str | None]:
+    """List the name of each assertion that is an axiom of the encoding, and None for the others.
+
+    Only the axioms have instantiation patterns.
+    """
+    return [
+        each.qid() if isinstance(each, z3.QuantifierRef) and each.num_patterns() > 0 else None
+        for each in query.assertions
+    ]
 
 
 def words(reason: str) -> str:

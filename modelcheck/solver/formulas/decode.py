@@ -50,7 +50,7 @@ class Decoder:
         """Evaluate an integer term in the Z3 model."""
         if isinstance(expr, int):
             return expr
-        value = self.solution.eval(expr, model_completion=True)
+        value = self._evaluated(expr)
         assert isinstance(value, z3.IntNumRef)
         return value.as_long()  # type: ignore[no-any-return]
 
@@ -58,11 +58,16 @@ class Decoder:
         """Evaluate a Boolean formula in the Z3 model."""
         if isinstance(expr, bool):
             return expr
-        value = self.solution.eval(expr, model_completion=True)
+        value = self._evaluated(expr)
         if z3.is_true(value) or z3.is_false(value):
             return bool(z3.is_true(value))
         # What is left is a quantifier over a large range, with nothing unknown in it.
-        return bool(z3.Solver().check(value) == z3.sat)
+        return bool(z3.Solver(ctx=value.ctx).check(value) == z3.sat)
+
+    def _evaluated(self, term: Any) -> Any:
+        if term.ctx is not self.solution.ctx:
+            term = term.translate(self.solution.ctx)
+        return self.solution.eval(term, model_completion=True)
 
     def value(self, type_: Type, sym: Sym) -> Value:
         """Evaluate a symbolic value of a finite type to a concrete value."""

@@ -55,8 +55,13 @@ from modelcheck.solver.formulas.algebra import (
     total,
 )
 
-_COSTLY, _CHANGE = "costly", "change"
-"""The names of the facts that only some strategies of the solver use."""
+# These are the names of the facts that only some strategies of the solver use, like `PROLIFIC`.
+COSTLY = "costly"
+"""The facts that few proofs need, such as those about three sizes."""
+CHANGE = "change"
+"""The facts that give a size or a sum after one element has changed."""
+HALF = "half"
+"""The facts that relate a majority to a size. In a count of majorities they have no end."""
 
 _MOST_CHANGED = 4
 """The number of choices of a set's arguments that are tried as the element that a step changes."""
@@ -151,10 +156,10 @@ class FiniteSets:
         schema = self._schema(variables, has)
         members = self._used(schema, self._defined(schema), bound)
         sorts = tuple(each.sort() for each in variables)
-        self.facts["size", members.sort().name()] = _of_sizes(sorts)
-        if (_CHANGE, schema.name) not in self.facts:
+        self.facts["size", members.sort().name()] = [*_of_sizes(sorts), _of_nearly_all(sorts)]
+        if (CHANGE, schema.name) not in self.facts:
             changes = _of_changes(schema, members.sort(), _one_if_in, _size)
-            self.facts[_CHANGE, schema.name] = list(changes)
+            self.facts[CHANGE, schema.name] = [*changes, _of_named_members(schema, members.sort())]
         if whole is not None:
             self._take_from(variables, has, whole)
         return _size(members)
@@ -176,7 +181,7 @@ class FiniteSets:
             (formula,) = schema.formulas
             self.facts[schema.name] = sums.define(general, schema.elements, formula)
             changes = _of_changes(schema, sort, sums.weight, sums.sum_of)
-            self.facts[_CHANGE, schema.name] = list(changes)
+            self.facts[CHANGE, schema.name] = list(changes)
         self.facts["sum", sort.name()] = sums.facts(sorts)
         return sums.sum_of(self._used(schema, applied(schema.name, sort, schema.arguments), bound))
 
@@ -220,7 +225,7 @@ class FiniteSets:
         part = applied(schema.name, members.sort(), schema.places)
         counted = applied(name, TRUTH, [part]) == (2 * _size(part) > _size(everything))
         key = _IfSized(members.sort().name(), name, schema.name)
-        self.facts[key] = [always(schema.places, counted, part), fact]
+        self.facts[key] = [always(schema.places, counted, part, name=HALF), fact]
         return applied(name, TRUTH, [members])
 
     def choice(self, variables: Sequence[Any], has: Expr, key: Expr = 0) -> list[Any]:
@@ -335,21 +340,6 @@ def _arguments(variables: Sequence[Any], formulas: Sequence[Any]) -> list[Any]:
 # --- facts -------------------------------------------------------------------------
 
 
-def is_costly(fact: Any) -> bool:
-    """Return true for the axioms that few proofs need, such as those about three sizes."""
-    return isinstance(fact, z3.QuantifierRef) and fact.qid() == _COSTLY
-
-
-def is_prolific(fact: Any) -> bool:
-    """Return true for the axioms with most instances: about two sums, or more than two sizes."""
-    return isinstance(fact, z3.QuantifierRef) and fact.qid() in (_COSTLY, sums.PROLIFIC)
-
-
-def is_about_a_change(fact: Any) -> bool:
-    """Return true for the axioms that give a size or a sum after one element has changed."""
-    return isinstance(fact, z3.QuantifierRef) and fact.qid() == _CHANGE
-
-
 def _sets_of(sorts: tuple[Any, ...]) -> Any:
     return z3.DeclareSort(f"set of {', '.join(each.name() for each in sorts)}")
 
@@ -414,11 +404,24 @@ def _of_changes(
     x = schema.elements
     fitting = ([each for each in schema.places if each.sort() == e.sort()] for e in x)
     for changed in islice(product(*fitting), _MOST_CHANGED):
-        is_other = some(negated(equal(a, b)) for a, b in zip(x, changed, strict=True))
+        is_other = sums.differ(x, changed)
         agree = for_all(x, implied(is_other, weight(x, one) == weight(x, other)))
         gain = weight(changed, one) - weight(changed, other)
         fact = implied(agree, whole(one) - whole(other) == gain)
-        yield always([*schema.places, other], fact, whole(one), whole(other), name=_CHANGE)
+        yield always([*schema.places, other], fact, whole(one), whole(other), name=CHANGE)
+
+
+def _of_named_members(schema: _Schema, sort: Any) -> Any:
+    """Repeat the definition of a set, so that it applies to each element that a query mentions.
+
+    The definition itself applies only where another fact asks for a member. But the element that a
+    step adds may be a local variable, or the witness of a lemma, and so no argument of the set.
+    Once the solver knows that it is in one set and not in another, the facts about one member more
+    or less give the difference of the sizes.
+    """
+    members = applied(schema.name, sort, schema.places)
+    defined = for_all(schema.elements, _is_in(schema.elements, members) == schema.formulas[0])
+    return always(schema.places, defined, _size(members), name=CHANGE)
 
 
 @cache
@@ -446,18 +449,15 @@ def _minority_lacks_a_member(name: str, sort: Any, whole: Whole) -> Any:
     is_inhabited = True if whole.first is None else whole.has(whole.first)
     lacks_one = exists([x], both(whole.has(x), negated(_is_in([x], s))))
     fact = implied(both(is_inhabited, negated(is_majority)), lacks_one)
-    return always([s], fact, is_majority, name=_COSTLY)
+    return always([s], fact, is_majority, name=COSTLY)
 
 
 @cache
 def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
     r, s, t, u = z3.Consts("r s t u", _sets_of(sorts))
     x, y = ([z3.Const(f"{name}{i}", sort) for i, sort in enumerate(sorts)] for name in "xy")
-    differ = some(negated(equal(a, b)) for a, b in zip(x, y, strict=True))
+    differ = sums.differ(x, y)
     n = _size
-
-    def only(element: list[Any]) -> Any:
-        return both(_is_in(element, s), negated(_is_in(element, t)))
 
     def compared(more: list[Any], fewer: list[Any], name: str = "") -> Any:
         """State that if the sizes of `more` add up to more, some element is in more of them."""
@@ -468,9 +468,8 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
         return always(sets, implied(larger, exists(x, in_more)), *when, name=name)
 
     two = both(_is_in(x, s), _is_in(y, s), differ)
-    one_lost = exists(y, both(_is_in(y, t), negated(_is_in(y, s))))
-    one_gained = exists(x, only(x))
-    two_gained = exists([*x, *y], both(only(x), only(y), differ))
+    one_lost, one_gained = exists(y, _only_in(y, t, s)), exists(x, _only_in(x, s, t))
+    two_gained = exists([*x, *y], both(_only_in(x, s, t), _only_in(y, s, t), differ))
     return [
         always([s], both(n(s) >= 0, (n(s) > 0) == exists(x, _is_in(x, s))), n(s)),
         always([s], (n(s) > 1) == exists([*x, *y], two), n(s)),
@@ -481,11 +480,25 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
         # Quorums meet: two; two outside a third set, such as the faulty; three.
         compared([s, t], [u], sums.PROLIFIC),
         compared([s, t], [u, r], sums.PROLIFIC),
-        compared([r, s, t], [u, u], _COSTLY),
+        compared([r, s, t], [u, u], COSTLY),
         # A set and its parts.
-        compared([s, t], [r], _COSTLY),
-        compared([r], [s, t], _COSTLY),
+        compared([s, t], [r], COSTLY),
+        compared([r], [s, t], COSTLY),
     ]
+
+
+@cache
+def _of_nearly_all(sorts: tuple[Any, ...]) -> Any:
+    """State that a part of a set, such as a whole sort, is two smaller if it lacks two members."""
+    s, t = z3.Consts("s t", _sets_of(sorts))
+    x, y = ([z3.Const(f"{name}{i}", sort) for i, sort in enumerate(sorts)] for name in "xy")
+    lacks_two = exists([*x, *y], both(_only_in(x, t, s), _only_in(y, t, s), sums.differ(x, y)))
+    fact = implied(both(_size(s) + 1 >= _size(t), lacks_two), exists(x, _only_in(x, s, t)))
+    return always([s, t], fact, _size(s), _size(t), name=CHANGE)
+
+
+def _only_in(element: Sequence[Any], one: Any, other: Any) -> Any:
+    return both(_is_in(element, one), negated(_is_in(element, other)))
 
 
 def _outnumber(more: Sequence[Any], fewer: Sequence[Any]) -> Any:

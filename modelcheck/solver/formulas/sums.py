@@ -51,7 +51,8 @@ def weight(element: Sequence[Any], weights: Any) -> Any:
     return applied(f"one of {weights.sort().name()}", NUMBER, [*element, weights])
 
 
-def _differ(one: Sequence[Any], other: Sequence[Any]) -> Any:
+def differ(one: Sequence[Any], other: Sequence[Any]) -> Any:
+    """Build the formula that two elements, each given by its scalars, are not the same."""
     return negated(both(*map(equal, one, other)))
 
 
@@ -68,7 +69,7 @@ def define(weights: Any, x: Sequence[Any], summand: Any) -> list[Any]:
     bounds = both(
         at_most(0, whole),
         for_all(x, at_most(summand, whole)),
-        for_all([*x, *y], implied(_differ(x, y), at_most(summand + another, whole))),
+        for_all([*x, *y], implied(differ(x, y), at_most(summand + another, whole))),
     )
     # A step usually changes the summands of its arguments, so the solver should look at those.
     named = (
@@ -94,17 +95,17 @@ def facts(sorts: tuple[Any, ...]) -> list[Any]:
     gained = sum_of(f) - sum_of(g)
     is_positive = implied(sum_of(f) > 0, exists(x, weight(x, f) > 0))
     # The sum is one of the summands, unless two of them differ from 0.
-    two = both(_differ(x, y), weight(x, f) != 0, weight(y, f) != 0)
+    two = both(differ(x, y), weight(x, f) != 0, weight(y, f) != 0)
     is_single = exists([*x, *y], either(sum_of(f) == weight(x, f), two))
     # A sum that is no smaller than another makes up for each smaller summand with a larger one.
     makes_up = implied(
         either(gained > 0, both(gained >= 0, exists(y, gain(y) < 0))), exists(x, gain(x) > 0)
     )
     # Two sums differ as one or two of their summands do, unless three of those differ.
-    apart = both(_differ(x, y), _differ(x, z), _differ(y, z))
+    apart = both(differ(x, y), differ(x, z), differ(y, z))
     three = both(apart, gain(x) != 0, gain(y) != 0, gain(z) != 0)
-    only_these = for_all(z, implied(both(_differ(x, z), _differ(y, z)), gain(z) == 0))
-    by_two = both(only_these, gained == gain(x) + choose(_differ(x, y), gain(y), 0))
+    only_these = for_all(z, implied(both(differ(x, z), differ(y, z)), gain(z) == 0))
+    by_two = both(only_these, gained == gain(x) + choose(differ(x, y), gain(y), 0))
     is_near = exists([*x, *y, *z], either(by_two, three))
     return [
         always([f], both(is_positive, is_single), sum_of(f)),

@@ -7,7 +7,9 @@ import time
 from collections import Counter
 
 from .comparison import WHOLE_PIPELINE_EVERY, compare_seed
+from .counts import compare_counts, draw_counts
 from .protocols import draw
+from .shortcuts import compare_shortcuts
 from .without_blocks import compare_default, without_block
 
 
@@ -15,8 +17,14 @@ def main(first: int, last: int) -> int:
     counts = Counter[str](findings=0)
     for seed in range(first, last + 1):
         default = compare_default(seed, whole_pipeline=seed % WHOLE_PIPELINE_EVERY == 0)
-        for result, draw_again in ((compare_seed(seed), draw), (default, without_block)):
-            counts.update(result.counts, findings=len(result.findings))
+        for family, result, draw_again in (
+            ("", compare_seed(seed), draw),
+            ("", default, without_block),
+            ("counts: ", compare_counts(seed), draw_counts),
+            ("shortcuts: ", compare_shortcuts(seed), draw),
+        ):
+            named = {family + name: count for name, count in result.counts.items()}
+            counts.update(named, findings=len(result.findings))
             if result.findings:
                 drawn = draw_again(seed)
                 print(f"--- seed {seed}, without {list(drawn.without)}", *result.findings, sep="\n")

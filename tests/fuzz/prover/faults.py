@@ -4,11 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
+from functools import partial
 from typing import Any
 from unittest.mock import patch
 
-from modelcheck.solver import induction
-from modelcheck.solver.formulas import choices, symbols, system
+import z3
+
+from modelcheck.model.visit import walk
+from modelcheck.solver import encoder, induction
+from modelcheck.solver.formulas import choices, finite_sets, symbols, system
+from modelcheck.solver.memory import Memory
 
 
 @contextmanager
@@ -44,3 +49,55 @@ FAULTS: tuple[Callable[[], AbstractContextManager[None]], ...] = (
     variants_taken_in_order,
 )
 """Each of them once made the prover prove false goals."""
+
+
+@contextmanager
+def reads_of_a_let_ignored() -> Iterator[None]:
+    """A line is thought to read only the variables that it names itself."""
+    with patch.object(encoder, "walk", partial(walk, called=False)):
+        yield
+
+
+@contextmanager
+def one_written_variable_ignored() -> Iterator[None]:
+    """A step is thought to change a line only if it writes all that the line reads."""
+    with patch.object(encoder, "any", all, create=True):
+        yield
+
+
+OF_SKIPPING = (reads_of_a_let_ignored, one_written_variable_ignored)
+
+
+@contextmanager
+def code_identified_by_its_name() -> Iterator[None]:
+    """An edited action keeps the digest of the old one."""
+    digest = encoder.Encoding.digest
+
+    def by_name(self: encoder.Encoding, code: object) -> str:
+        return getattr(code, "name", None) or digest(self, code)
+
+    with patch.object(encoder.Encoding, "digest", by_name):
+        yield
+
+
+@contextmanager
+def hypotheses_left_out_of_cores() -> Iterator[None]:
+    """An answer is kept although a lemma that it rests on has changed."""
+    add_core = Memory.add_core
+    with patch.object(Memory, "add_core", lambda self, core: add_core(self, core[-1:])):
+        yield
+
+
+OF_REMEMBERING = (code_identified_by_its_name, hypotheses_left_out_of_cores)
+
+
+@contextmanager
+def nearly_all_is_off_by_one() -> Iterator[None]:
+    """A part that is two smaller than its set is said not to lack two members."""
+    true_fact = finite_sets._of_nearly_all
+
+    def fact(sorts: tuple[Any, ...]) -> Any:
+        return z3.substitute(true_fact(sorts), (z3.IntVal(1), z3.IntVal(2)))
+
+    with patch.object(finite_sets, "_of_nearly_all", fact):
+        yield

@@ -25,6 +25,8 @@ _STRATEGIES = (
 )
 """Limited by the solver's count of its work, so that the load of the machine does not matter."""
 
+_SHARED = queries._SHARED._replace(options={**queries._SHARED.options, "rlimit": 40_000})
+
 
 def whole_pipeline(file: api.File, drawn: Drawn) -> ProofResult:
     """As `modelcheck prove` does it, with counterexamples and searches, for a few seconds."""
@@ -63,6 +65,7 @@ def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
 def _without_instances() -> Iterator[None]:
     with ExitStack() as stack:
         stack.enter_context(patch.object(queries, "_STRATEGIES", _STRATEGIES))
+        stack.enter_context(patch.object(queries, "_SHARED", _SHARED))
         for module in (prove, rank, engine, prover, non_vacuity, violations):
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
         for module in (engine, prover, table):

@@ -11,7 +11,8 @@ import pytest
 from tests.seeds import NewSeeds
 
 from .comparison import compare, compare_seed
-from .faults import FAULTS
+from .counts import compare_counts, draw_counts
+from .faults import FAULTS, nearly_all_is_off_by_one
 from .protocols import draw
 from .without_blocks import compare_default
 
@@ -63,6 +64,18 @@ def test_the_sample_notices_an_unsound_encoding(
 ) -> None:
     with fault():
         assert any(compare(draw(seed)).counts["false claims"] for seed in SAMPLE)
+
+
+@pytest.mark.nightly
+def test_no_proved_goal_about_counts_is_false(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        assert not compare_counts(seed).findings, f"seed {seed}"
+
+
+@pytest.mark.nightly
+def test_goals_about_counts_notice_a_false_fact() -> None:
+    with nearly_all_is_off_by_one():
+        assert any(compare(draw_counts(seed)).counts["false claims"] for seed in range(1, 60))
 
 
 def test_a_seed_always_gives_the_same_protocol() -> None:

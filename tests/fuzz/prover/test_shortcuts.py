@@ -1,0 +1,62 @@
+"""Skipping, sharing and remembering change no answer, and the comparison notices if they do."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from pathlib import Path
+
+import pytest
+
+from tests.seeds import NewSeeds
+from tests.unit.solver.proof_checks import loaded, proofs
+from tests.unit.solver.test_proofs_of_models import SAFE
+
+from . import faults
+from .comparison import Result, load
+from .shortcuts import compare_edits, compare_shortcuts, compare_skipping
+
+INDIRECT = Path(__file__).with_name("indirect.model").read_text("utf-8")
+SKIPPED = "pairs skipped, and unsat without shortcuts"
+REMEMBERED = "queries answered from memory, and unsat from scratch"
+
+
+def _counts(result: Result) -> Counter[str]:
+    assert not result.findings
+    return result.counts
+
+
+@pytest.mark.slow
+def test_a_step_that_changes_a_line_indirectly_is_not_skipped() -> None:
+    assert _counts(compare_skipping(load(INDIRECT), "Any"))[SKIPPED] >= 30
+
+
+@pytest.mark.nightly
+def test_new_protocols_get_the_same_answers_with_shortcuts(new_seeds: NewSeeds) -> None:
+    for seed in new_seeds:
+        assert not compare_shortcuts(seed).findings, f"seed {seed}"
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize(("path", "name"), proofs(SAFE))
+def test_a_frozen_proof_gets_the_same_answers_with_shortcuts(path: Path, name: str) -> None:
+    _counts(compare_skipping(loaded(path), name))
+    assert _counts(compare_edits(path.read_text("utf-8"), 1, 4))[REMEMBERED]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("fault", faults.OF_SKIPPING, ids=lambda fault: fault.__name__)
+def test_wrong_skipping_is_noticed(fault: Callable[[], AbstractContextManager[None]]) -> None:
+    with fault():
+        findings = compare_skipping(load(INDIRECT), "Any").findings
+    assert any("is skipped, and has a counterexample" in each for each in findings)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("fault", faults.OF_REMEMBERING, ids=lambda fault: fault.__name__)
+def test_wrong_remembering_is_noticed(fault: Callable[[], AbstractContextManager[None]]) -> None:
+    text = Path(__file__).parents[2].joinpath("unit/solver/tokens.model").read_text("utf-8")
+    assert not compare_edits(text, 1, 20).findings
+    with fault():
+        assert compare_edits(text, 1, 20).findings
