@@ -190,11 +190,11 @@ def check(
     if (emit or watch) and out.wants_ci:
         raise click.UsageError("`--emit` and `--watch` cannot be combined with reports")
     if watch:
-        from modelcheck.commands.watch import watch_files
+        from modelcheck.commands.watch import watch_checks
 
         if emit or out.format != "text":
             raise click.UsageError("`--watch` cannot be combined with `--emit` or `--format`")
-        watch_files(options, out, selected)
+        watch_checks(options, out, selected)
         return
     files = Loader(out).to_check(selected)
     checking = Checking(options, out)
@@ -894,6 +894,10 @@ def why_not(
     "--bounded", "bound", type=click.IntRange(min=0), metavar="K",
     help="Run bounded model checking to depth K on the checks, instead of running the proofs.",
 )  # fmt: skip
+@click.option(
+    "--watch", is_flag=True,
+    help="Prove again whenever a file is saved, asking only the queries that the edit has changed.",
+)  # fmt: skip
 @waive
 @reports()
 @shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
@@ -906,6 +910,7 @@ def prove(
     seed: int | None,
     certificate: Path | None,
     bound: int | None,
+    watch: bool,
     waivers: tuple[str, ...],
 ) -> None:
     """Prove properties for every size of the model.
@@ -925,9 +930,13 @@ def prove(
 
     if bound is None and options.settings.sets_faults:
         raise click.UsageError("`--faults` needs `--bounded`: a proof uses the file's budgets")
-    if bound is not None and (certificate is not None or waivers):
-        option = "--waive" if waivers else "--certificate"
+    if bound is not None and (certificate is not None or waivers or watch):
+        option = "--waive" if waivers else "--watch" if watch else "--certificate"
         raise click.UsageError(f"`{option}` cannot be combined with `--bounded`")
+    if watch and (certificate is not None or out.wants_ci or out.format != "text"):
+        raise click.UsageError(
+            "`--watch` cannot be combined with `--certificate`, `--format` or reports"
+        )
     default = ProofOptions()
     proof_options = ProofOptions(
         seconds=default.seconds if query_seconds is None else query_seconds,
@@ -936,7 +945,9 @@ def prove(
         certificate=certificate,
     )
     proving = Proving(options, out, proof_options, waivers)
-    if bound is None:
+    if watch:
+        proving.watch(selected)
+    elif bound is None:
         proving.prove(selected)
     else:
         proving.search(selected, bound)

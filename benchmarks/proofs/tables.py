@@ -11,7 +11,7 @@ from pathlib import Path
 from attrs import evolve
 
 from benchmarks import ROOT
-from benchmarks.cases import Case, Figures, Output, Program, Table, python
+from benchmarks.cases import Case, Figures, Output, Program, Table, python, script
 from benchmarks.proofs.files import FILES, WITH_LEMMAS
 from benchmarks.proofs.hints import shipped_without_lemmas, without_lemmas
 
@@ -111,7 +111,21 @@ def _unaided(name: str, text: Callable[[], str]) -> Case:
     return proof_of(name, text) if name in NEEDS_LEMMAS else proof_of(name, text, verdict="proved")
 
 
+def watched(name: str, protocol: str, old: str, new: str) -> Case:
+    """Return the case that proves `AnySize` of a shipped protocol again after an edit."""
+    program = script("benchmarks.proofs.watch", protocol, "AnySize", old, new)
+    return Case(name, (program,), {"verdict": "proved"})
+
+
+_KAFKA = "streams/kafka_transactions"
+_ISSUED = "  forall m in network.unverified: is_issued(m.producer_epoch)"
+
 TABLES = (
+    Table(
+        "watch",
+        ("verdict", "whole proof s", "after the edit s"),
+        (watched("kafka_transactions", _KAFKA, _ISSUED, f"{_ISSUED} and m.producer_epoch > 0"),),
+    ),
     Table(
         "with_lemmas",
         ("verdict", "lemmas"),

@@ -29,6 +29,7 @@ from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.usage_errors import no_checks, no_proof_blocks
 from modelcheck.results.proof import Interrupted, ProofResult
+from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.text import command_line
 
@@ -37,19 +38,37 @@ from modelcheck.text import command_line
 class Proving:
     """The `prove` command: runs proofs or bounded model checking, and prints the results.
 
-    waivers  the names of the gaps that the user accepts
+    waivers   the names of the gaps that the user accepts
+    verdicts  in a round of `--watch`, those so far by file path and proof name; else None
     """
 
     options: Options
     out: Console
     proof_options: ProofOptions
     waivers: tuple[str, ...] = ()
+    verdicts: dict[tuple[str, str], str] | None = None
 
     def _starting_now(self) -> ProofOptions:
         """Return the solver's options for a proof or bounded search that starts now."""
         # The solver does not hear the alarm of `--total-seconds`, so it gets that deadline too.
-        options = evolve(self.proof_options, deadline=interruption.deadline)
+        deadline = interruption.deadline
+        if self.verdicts is not None:
+            deadline = deadline.interrupted_by(lambda: interruption.came)  # a save ends a query
+        options = evolve(self.proof_options, deadline=deadline)
         return options.with_time_limit(self.options.limits.seconds)
+
+    def watch(self, selection: Selection) -> None:
+        """Run the selected proofs after every save, until KeyboardInterrupt."""
+        from modelcheck.commands.watch import Results, watch
+
+        remembering = evolve(self.proof_options, memory=Memory(is_kept=True))
+
+        def prove(out: Console) -> Results:
+            verdicts = Results()
+            Proving(self.options, out, remembering, self.waivers, verdicts).prove(selection)
+            return verdicts
+
+        watch(self.out, selection, prove)
 
     def prove(self, selection: Selection) -> None:
         """Run the selected proofs and print their results."""
@@ -126,6 +145,9 @@ class Proving:
         self, file: api.File, name: str | None, proof_result: ProofResult, early: ProofResult | None
     ) -> None:
         """Report a proof, of which an early result may have been shown."""
+        if self.verdicts is not None:
+            interruption.leave()  # the result of a round that was cut short is of no use
+            self.verdicts[file.path, proof_result.proof.name] = proof_result.verdict.value
         at = next((e.span for e in file.proofs if e.name == name), proof_result.proof.span)
         command = self._command(file, name)
         with (

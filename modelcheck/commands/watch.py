@@ -1,14 +1,14 @@
-"""`check --watch`: check again after each save, and say what has changed.
+"""`--watch`: check or prove again after each save, and say what has changed.
 
-The process stays, so a round costs no start-up; and the cache of verdicts answers what a save has
-not touched. A save ends the round that is running.
+The process stays, so a round costs no start-up. What a save has not touched is answered by the
+cache of verdicts, or by the prover's `Memory`. A save ends the round that is running.
 """
 
 from __future__ import annotations
 
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -34,54 +34,67 @@ from modelcheck.text import visible
 _POLL_SECONDS, _LONGEST_SAVE_SECONDS = 0.01, 0.5
 _CLEAR = "\x1b[H\x1b[2J"
 
-_Results: TypeAlias = dict[tuple[str, str], str]
-"""The result text of each check, by file path and check name."""
+Results: TypeAlias = dict[tuple[str, str], str]
+"""The result text of each check or proof, by file path and name."""
 
 
-def watch_files(options: Options, out: Console, selection: Selection) -> None:
-    """Run the checks after every save, until KeyboardInterrupt; return if the file is missing."""
+def watch_checks(options: Options, out: Console, selection: Selection) -> None:
+    """Run the checks after every save, as `watch` does."""
+
+    def check(console: Console) -> Results:
+        began = effort_so_far()
+        checking = Checking(options, console)
+        for file, names in Loader(console).to_check(selection):
+            checking.check_file(file, names)
+        interruption.leave()
+        checking.show_effort(began)
+        return {
+            (path, outcome.check.name): result(outcome)
+            for path, outcomes in checking.outcomes.items()
+            for outcome in outcomes
+        }
+
+    with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
+        cache = options.search.cache or Path(scratch)
+        options = options.with_search(evolve(options.search, cache=cache))
+        watch(out, selection, check)
+
+
+def watch(out: Console, selection: Selection, run: Callable[[Console], Results]) -> None:
+    """Call `run` after every save, until KeyboardInterrupt; return if the file is missing.
+
+    run  raises KeyboardInterrupt if its result is out of date before it is whole
+    """
     first = selection.arguments[0]
     with out.guarded(f"finding {first}"):
         shipped.find(first)
     if out.codes:
         return
-    files, known = _Files(selection.arguments), _Results()
-    with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
-        cache = options.search.cache or Path(scratch)
-        options = options.with_search(evolve(options.search, cache=cache))
-        while True:
-            files.wait_for_save()
-            with suppress(KeyboardInterrupt), interruption.also(files.were_saved):
-                console = Console(out.printer, seconds=out.seconds)
-                known |= _round(options, console, selection, known)
-            interruption.leave()
+    files, known = _Files(selection.arguments), Results()
+    while True:
+        files.wait_for_save()
+        with suppress(KeyboardInterrupt), interruption.also(files.were_saved):
+            if sys.stdout.isatty():
+                write(_CLEAR)
+            console = Console(out.printer, seconds=out.seconds)
+            results = run(console)
+            _conclude(console, known, results)
+            known |= results
+        interruption.leave()
 
 
-def _round(options: Options, out: Console, selection: Selection, known: _Results) -> _Results:
-    """Check once. Raises KeyboardInterrupt if the result is out of date before it is whole."""
-    if sys.stdout.isatty():
-        write(_CLEAR)
-    began = effort_so_far()
-    checking = Checking(options, out)
-    for file, names in Loader(out).to_check(selection):
-        checking.check_file(file, names)
-    interruption.leave()
-    checking.show_effort(began)
-    results = {
-        (path, outcome.check.name): result(outcome)
-        for path, outcomes in checking.outcomes.items()
-        for outcome in outcomes
-    }
+def _conclude(out: Console, known: Results, results: Results) -> None:
+    """Print which results differ from the known ones, and the summary."""
+    has_several_files = len({path for path, _ in results}) > 1
     lines = []
     for (path, name), new in results.items():
         if (old := known.get((path, name), new)) != new:
-            where = f"{shipped.called(path)} " if len(checking.outcomes) > 1 else ""
+            where = f"{shipped.called(path)} " if has_several_files else ""
             lines.append(visible(f"changed  {where}{name}: {old} -> {new}"))
     if lines:
         out.say_apart("\n".join(lines))
     out.summarize()
     out.say(f"Checked at {time.strftime('%H:%M:%S')}. Save to check again; Ctrl-C quits.\n")
-    return results
 
 
 @define

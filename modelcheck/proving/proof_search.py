@@ -43,7 +43,7 @@ _FEW = Limits(states=200, seconds=0.3)
 
 
 def search_instance(
-    instance: Proof, names: Sequence[str], settings: ProofOptions, limits: Limits = LIMITS
+    instance: Proof, names: Sequence[str], settings: ProofOptions, limits: Limits | None = LIMITS
 ) -> Outcome | None:
     """Search a finite instance for violations of the named properties; None if that cannot begin.
 

@@ -12,8 +12,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
+from attrs import evolve
+
+from modelcheck.analysis.fingerprint import digest
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Liveness, Model
+from modelcheck.model.model import Invariant, Liveness, Model
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, CheckModels, Instances, Proof
 from modelcheck.proving.proof_search import (
     first_finding,
@@ -25,6 +28,7 @@ from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.solver import engine
 from modelcheck.solver.counterexample import SMALL, scopes
+from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 
 BUDGET = Limits(states=10_000)
@@ -47,17 +51,42 @@ def self_check(
 
     Cost: one short query, and searches of the smallest instance and of the one of size 2. Returns
     early at the deadline of the settings.
+
+    If `--watch` has done this before and only lemmas were edited since, the searches would show
+    nothing new about the goals. The lemmas then get one search that needs no compilation.
     """
     on_progress("checking the proof against small instances")
     if engine.refutes_initial_state(proof, alive, settings):
         raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
-    for sizes, instance in _smallest(proof, instances):
+    memory = settings.memory or Memory()
+    subject = _subject(proof) if memory.is_kept else None
+    smallest = list(_smallest(proof, instances))
+    is_repeated = subject in memory.done
+    for sizes, instance in smallest[-1:] if is_repeated else smallest:
         claims = [*_claim_names(instance), *module_lemmas]
-        for result in _violations(instance, check_models(sizes), claims, settings):
+        if is_repeated:
+            lemmas = [name for name in claims if _is_lemma(instance.model.property(name))]
+            found = _finding(search_instance(instance, lemmas, settings, None), lemmas)
+        else:
+            found = _violations(instance, check_models(sizes), claims, settings)
+        for result in found:
             what = f"`{result.name}` {result.verdict.value}"
             if result.failure is not None:
                 what = f"a step has the runtime error `{result.kind}`"
             raise Disagreement(f"the solver proves it, but {what} in {_named(proof, sizes)}")
+    if subject is not None and not settings.deadline.is_over():
+        memory.done.add(subject)
+
+
+def _subject(proof: Proof) -> str:
+    """Return a digest of what a proof claims, apart from its lemmas."""
+    claims = (proof.model.property(name) for name in _claim_names(proof))
+    goals = tuple(each for each in claims if not _is_lemma(each))
+    return digest((evolve(proof.model, properties=goals), proof.axioms, proof.general))
+
+
+def _is_lemma(each: object) -> bool:
+    return isinstance(each, Invariant) and each.lemma
 
 
 def _violations(

@@ -29,6 +29,7 @@ from modelcheck.solver.counterexample import Example, Examples, solvers_sizes
 from modelcheck.solver.engine import query_result
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
+from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask_all, ask_cheaply
 
 _QUICK = 3.0
@@ -110,9 +111,7 @@ class Table:
         proof_fails  whether an earlier line is known to fail
         """
         try:
-            # A line seldom follows from earlier proof lines, and the solver can seldom show that.
-            for query in self.induction.consequence_queries(self.induction.invariants):
-                self._keep_consequence(query, ask_cheaply(query, self.settings))
+            self._try_consequences()
             for query in self._unproved(self.induction.queries(self._done), Effort.LITTLE):
                 self._examine(query, proof_fails or self.fails)
         except Unsupported as unsupported:
@@ -141,6 +140,20 @@ class Table:
             if self._find_example(query, self.settings.seconds):
                 return
             self._derive(query.name, Effort.ALL)
+
+    def _try_consequences(self) -> None:
+        """Try briefly to derive each line from earlier proof lines, which saves its induction.
+
+        That seldom succeeds, so a failure is not repeated after an edit of those lines.
+        """
+        memory = self.settings.memory or Memory()
+        premises = tuple(each.name for each in self.induction.known)
+        for query in self.induction.consequence_queries(self.induction.invariants):
+            attempt = premises, memory.addresses(query.assertions[-1:])
+            if attempt not in memory.done:
+                self._keep_consequence(query, answer := ask_cheaply(query, self.settings))
+                if answer.status != "unsat" and not self.settings.deadline.is_over():
+                    memory.done.add(attempt)
 
     def _examine(self, query: Query, proof_fails: bool) -> None:
         """Decide a query that little work has not proved, if that takes little more."""

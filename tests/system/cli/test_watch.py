@@ -1,4 +1,4 @@
-"""`check --watch`: after each save comes the verdict of the text that was saved."""
+"""`--watch`: after each save comes the verdict of the text that was saved."""
 
 from __future__ import annotations
 
@@ -13,9 +13,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import shipped
+from modelcheck import cli, shipped
 from modelcheck.cli import main
 from modelcheck.commands import watch
+from tests.unit.solver.tokens import PROOF, TOKENS
 
 PROTOCOL = Path(__file__).resolve().parents[3] / "protocols" / "fencing" / "fenced_leader.model"
 GUARD = "when w.token >= store.fence"
@@ -38,9 +39,11 @@ check safe
 
 
 @contextmanager
-def watching(folder: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
-    """`check --watch` in the folder, with a cache of its own."""
-    call = [sys.executable, "-m", "modelcheck", "check", "--watch", *arguments]
+def watching(
+    folder: Path, *arguments: str, command: str = "check"
+) -> Iterator[subprocess.Popen[str]]:
+    """The command with `--watch` in the folder, with a cache of its own."""
+    call = [sys.executable, "-m", "modelcheck", command, "--watch", *arguments]
     environment = os.environ | {"XDG_CACHE_HOME": str(folder / "cache")}
     with subprocess.Popen(
         call,
@@ -114,6 +117,30 @@ def test_a_save_ends_a_long_search_which_then_claims_nothing(tmp_path: Path) -> 
         save(tmp_path / "most.model", "let most = 3\n")
         said = answer(process)
     assert "Low fails after 3 steps" in said and " 1 failed in " in said
+
+
+@pytest.mark.usefixtures("interruptible")
+def test_a_session_of_proofs(tmp_path: Path) -> None:
+    text = TOKENS + PROOF.replace("by induction\n", "by induction using TokenWasGranted\n")
+    save(model := tmp_path / "a.model", text)
+    with watching(tmp_path, "a", command="prove") as process:
+        assert "\n1 passed in " in answer(process)
+        save(model, text.replace("n.token <= service.granted", "n.token >= 0"))
+        assert "changed  Fencing: proved -> not inductive\n\n1 failed" in answer(process)
+        save(model, text.replace("forall", "for all"))
+        assert "\n1 error in " in answer(process)
+        save(model, text)
+        assert "changed  Fencing: not inductive -> proved\n\n1 passed" in answer(process)
+        process.send_signal(signal.SIGINT)
+        assert process.wait() == 130
+
+
+@pytest.mark.parametrize("option", ["--bounded=1", "--certificate=x", "--format=json", "--junit=x"])
+def test_watching_proofs_goes_with_no_other_mode(
+    option: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    assert cli._run(["prove", str(PROTOCOL), "--watch", option]) == 2
 
 
 def test_a_new_file_in_a_folder_is_checked(tmp_path: Path) -> None:

@@ -16,6 +16,7 @@ from modelcheck.solver import induction
 from modelcheck.solver.formulas import next_state, system
 from modelcheck.solver.formulas.algebra import at_most
 from modelcheck.solver.formulas.scalars import value_of
+from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank import conditions
 from modelcheck.solver.rank.prover import Prover
@@ -65,6 +66,22 @@ def test_a_violation_beyond_the_reference_engine_is_noticed(
     text = FILE.format(guard="<", goal=TRUE, method="induction").replace("<= MAX", "< 900")
     text = text.replace("0..MAX", "0..MAX + 999").replace("< MAX", "< MAX + 999")
     assert_only_the_self_check_notices(text, "`Goal` fails")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["invariant", "lemma"])
+def test_an_edit_is_checked_although_an_earlier_round_has_passed(
+    monkeypatch: pytest.MonkeyPatch, kind: str
+) -> None:
+    monkeypatch.setattr(induction, "broken", lambda *_: False)
+    settings = ProofOptions(suggest=False, memory=Memory(is_kept=True))
+    true, false = (
+        opened(FILE.format(guard="<", goal=each.replace("invariant", kind), method="induction"))
+        for each in (TRUE, FALSE_FOR_TWO)
+    )
+    assert true.prove(None, settings)
+    with pytest.raises(Disagreement, match="`Goal` fails"):
+        false.prove(None, settings)
 
 
 def test_a_runtime_error_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
