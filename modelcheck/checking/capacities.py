@@ -8,7 +8,7 @@ file writes, can hide a later overflow of an inferred bound, and with it all sta
 step. A second search, the *probe*, looks for such overflows: see `analysis/exceeded.py`. Where the
 probe cannot rule them out, nothing that depends on the hidden states is claimed.
 
-The first search may start with guessed sizes. As long as no value exceeds a bound, a search is the
+The sizes of a search may be guessed. As long as no value exceeds a bound, a search is the
 same for all sizes. If the protocol has a `range` or `capacity` error of its own, or is rejected
 with the guessed sizes, the guess is dropped and the sizes start from the smallest. So the outcome
 of a search that finishes does not depend on a guess.
@@ -16,7 +16,7 @@ of a search that finishes does not depend on a guess.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from math import inf
 from typing import TypeAlias
@@ -40,6 +40,8 @@ from modelcheck.results.reasons import NotWithinSteps, Reason, SolverGaveUp, Sto
 Search: TypeAlias = Callable[[Check], Outcome]
 Probe: TypeAlias = Callable[[Check, int | None], Outcome]
 """Searches all runs of up to this many steps, or all runs for None, whatever it finds violated."""
+Foresee: TypeAlias = Callable[[dict[Inferred, int], Outcome], dict[Inferred, int]]
+"""Guesses the next sizes, from the necessary ones and the search that has exceeded a bound."""
 
 
 class KeepsGrowing(SpecError):
@@ -63,6 +65,7 @@ def with_enough_capacity(
     probe: Probe | None = None,
     start: Callable[[], Raised | None] = lambda: None,
     remember: Callable[[Raised], None] = lambda _: None,
+    foresee: Foresee | None = None,
 ) -> Outcome:
     """Run `search`, repeating it with larger inferred bounds until none is exceeded.
 
@@ -79,7 +82,7 @@ def with_enough_capacity(
     smallest = Raised({each: SIZES[each.kind][0] for each in check.model.inferred})
     first = start() or smallest
     with suppress(_BadGuess):
-        return _Sizing(check, check.resized, search, probe, remember, first).run()
+        return _Sizing(check, check.resized, search, probe, remember, first, foresee).run()
     remember(smallest)
     return _Sizing(check, check.resized, search, probe, remember, smallest).run()
 
@@ -108,6 +111,7 @@ class _Sizing:
     probe: Probe | None
     remember: Callable[[Raised], None]
     raised: Raised
+    foresee: Foresee | None = None
     sizes: dict[Inferred, int] = Factory(lambda self: dict(self.raised.sizes), takes_self=True)
     real: set[str] = Factory(set)
 
@@ -133,7 +137,7 @@ class _Sizing:
             guessed = tuple(each for each in model.inferred if each.kind not in self.real)
             outcome = self.search(evolve(self.check, model=evolve(model, inferred=guessed)))
             if outcome.exceeded:
-                model = self._with_next_sizes(outcome.exceeded)
+                model = self._with_next_sizes(outcome)
                 continue
             error = self._suspect(outcome)
             if error is None:
@@ -159,13 +163,15 @@ class _Sizing:
             else:
                 raise KeepsGrowing(enlarged, self._finished(so_far, still_small=True))
 
-    def _with_next_sizes(self, exceeded: Sequence[Inferred]) -> Model:
+    def _with_next_sizes(self, miss: Outcome) -> Model:
         """Raise the bounds that an engine has named, and return the model. Raises SpecError."""
-        larger = {each: each.after(self.sizes[each]) for each in exceeded}
-        self.sizes = {each: larger.get(each) or size for each, size in self.sizes.items()}
+        larger = {each: each.after(self.sizes[each]) for each in miss.exceeded}
         assert all(larger.values()), "an engine names only bounds that are still moderate"
+        needed = {each: larger.get(each) or size for each, size in self.sizes.items()}
+        self.sizes = needed if self.foresee is None or self.real else self.foresee(needed, miss)
+        is_guess = self.raised.is_guess or self.sizes != needed
+        self.raised = evolve(self.raised, last=miss.exceeded[0], action="", is_guess=is_guess)
         model = self.resized(self.sizes)
-        self.raised = evolve(self.raised, last=exceeded[0], action="")
         self.remember(evolve(self.raised, sizes=self.sizes))
         return model
 

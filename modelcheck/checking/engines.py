@@ -108,7 +108,9 @@ def search(
     try:
         # The engines stop by themselves. This covers what is evaluated before and between them.
         with stopping_when(deadline.is_over, NOTE_GRACE_SECONDS):
-            outcome = with_enough_capacity(check, reduced, probe, capacities.start, remember)
+            outcome = with_enough_capacity(
+                check, reduced, probe, capacities.start, remember, capacities.after_miss
+            )
     except OutOfTime:
         return broken_off(
             check, NOTHING if on_progress is None else on_progress.last, deadline.reason

@@ -1,37 +1,45 @@
 """Guesses the inferred bounds of a check from a few random runs of the interpreter.
 
-Each bound that a search finds too small costs a compilation. A few hundred interpreted steps cost
-less than one, and usually show how large every value gets. The runs use generous bounds, and the
-guess is the smallest size that holds what they have seen. It is only a starting point: see
-`capacities.py`.
+Each bound that a search finds too small costs a compilation. The runs use generous bounds, and the
+guess is the smallest size that holds what they have seen. Their length is counted in steps, so that
+the guess is the same on every machine. It is only a starting point: see `capacities.py`.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from random import Random
 from typing import Any
 
+from modelcheck.analysis.dependencies import read_in
 from modelcheck.analysis.members import types_in
 from modelcheck.diagnostics import SpecError
 from modelcheck.linearizability.numbering import with_new_history
-from modelcheck.model.capacities import AMPLE, SIZES, Inferred, Raised
+from modelcheck.model.capacities import AMPLE, MODERATE, SIZES, Inferred, Raised
 from modelcheck.model.effort import charged_to
 from modelcheck.model.failure import Overflow
 from modelcheck.model.model import Check, Model
+from modelcheck.model.statements import Assign, Change
 from modelcheck.model.stopping import OutOfTime, current_condition, stopping_when
 from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.model.values import State
+from modelcheck.model.visit import walk
 from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.results.outcome import Outcome
 
-_MOST_STEPS = 600
-_STEPS_WITHOUT_NEWS = 100
-"""The runs end after this many steps in a row in which no bound was raised."""
+_STEPS_OF_A_COMPILATION = 1_500
+"""A step and a compilation both grow with the model, and this many steps take about as long."""
 
-_LONGEST_RUN = 60
-_MOST_SECONDS = 0.3
+_STEPS_TO_FIRST_NEWS, _STEPS_TO_MORE_NEWS = 100, 500
+"""A first guess ends after this many steps in which no bound was raised. Most models need only the
+smallest sizes, and must not pay for a long guess."""
+
+_LONGEST_RUN, _BEYOND_A_MISS = 60, 8
+"""The length of a run. After a miss it may be this multiple of the depth of that search."""
+
+_MOST_SECONDS, _MORE_SECONDS_A_STEP = 0.3, 0.002
 """A cap on the processor time, for models in which a single interpreted step takes long."""
 
 _MOST_WIDENINGS = 3
@@ -47,7 +55,6 @@ class _WrittenBoundExceeded(Exception):
     """Raised when a run has a `range` or `capacity` error of the protocol itself."""
 
 
-@charged_to("guessing")
 def guess(check: Check, depth: int | None = None) -> Raised | None:
     """Return the sizes that random runs need, or None if a search would have no use for them.
 
@@ -56,16 +63,55 @@ def guess(check: Check, depth: int | None = None) -> Raised | None:
     depth  the most steps of a run
     """
     runs = _Runs(check, _LONGEST_RUN if depth is None else min(depth, _LONGEST_RUN))
-    is_over, end = current_condition(), time.thread_time() + _MOST_SECONDS
-    try:
-        with (
-            suppress(OutOfTime, MemoryError, RecursionError),  # machine code may need less of each
-            stopping_when(lambda: is_over() or time.thread_time() > end),
-        ):
-            runs.make_all()
-    except _WrittenBoundExceeded:
+    if not runs.make_all():
         return None
     return Raised(runs.sizes, runs.last, runs.action, is_guess=runs.last is not None)
+
+
+def guess_again(
+    check: Check, needed: dict[Inferred, int], misses: Sequence[Outcome], depth: int | None
+) -> dict[Inferred, int]:
+    """Return the sizes for the search after a miss, so that few further misses follow.
+
+    The runs take about as long as the discarded compilation. Then the bounds of the variables that
+    an exceeded one is copied to are raised with it, in case that the runs do not get so far.
+
+    needed  the sizes that are known to be necessary
+    misses  the searches that have exceeded bounds, the latest last
+    """
+    *earlier, miss = misses
+    longest = max(_LONGEST_RUN, _BEYOND_A_MISS * miss.stats.depth)
+    runs = _Runs(check, longest if depth is None else min(depth, longest), seed=len(misses))
+    if not runs.make_all(needed):
+        return needed
+    sizes = runs.sizes
+    for bound in miss.exceeded:
+        size = needed[bound]
+        if any(bound in each.exceeded for each in earlier):
+            size = bound.after(size) or size
+        # A wider number takes two bits, but a larger collection doubles in size.
+        is_shared = bound.kind == "range" or earlier
+        for each in _copies(check.model, bound) & sizes.keys() if is_shared else [bound]:
+            sizes[each] = max(sizes[each], min(size, MODERATE[each.kind]))
+    return sizes
+
+
+def _copies(model: Model, bound: Inferred) -> set[Inferred]:
+    """Return a bound, and those of its kind in the variables that are computed from its values."""
+    inside = [_bounds_in(each.type, bound.kind) for each in model.variables]
+    updates = (each for each in walk(model.actions) if isinstance(each, Assign | Change))
+    flows = [(read_in(each.value), inside[each.place.variable.position]) for each in updates]
+    found, more = set[Inferred](), {bound}
+    while not more <= found:
+        found |= more
+        holders = {position for position, bounds in enumerate(inside) if bounds & found}
+        more = {each for read, written in flows if read & holders for each in written}
+    return found
+
+
+def _bounds_in(type_: Type, kind: str | None = None) -> set[Inferred]:
+    bounded = (each for each in types_in(type_) if isinstance(each, Range | Set | Bag | Seq))
+    return {e.inferred for e in bounded if e.inferred and kind in (None, e.inferred.kind)}
 
 
 class _Runs:
@@ -75,28 +121,57 @@ class _Runs:
     last, action  as in `Raised`
     """
 
-    def __init__(self, check: Check, longest: int) -> None:
+    def __init__(self, check: Check, longest: int, seed: int = 0) -> None:
         self.sizes = {each: SIZES[each.kind][0] for each in check.model.inferred}
         self.last: Inferred | None = None
         self.action = ""
         self._check = check
         self._longest = longest
-        self._dice = Random(0)
+        self._dice = Random(seed)
         self._steps = 0
-        self._last_news = 0
+        self._end = _STEPS_TO_FIRST_NEWS
         self._widenings = 0
         self._generous = {each: AMPLE[each.kind] for each in self.sizes}
         self._semantics: Semantics
         self._measured: list[tuple[int, Type]]
 
-    def make_all(self) -> None:
-        """Make runs until they show nothing new. Raises OutOfTime, _WrittenBoundExceeded."""
-        self._interpret(self._check.model)
-        while not self._is_enough() and (state := self._initial_state()) is not None:
-            self._run(state)
+    @charged_to("guessing")
+    def make_all(self, needed: dict[Inferred, int] | None = None) -> bool:
+        """Make the runs; return false if the protocol exceeds a bound that its file writes.
+
+        needed  after a miss, the sizes to start from
+        """
+        is_over, end = current_condition(), time.thread_time() + _MOST_SECONDS
+
+        def is_late() -> bool:
+            return is_over() or time.thread_time() > end + self._steps * _MORE_SECONDS_A_STEP
+
+        # Machine code may need less time, memory and stack than the interpreter.
+        with suppress(OutOfTime, MemoryError, RecursionError), stopping_when(is_late):
+            self._interpret(self._check.model if needed is None else self._starting_from(needed))
+            try:
+                while not self._is_enough() and (state := self._initial_state()) is not None:
+                    self._run(state)
+            except _WrittenBoundExceeded:
+                return False
+        return True
+
+    def _starting_from(self, needed: dict[Inferred, int]) -> Model:
+        """Prepare the long runs after a miss, and return the model for them."""
+        assert self._check.resized is not None
+        self.sizes |= needed
+        self._end = _STEPS_OF_A_COMPILATION
+        # Collections often have no end, so they get more room only if a search has needed it.
+        are_long = any(e.kind == "capacity" and n > AMPLE[e.kind] for e, n in needed.items())
+        for each, size in needed.items():
+            ample = MODERATE if are_long and each.kind == "capacity" else AMPLE
+            self._generous[each] = max(size, ample[each.kind])
+        with suppress(SpecError):
+            return self._check.resized(self._generous)
+        return self._check.model
 
     def _is_enough(self) -> bool:
-        return self._steps >= min(_MOST_STEPS, self._last_news + _STEPS_WITHOUT_NEWS)
+        return self._steps >= min(self._end, _STEPS_OF_A_COMPILATION)
 
     def _interpret(self, model: Model) -> None:
         # The numbers that the search gives to histories must not depend on these runs.
@@ -104,7 +179,7 @@ class _Runs:
         self._measured = [
             (each.position, Map(each.owner.key, each.type) if each.owner.key else each.type)
             for each in model.variables
-            if any(getattr(part, "inferred", None) for part in types_in(each.type))
+            if _bounds_in(each.type)
         ]
 
     def _initial_state(self) -> State | None:
@@ -173,7 +248,7 @@ class _Runs:
             self.sizes[bound] = bound.size_for(number)
             self.last = bound
             self.action = action
-            self._last_news = self._steps
+            self._end = max(self._end, self._steps + _STEPS_TO_MORE_NEWS)
 
 
 def _numbers(type_: Type, value: Any) -> Iterator[tuple[Inferred, int]]:

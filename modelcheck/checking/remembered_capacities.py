@@ -15,16 +15,17 @@ import os
 from contextlib import suppress
 from functools import cached_property
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from modelcheck.analysis.fingerprint import Content
 from modelcheck.cache import code_digest, is_code_current, load, read_entry, store, write_entry
 from modelcheck.checking.capacities import may_depend_on_sizes
-from modelcheck.checking.guessed_capacities import guess
+from modelcheck.checking.guessed_capacities import guess, guess_again
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import MODERATE, SIZES, Inferred, Raised
 from modelcheck.model.model import Check
 from modelcheck.native.options import SearchOptions
+from modelcheck.results.outcome import Outcome
 
 MOST_USES = 10
 """How often the bounds that a guess has missed are used, before a search must show them again."""
@@ -50,22 +51,31 @@ class RememberedCapacities:
     _guessed: Raised | None = None
     _latest: Raised | None = None
     _uses: int = 0
+    _misses: list[Outcome] = Factory(list)
+
+    @property
+    def _may_guess(self) -> bool:
+        # The reference engine compiles nothing, and shared code is compiled once for many searches.
+        is_compiled = self.options.engine != "reference" and self.options.shared is None
+        return is_compiled and not may_depend_on_sizes(self.check.model)
 
     def start(self) -> Raised | None:
         """Return the sizes to start with; None for the smallest. May make random runs."""
         if (recalled := self._recall()) is not None:
             return recalled
-        # The reference engine compiles nothing, and shared code is compiled once for many searches.
-        if self.options.engine == "reference" or self.options.shared is not None:
-            return None
-        if may_depend_on_sizes(self.check.model):
-            return None
-        self._guessed = guess(self.check, self.options.limits.depth)
+        self._guessed = guess(self.check, self.options.limits.depth) if self._may_guess else None
         if self._guessed is None:
             return None
         start = self._with_missed(self._guessed)
         self.remember(start)
         return start
+
+    def after_miss(self, needed: dict[Inferred, int], miss: Outcome) -> dict[Inferred, int]:
+        """Return the sizes for the next search, which are at least `needed`. Makes random runs."""
+        if not self._may_guess:
+            return needed
+        self._misses.append(miss)
+        return guess_again(self.check, needed, self._misses, self.options.limits.depth)
 
     # --- the very same check ---
 

@@ -211,3 +211,57 @@ def test_stats_account_for_all_searches_of_a_command(tmp_path: Path) -> None:
     total, phases = re.search(r"whole command: (\S+) s, 2 searches and .*\n(.*)", out).groups()
     parts = [float(each.split()[-1]) for each in phases.split(",")]
     assert sum(parts) == pytest.approx(float(total), abs=0.04)
+
+
+STAGES = """\
+protocol Stages
+state
+  grid
+    a: int = 0
+    b: int = 0
+    inbox: seq of bool = []
+    rows: seq of bool = []
+    entries: seq of bool = []
+    time: 0..{delay} = 0
+action wait
+  when grid.time < {delay}
+  grid.time += 1
+action fetch
+  when grid.time == {delay} and grid.a < {batch}
+  grid.a     += 1
+  grid.inbox += true
+action parse
+  when grid.a == {batch} and not empty(grid.inbox)
+  grid.inbox := rest(grid.inbox)
+  grid.rows  += first(grid.inbox)
+action index
+  when len(grid.rows) == {batch} and len(grid.entries) < {batch}
+  grid.entries += grid.rows[len(grid.entries) + 1]
+action notify
+  when len(grid.entries) == {batch} and grid.b < {batch}
+  grid.b := min(grid.b + 1, grid.a)
+stops when grid.b == {batch}
+check c
+  expect holds, distinct {states}
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("batch", "delay", "most"),
+    [(30, 0, 2), (200, 0, 3), (6, 100, 2), (30, 100, 3), (7, 2000, 3)],
+    ids=["late", "long", "after a delay", "late after a delay", "beyond all random runs"],
+)
+def test_bounds_that_grow_late_need_few_compilations(batch: int, delay: int, most: int) -> None:
+    text = STAGES.format(batch=batch, delay=delay, states=delay + 4 * batch + 1)
+    outcome = api.check(check_of(text))
+    assert outcome.as_expected
+    assert outcome.stats.effort.compilations <= outcome.stats.effort.searches <= most
+
+
+def test_a_guess_after_a_miss_is_dropped_for_an_error_of_the_protocol() -> None:
+    text = STAGES.format(batch=5, delay=70, states=0).replace("stops when", "{}\nstops when")
+    check = check_of(text.format("action over\n  when grid.b == 5\n  grid.time += 1"))
+    outcome = api.check(check)
+    assert outcome["range"].steps == 91
+    assert not list(differences(outcome, api.check(check, engine="reference")))
