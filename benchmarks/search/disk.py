@@ -23,7 +23,8 @@ from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
 from modelcheck.native.engine import Run
 from modelcheck.native.options import SearchOptions
-from modelcheck.native.search import prepare, tier_up
+from modelcheck.native.search import prepare
+from modelcheck.native.tier_up import FOR_LONG_SEARCHES
 
 MOST_STATES = 12_000_000
 """A search ends with the level in which it has this many states, unless it uses symmetry."""
@@ -64,8 +65,7 @@ def search(check: Check, options: SearchOptions) -> Cost:
 
 def main(path: str, name: str, symmetry: str, *definitions: str) -> None:
     """Print the figures of one check. Exit with a message if the two searches differ."""
-    prepare.AT_ONCE = prepare.FOR_LONG_SEARCHES
-    tier_up._AFTER_SECONDS = float("inf")
+    prepare.AT_ONCE = FOR_LONG_SEARCHES
     settings = Settings.from_text(each.partition("=")[::2] for each in definitions)
     check = api.load(path).instance(name, settings)
     limits = Limits(states=None if symmetry == "on" else MOST_STATES)

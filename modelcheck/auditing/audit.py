@@ -193,7 +193,7 @@ class _Stages:
 
     def _check(self, name: str, done: int, total: int) -> Outcome:
         self.monitor.so_far = AuditProgress("checks", done, total)
-        options = SearchOptions(threads=self.settings.processes, unexpected_only=True, frugal=True)
+        options = SearchOptions(threads=self.settings.processes, unexpected_only=True)
         check = recording(self.file[name], self.bounds[name])
         outcome = api.check_with(check, options, lambda _: self.monitor.is_over())
         return self.monitor.with_cause(outcome)

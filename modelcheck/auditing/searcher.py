@@ -37,7 +37,7 @@ class Searcher:
 
     def search(self, check: Check, options: SearchOptions) -> Outcome:
         """Search a check until `is_over` returns true. Raises SpecError."""
-        options = evolve(options, frugal=True, stop_at_failure=False)
+        options = evolve(options, stop_at_failure=False)
         return search(check, options, lambda _: self.is_over())
 
     def verdicts(

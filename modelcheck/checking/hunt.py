@@ -81,6 +81,7 @@ class Hunt:
         self._closed = Event()
         self._thread: Thread | None = None
         self._spent: Callable[[], float] = time.thread_time
+        self._for_optimiser = 0.0  # its estimated time, which counts as spent
         self._is_urgent = hunting.runs is not None
         self._disagreement: Exception | None = None
 
@@ -164,9 +165,11 @@ class Hunt:
         total = time.process_time() - self._began
         return is_useful(self._so_far) and self._hunting.allows(spent, total)
 
-    def _wait_for_turn(self, reserve: float = 0.0) -> bool:
-        """Sleep until the budget has `reserve` seconds left, or the hunt must end; return false."""
-        while not (self._may_run(self._spent() + reserve) or self._deadline.has_expired):
+    def _wait_for_turn(self) -> bool:
+        """Sleep until the hunt is within its budget, or must end; return false."""
+        while not (
+            self._may_run(self._spent() + self._for_optimiser) or self._deadline.has_expired
+        ):
             self._closed.wait(_SLICE_SECONDS)
         return False
 
@@ -175,6 +178,7 @@ class Hunt:
     def _hunt(self) -> None:
         from modelcheck.native.budget import OutOfMemory
         from modelcheck.native.layout import Unsupported
+        from modelcheck.native.tier_up import stop_optimising
         from modelcheck.reference.confirm import NotConfirmed
 
         try:
@@ -185,6 +189,7 @@ class Hunt:
             self._disagreement = disagreement
         except Exception as error:  # a long search is worth more than the hunt
             _log.warning(f"a bug in modelcheck has ended the random runs: {error!r}")
+        stop_optimising(keep=False)
 
     def _simulate(self) -> None:
         from modelcheck.checking.simulate import Sampler
@@ -214,18 +219,19 @@ class Hunt:
             while not (sampler.is_finished or self._deadline.is_over()):
                 if available_memory() < _LEAST_FREE_BYTES or _has_many_histories(sampler):
                     return
-                self._optimise_if_due(sampler)
+                self._optimise_if_due(sampler, available_memory())
                 sampler.advance(_SLICE_SECONDS)
                 self._collect(sampler)
 
-    def _optimise_if_due(self, sampler: Sampler) -> None:
-        """Switch to optimised code once the runs have taken half as long as the optimiser will."""
-        simulation = sampler.simulation
-        cost = simulation.walks.optimiser_seconds
-        if simulation.may_optimise and simulation.processor_seconds > cost / 2:
-            self._wait_for_turn(reserve=cost)  # the optimiser's process cannot sleep
-            if not self._deadline.has_expired:  # otherwise a finished search would wait for it
-                simulation.optimise()
+    def _optimise_if_due(self, sampler: Sampler, memory: int) -> None:
+        """Apply the rule of `native/tier_up.py` to the time of the runs, within the budget."""
+        code = sampler.simulation.walks.code
+        code.spent = sampler.simulation.processor_seconds
+        if code.is_due():
+            self._for_optimiser += code.cost
+            self._wait_for_turn()  # in advance, because the optimiser's process cannot sleep
+        if not self._deadline.has_expired:
+            code.advance(memory)
 
     def _collect(self, sampler: Sampler) -> None:
         """Add the simulation's new violations to `found`, with shortened and confirmed traces."""

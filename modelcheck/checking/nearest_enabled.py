@@ -7,6 +7,7 @@ finds a shortest path, and handles budgets, `where` and guards as it always does
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import closing
 from itertools import islice
 
 from attrs import evolve
@@ -71,7 +72,8 @@ def first_taken(
             run = Run(step_check, options, progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(False, (stopped.limit,)), ())
-    (result,) = run.property_results()
+    with closing(run):
+        (result,) = run.property_results()
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     # Without time for its trace, a step that was found must not look like one that is never taken.

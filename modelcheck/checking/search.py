@@ -24,7 +24,7 @@ from modelcheck.model.values import Binding, State
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.cluster.exchange import NoCluster
 from modelcheck.native.engine import Answer, NotCompiled, OrderMatters, Run
-from modelcheck.native.graph.properties import GraphChecker, GraphFinding
+from modelcheck.native.graph.properties import GraphChecker
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
 from modelcheck.native.options import SearchOptions
@@ -148,15 +148,14 @@ def _all_results(
 ) -> Iterator[PropertyResult]:
     """Yield the result of every property, then of deadlock, then of each runtime error."""
     for each, answer in zip(run.model.properties, answers, strict=True):
-        if answer is not None:
-            yield answer
-        else:
+        if answer is None:
             assert checker is not None
-            late = checker.results[each.name]
+            answer = checker.results[each.name]
             if isinstance(each, Refinement):
-                yield _with_abstract_states(run, each, late)
-            else:
-                yield late.result
+                answer = _with_abstract_states(
+                    run, each, answer, checker.ends_in_step.get(each.name)
+                )
+        yield answer
     yield run.deadlock()
     for kind in ERROR_KINDS:
         yield run.error(kind) if checker is None else checker.error(kind)
@@ -172,9 +171,11 @@ def liveness_choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, 
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 
 
-def _with_abstract_states(run: Run, each: Refinement, late: GraphFinding) -> PropertyResult:
+def _with_abstract_states(
+    run: Run, each: Refinement, result: PropertyResult, ends_in_step: bool | None
+) -> PropertyResult:
     """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
-    result, name = late.result, each.abstract.name
+    name = each.abstract.name
     if result.trace is None:
         return result
     states = result.trace.states
@@ -186,8 +187,8 @@ def _with_abstract_states(run: Run, each: Refinement, late: GraphFinding) -> Pro
     if (mapped := run.in_time(map_states)) is None:
         return evolve(result, trace=None, reason=NoTimeForTrace())
     result = evolve(result, trace=evolve(result.trace, mapped=mapped))
-    if late.last is None:
+    if ends_in_step is None:
         return result
-    if late.last == "state":
+    if not ends_in_step:
         return evolve(result, reason=mapped_misfit(each.abstract, mapped[-1]) or NotInitial(name))
     return evolve(result, reason=NotAStep(name))

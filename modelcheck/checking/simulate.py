@@ -28,6 +28,7 @@ from modelcheck.native.simulation.simulate import (
 )
 from modelcheck.native.simulation.verdicts import Verdicts
 from modelcheck.native.simulation.walks import compile_walks, liveness_claims
+from modelcheck.native.tier_up import stop_optimising
 from modelcheck.reference.confirm import confirmed
 from modelcheck.results.conclude import broken_off
 from modelcheck.results.expectations import matters
@@ -52,6 +53,7 @@ def simulate(
         return SimulationResult(outcome, settings.seed, settings.wanted, settings.steps)
     while not sampler.is_finished:
         sampler.advance()
+    stop_optimising(keep=not sampler.simulation.interrupted)
     return sampler.verdicts().result()
 
 
@@ -143,6 +145,7 @@ class Sampler:
             is_wanted = partial(matters, check) if self._settings.liveness else lambda _: False
             claims = liveness_claims(check.model, liveness_choices, is_wanted)
             walks = compile_walks(check.model, claims)
+        stop_optimising(keep=False)  # the code for smaller sizes
         self._sizes = sizes
         self._largest |= {each for each, size in sizes.items() if each.after(size) is None}
         self.simulation = Simulation(

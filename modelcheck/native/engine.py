@@ -7,7 +7,8 @@ runs. Properties of the whole state graph, such as liveness, are left to `native
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
+import sys
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing
 from copy import copy
 from functools import cached_property
@@ -63,8 +64,6 @@ from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.marks import Goal, StatesLost
 from modelcheck.native.search.on_disk import DiskSearch, Undecidable
 from modelcheck.native.search.prepare import (
-    AT_ONCE,
-    FOR_LONG_SEARCHES,
     Prepared,
     combinations,
     model_digest,
@@ -72,10 +71,10 @@ from modelcheck.native.search.prepare import (
 )
 from modelcheck.native.search.stepper import Record, Stepper
 from modelcheck.native.search.store import Store
-from modelcheck.native.search.tier_up import tier_up_frugally
 from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
 from modelcheck.native.shape import Shape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
+from modelcheck.native.tier_up import stop_optimising
 from modelcheck.results.conclude import why_open
 from modelcheck.results.expectations import foresees, matters
 from modelcheck.results.outcome import (
@@ -95,7 +94,6 @@ from modelcheck.results.reasons import (
     IN_STOPS,
     Evaluated,
     NoTimeForTrace,
-    NoTrace,
     Reason,
     TraceLost,
     TraceTooLong,
@@ -106,8 +104,6 @@ from modelcheck.results.reasons import (
 from modelcheck.results.trace import Trace
 
 T = TypeVar("T")
-
-_MANY_STEPS = 4_000_000
 
 MOST_STEPS = 200_000
 """The length of the longest trace that is built. A longer one would take minutes, and go unread."""
@@ -210,13 +206,9 @@ class Run:
                 Budget(self.deadline, memory).applied(),
                 stopping_when(self._interruptible.is_over),
             ):
-                prepared = self.compiled(
+                return self.compiled(
                     ("search", tuning, symmetry), lambda model: prepare(model, tuning, symmetry)
                 )
-                if self.options.frugal:
-                    lines = prepared.lowered.module.text().count("\n")
-                    tier_up_frugally(prepared.program, lines, memory)
-                return prepared
         except OutOfTime:
             raise NotCompiled(self._interruptible.reason) from None
         except OutOfMemory:
@@ -291,7 +283,10 @@ class Run:
         return Undecidable(names, are_all_that_is_left)
 
     def close(self) -> None:
-        """Release the cluster or the file that holds states. No trace can be built afterwards."""
+        """Release the optimiser, and the cluster or file with states. No trace can follow."""
+        is_cut = sys.exception() is not None or INTERRUPTION in self.trace_cut
+        if is_cut or self.options.shared is None:  # shared code serves the next search too
+            stop_optimising(keep=not (is_cut or self.exceeded))
         self._opened.close()
 
     def pinning(
@@ -435,21 +430,15 @@ class Run:
             reason = self._why_undecided(number)
             verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
             return PropertyResult(each.name, kind, verdict, reason=reason, coverage=coverage)
+        result = PropertyResult(each.name, kind, Verdict.FAILS, steps, coverage=coverage)
         if self.is_foreseen(each.name, steps):
-            return PropertyResult(each.name, kind, Verdict.FAILS, steps, coverage=coverage)
-        if isinstance(each, StepProperty):
-            path = self.path_or_reason(Goal(steps, stepping=number))
-        else:
-            path = self.path_or_reason(Goal(steps, checking=number))
-        if isinstance(path, NoTrace):
-            return PropertyResult(
-                each.name, kind, Verdict.FAILS, steps, reason=path, coverage=coverage
-            )
-        parts = each.parts if isinstance(each, Invariant | StepProperty) else ()
-        part = self._broken_line(number, parts, path)
-        return PropertyResult(
-            each.name, kind, Verdict.FAILS, steps, path.trace, part, coverage=coverage
-        )
+            return result
+        is_step = isinstance(each, StepProperty)
+        goal = Goal(steps, stepping=number) if is_step else Goal(steps, checking=number)
+        result, path = self.traced(result, goal)
+        if path is None or not isinstance(each, Invariant | StepProperty):
+            return result
+        return evolve(result, part=self._broken_line(number, each.parts, path))
 
     def _broken_line(self, number: int, parts: Sequence[Term], path: ShortestPath) -> Term | None:
         """Return the property's first false line; None if it has one line or none is known."""
@@ -467,13 +456,9 @@ class Run:
         steps = self._steps(each.name, self.explored.first_hit)
         traced = self.options.traced
         is_unseen = self.options.unexpected_only if traced is None else each.name not in traced
-        if steps is not None and is_unseen:
-            return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
         if steps is not None:
-            path = self.path_or_reason(Goal(steps, checking=number))
-            if isinstance(path, NoTrace):
-                return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, reason=path)
-            return PropertyResult(each.name, "reachable", Verdict.HOLDS, steps, path.trace)
+            result = PropertyResult(each.name, "reachable", Verdict.HOLDS, steps)
+            return result if is_unseen else self.traced(result, Goal(steps, checking=number))[0]
         reason = self._why_undecided(number)
         verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
         return PropertyResult(each.name, "reachable", verdict, reason=reason)
@@ -505,12 +490,10 @@ class Run:
         steps = self._steps("deadlock", self.explored.first_hit)
         if steps is None:
             return self._absent("deadlock")
+        result = PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps)
         if self.is_foreseen("deadlock", steps):
-            return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps)
-        path = self.path_or_reason(Goal(steps, expanding=self.events.deadlock))
-        if isinstance(path, NoTrace):
-            return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, reason=path)
-        return PropertyResult("deadlock", "deadlock", Verdict.FAILS, steps, path.trace)
+            return result
+        return self.traced(result, Goal(steps, expanding=self.events.deadlock))[0]
 
     def error(self, kind: ErrorKind) -> PropertyResult:
         """Return the verdict on one kind of runtime error, with a trace if the error occurred."""
@@ -526,17 +509,15 @@ class Run:
         steps = self._steps(kind, self.explored.first_hit)
         if steps is None:
             return self._absent(kind)
+        untraced = PropertyResult(kind, kind, Verdict.FAILS, steps)
         if not self.options.error_traces:
-            return PropertyResult(kind, kind, Verdict.FAILS, steps)
-        path = self.path_or_reason(self.error_goal(kind, steps))
-        if isinstance(path, NoTrace):
-            return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=path)
-        if (explained := self.in_time(lambda: self._explain(kind, path, steps))) is None:
-            return PropertyResult(kind, kind, Verdict.FAILS, steps, reason=NoTimeForTrace())
-        failure, where = explained
-        return PropertyResult(
-            kind, kind, Verdict.FAILS, steps, path.trace, failure=failure, reason=where
-        )
+            return untraced
+        result, path = self.traced(untraced, self.error_goal(kind, steps))
+        if path is None:
+            return result
+        if (explained := self.in_time(lambda: self.explain(kind, path))) is None:
+            return evolve(untraced, reason=NoTimeForTrace())
+        return evolve(result, failure=explained[0], reason=explained[1])
 
     def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
         """Build the trace goal that matches a runtime error of `kind` at depth `steps`."""
@@ -590,22 +571,12 @@ class Run:
     # --- paths ---
 
     @property
-    def has_many_steps(self) -> bool:
-        """True if the stored states have enough steps to justify optimised code for a pass."""
-        counts = self.explored.counts
-        stored = self.explored.levels.states
-        return counts.generated * stored > _MANY_STEPS * (counts.distinct + counts.outside)
-
-    @property
     def stepper(self) -> Stepper:
         """The stepper that reports each step of a state in detail, compiled on first use."""
         if not self._steppers:
-            optimised = self.has_many_steps and not self._interruptible.is_over()
-            level = FOR_LONG_SEARCHES if optimised else AT_ONCE
+            shape = self.shape
             with Budget().applied():  # no memory limit here; `in_time` limits the time
-                made = self.compiled(
-                    ("stepper", level, self.shape), lambda model: Stepper(model, level, self.shape)
-                )
+                made = self.compiled(("stepper", shape), lambda model: Stepper(model, shape))
             self._steppers.append(made)
         return self._steppers[0]
 
@@ -627,27 +598,41 @@ class Run:
             raise OutOfTime
         return Backtracker(self.stepper, self.explored, least=self.options.least).path_to(goal)
 
-    def path_or_reason(self, goal: Goal) -> ShortestPath | NoTrace:
-        """Build a shortest trace to a goal, or return the reason why it cannot be built."""
+    def traced(
+        self, result: PropertyResult, goal: Goal
+    ) -> tuple[PropertyResult, ShortestPath | None]:
+        """Add to a result a shortest trace to a goal, or the reason why there is none."""
         if goal.steps > MOST_STEPS:
-            return TraceTooLong(goal.steps)
+            return evolve(result, reason=TraceTooLong(goal.steps)), None
         try:
-            return self.in_time(lambda: self.path_to(goal)) or NoTimeForTrace()
+            path = self.in_time(lambda: self.path_to(goal))
         except StatesLost:
-            return TraceLost()
+            return evolve(result, reason=TraceLost()), None
+        if path is None:
+            return evolve(result, reason=NoTimeForTrace()), None
+        return evolve(result, trace=path.trace), path
 
-    def _explain(
-        self, kind: ErrorKind, path: ShortestPath, steps: int
+    def explain(
+        self,
+        kind: ErrorKind,
+        path: ShortestPath,
+        later: Iterable[tuple[Record, Where]] = (),
+        *,
+        expanded: bool = True,
     ) -> tuple[Failure, Where | None]:
-        """Return the failure at the end of a path, and its place if the trace does not show it."""
+        """Return the failure at the end of a path, and its place if the trace does not show it.
+
+        later     the errors that the checks after the search have met in the last state
+        expanded  false to leave out the errors in its guards and in `stops when`
+        """
         if path.end is not None:
-            return self.explain_step(kind, path)
-        for seen, where in self.failures_at(path.last, expanded=True):
+            return self._explain_step(kind, path)
+        for seen, where in itertools.chain(self._failures_at(path.last, expanded=expanded), later):
             if seen.failure is not None and seen.failure.kind == kind:
                 return seen.failure, where
         raise AssertionError("the last state has the failure that was seen there")
 
-    def explain_step(self, kind: ErrorKind, path: ShortestPath) -> tuple[Failure, Where | None]:
+    def _explain_step(self, kind: ErrorKind, path: ShortestPath) -> tuple[Failure, Where | None]:
         """Return the runtime error in a path's last step, and its step property, if any."""
         assert path.end is not None
         if path.end.failure is not None:
@@ -664,7 +649,7 @@ class Run:
                         return each.failure, in_property(self.model.properties[each.property].name)
         raise AssertionError("the last step has the failure that was seen there")
 
-    def failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, Where]]:
+    def _failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, Where]]:
         """Yield the runtime errors in evaluating a state, each with its place, in order.
 
         These are errors in the constraint and the properties and, if `expanded`, in guards and

@@ -54,6 +54,7 @@ class Module:
         self.parts: list[str] = []
         """The kernel files that the module's own code calls."""
         self._addresses: dict[str, int] = {}
+        self.borrowed_lines = 0  # the IR of lent steps, which optimised code has itself
         self.polls = False
         """True if some of the module's code may run for long, and polls for cancellation."""
         self.budget = current_budget()

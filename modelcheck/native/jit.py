@@ -56,10 +56,13 @@ class Native:
 
     _engine: llvm.ExecutionEngine = field(repr=False)
     _functions: dict[str, NativeFunction] = field(factory=dict, repr=False)
+    _addresses: dict[str, int] = field(factory=dict, repr=False)
 
     def address(self, name: str) -> int:
         """Return the address of the compiled function with this name."""
-        return int(self._engine.get_function_address(name))
+        if name not in self._addresses:  # LLVM's lock may be held by a thread that compiles
+            self._addresses[name] = int(self._engine.get_function_address(name))
+        return self._addresses[name]
 
     def function(self, name: str, arguments: int) -> NativeFunction:
         """Return a Python callable for a compiled function that takes `arguments` words."""

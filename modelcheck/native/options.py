@@ -65,7 +65,6 @@ class SearchOptions:
     symmetry         store one state for all that differ by a renaming of members
     tuning           sizes and switches of the kernel, for tests
     threads          the number of threads that search
-    frugal           optimise the code only if that saves processor time: see `search/tier_up.py`
     shared           machine code to reuse; the model must come from its method `selecting`
     cache            the folder of the verdict cache
     checkpoint       the folder in which searches keep their finished levels
@@ -94,7 +93,6 @@ class SearchOptions:
     tuning: Tuning | None = None
     # These say where the work is done. Verdicts, counts and traces do not depend on them.
     threads: int = field(default=1, metadata=NOT_IN_CACHE_KEY)
-    frugal: bool = field(default=False, metadata=NOT_IN_CACHE_KEY)
     shared: SharedCode | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     cache: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
     checkpoint: Path | None = field(default=None, metadata=NOT_IN_CACHE_KEY)

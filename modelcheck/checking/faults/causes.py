@@ -116,7 +116,6 @@ class CauseSearch(FrontierSearch):
             keep_going=False,
             until=names,
             traced=names if traces else (),
-            frugal=True,
             checkpoint=None,
             cluster=None,
             disk=False,

@@ -11,8 +11,7 @@ import ctypes
 import sys
 import time
 from collections.abc import Callable, Iterable, Sequence
-from contextlib import closing
-from functools import cache
+from functools import cache, partial
 from hashlib import sha256
 from itertools import chain, pairwise
 from math import inf
@@ -33,7 +32,6 @@ from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.memory import allocate
 from modelcheck.native.passes.monitor import PassMonitor
-from modelcheck.native.passes.passes import Passes
 from modelcheck.native.passes.refinement import RefinementChecker, Seen
 from modelcheck.native.search.checkpoint import (
     INDEX,
@@ -44,7 +42,7 @@ from modelcheck.native.search.checkpoint import (
     reason,
 )
 from modelcheck.native.search.marks import Goal, Marked, Marker
-from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, Prepared, prepare
+from modelcheck.native.search.prepare import Prepared, prepare
 from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import job_of
@@ -56,7 +54,6 @@ _OUTBOX_SHARE = 1 / 64
 """The largest fraction of a part's memory that its outboxes initially take."""
 PIECE_STATES = 1 << 18
 """The number of states per thread that one call of `refine` checks."""
-_MANY_STATES = 200_000
 
 Mail: TypeAlias = Sequence[Sequence[bytes]]
 """Packets of states, indexed by the part that sent them or that is to receive them."""
@@ -81,10 +78,10 @@ class Code:
         assert isinstance(found, Refinement)
         return found
 
-    def _stepper(self, level: int, mappings: Sequence[str]) -> Stepper:
+    def _stepper(self, mappings: Sequence[str]) -> Stepper:
         predicates = tuple(Predicate(evaluated(self.refinement(name))) for name in mappings)
-        program = lower_claims(self.model, predicates, level, detailed=True) if predicates else None
-        return Stepper(self.model, level, self.shape, program)
+        write = partial(lower_claims, self.model, predicates, detailed=True)
+        return Stepper(self.model, self.shape, write if predicates else None)
 
     def __getstate__(self) -> tuple[Any, ...]:
         model, shape = self.model, self.shape
@@ -223,7 +220,6 @@ class Part(Searcher):
         return evolve(self._report(began), saved=saved), [()] * self.place.workers
 
     def _receive(self, mail: Mail) -> bool:
-        self.tier_up.is_ready(self._expected_seconds())
         return not any(mail) or self._run(self._absorbing(chain.from_iterable(mail)))
 
     def _send(self) -> Mail:
@@ -314,10 +310,8 @@ class Part(Searcher):
         if first >= end:
             return None
         checker = self._checker(name)
-        with closing(
-            Passes(self._store, checker.places, PassMonitor(Reports(None), NOTHING))
-        ) as all_:
-            seen = checker.level(self.levels.between(first, end), steps, all_)
+        with checker.passes(self._store, PassMonitor(Reports(None), NOTHING)) as passes:
+            seen = checker.level(self.levels.between(first, end), steps, passes)
         self._raise_if_broken()
         return seen
 
@@ -331,22 +325,17 @@ class Part(Searcher):
         """
         state, step = (name and self._checker(name).goal(0) for name in tests)
         goal = evolve(goal, state=state.state if state else None, step=step.step if step else None)
-        stepper = self.code.stepper(self._level, tuple(mappings))
+        stepper = self.code.stepper(tuple(mappings))
         marker = Marker(stepper, self._store, self.levels, least=least)
         marked = marker.with_states(marker.mark(goal, after))
         self._raise_if_broken()
         return marked
 
-    @property
-    def _level(self) -> int:
-        """The optimisation level for code that runs over all of this part's states."""
-        return FOR_LONG_SEARCHES if self.levels.states > _MANY_STATES else AT_ONCE
-
     def _checker(self, name: str) -> RefinementChecker:
         if name not in self._checkers:
             code = self.code
             self._checkers[name] = RefinementChecker(
-                code.model, code.refinement(name), code.shape, self.pool.size, self._level
+                code.model, code.refinement(name), code.shape, self.pool.size
             )
         return self._checkers[name]
 

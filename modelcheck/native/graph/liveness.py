@@ -35,7 +35,6 @@ from modelcheck.native.graph.claims import BoundObligation, Family, families
 from modelcheck.native.graph.loop_search import LoopBuilder, TooFar
 from modelcheck.native.graph.pending import Stem, shortest_pending
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.claims import (
     Predicate,
     field_bytes,
@@ -46,12 +45,11 @@ from modelcheck.native.passes.components import ComponentFinder, Components, ste
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap, Passes
 from modelcheck.native.passes.possible import (
-    PossibilityChecker,
+    compile_possible,
     make_indexed,
-    places_of,
     spread_back,
 )
-from modelcheck.native.passes.predicates import Predicates, Truths
+from modelcheck.native.passes.predicates import PassCode, Truths
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.results.obligations import Broken
@@ -120,19 +118,14 @@ class FairRuns:
     """A finished search, together with the compiled code for checking liveness on its states."""
 
     run: Run
-    code: Predicates
-    backwards: Callable[[], PossibilityChecker]
+    code: PassCode
+    backwards: Callable[[], PassCode]
     loops: LoopBuilder
     monitor: PassMonitor
 
     @classmethod
     def of(
-        cls,
-        run: Run,
-        names: tuple[str, ...],
-        predicates: Sequence[Predicate],
-        level: int,
-        monitor: PassMonitor,
+        cls, run: Run, names: tuple[str, ...], predicates: Sequence[Predicate], monitor: PassMonitor
     ) -> FairRuns:
         """Compile the liveness predicates and the fair-component search. Raises Unsupported.
 
@@ -140,10 +133,10 @@ class FairRuns:
         """
         shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
 
-        def compile_predicates(whole: Model) -> Predicates:
+        def compile_predicates(whole: Model) -> PassCode:
             model = evolve(whole, properties=(), stops=None)
-            program = lower_claims(
-                model, predicates, level, shape.symmetry, fair=True, lender=lender
+            write = partial(
+                lower_claims, model, predicates, symmetry=shape.symmetry, fair=True, lender=lender
             )
             strong = any(each.fairness and each.fairness.strong for each in model.actions)
             constants = {
@@ -151,21 +144,20 @@ class FairRuns:
                 "FIELD_BYTES": field_bytes(model),
                 "HAS_STRONG": strong,
             }
-            native = with_kernel("components", program.module, shape, level, **constants)
-            return Predicates(native, program, places_of(program, threads))
+            return PassCode("components", write, shape, threads, **constants)
 
-        code = run.compiled(("liveness", names, level, shape, threads), compile_predicates)
+        code = run.compiled(("liveness", names, shape, threads), compile_predicates)
         back = partial(
             run.compiled,
-            ("backwards", level, shape, threads),
-            lambda model: PossibilityChecker(model, (), shape, threads, level, lender),
+            ("backwards", shape, threads),
+            lambda model: compile_possible(model, (), shape, threads, lender),
         )
         return cls(run, code, cache(back), LoopBuilder(monitor), monitor)
 
     def truths(self) -> Truths:
         """Evaluate the predicates in every stored state. Raises OutOfTime, OutOfMemory, Stopped."""
-        with closing(Passes(self.run.store, self.code.places, self.monitor)) as passes:
-            truths = self.code.check(self.run.explored, passes)
+        with self.code.passes(self.run.store, self.monitor) as passes:
+            truths = self.code.truths(self.run.explored, passes)
             make_indexed(passes)
             return truths
 
@@ -251,7 +243,7 @@ class Obligations:
 
     @cached_property
     def _finder(self) -> ComponentFinder:
-        finder = ComponentFinder(self.runs.code.native, self.runs.code.program, self.run.store)
+        finder = ComponentFinder(self.runs.code, self.run.store)
         return self._memory.enter_context(closing(finder))
 
     @cached_property
@@ -275,9 +267,9 @@ class Obligations:
             c.roots = roots.address
         counts = self.run.explored.counts
         edges.open(-(-counts.generated // max(1, counts.distinct)), self.run.history_bytes())
-        with closing(Passes(self.run.store, places, runs.monitor)) as passes:
+        with closing(Passes(self.run.store, places, runs.monitor, runs.code.code)) as passes:
             while dirty:
-                passes.go(runs.code.native, "sweep", self.run.store.used())
+                passes.go("sweep", self.run.store.used())
                 # What one pass in the order of the arena has left over is followed depth first.
                 for place in places:
                     stack = place.c.allocate("unvisited", _STACK_WORDS)
@@ -396,9 +388,8 @@ class Obligations:
     def _blocked(self, claim: BoundObligation, memory: ExitStack) -> Bitmap:
         """Return the states where the claim is pending and no fault-free path reaches its goal."""
         reach = self._bitmap(self.truths.maps[claim.goal].bits, memory)
-        back = self.runs.backwards()
-        with closing(Passes(self.run.store, back.places, self.runs.monitor)) as passes:
-            spread_back(back.native, reach, passes)
+        with self.runs.backwards().passes(self.run.store, self.runs.monitor) as passes:
+            spread_back(reach, passes)
         reach.bits = self._pending[claim].bits & ~reach.bits
         return reach
 
@@ -415,7 +406,7 @@ class Obligations:
             for depth in range(len(levels))
             if any(targets.count(*piece) for piece in levels.ranges(depth))
         )
-        is_target = Test(self.runs.code.native.function("is_set", 3), targets.address)
+        is_target = Test(self.runs.code.code.native.function("is_set", 3), targets.address)
         return Stem(steps, lambda: self.run.path_to(Goal(steps, state=is_target)).trace)
 
     def _lasso(self, stem: Trace, found: Components, open_: Bitmap) -> Trace:

@@ -21,6 +21,7 @@ from modelcheck.native.passes.passes import Bitmap
 from modelcheck.native.record import joined
 from modelcheck.native.stuttering import ghost_bits
 from modelcheck.native.threads import stoppable
+from modelcheck.native.tier_up import TierUp
 from modelcheck.results.lasso import Demands, FairInstance, loop_in
 from modelcheck.results.trace import Step
 
@@ -90,6 +91,7 @@ class UnreducedGraph:
     def __init__(self, run: Run, monitor: PassMonitor) -> None:
         self._monitor = monitor
         self._stepper = stepper = run.stepper
+        self._memory = run.store.budget
         self._native = kernel_alone("lasso")
         self._arrays = dict[tuple[int, str], Words]()
         self._enabled = dict[int, frozenset[int]]()
@@ -100,7 +102,6 @@ class UnreducedGraph:
         self._context = stepper.new_struct()
         self.c = c = struct(
             "LoopSearch",
-            list_steps=stepper.native.address("list_steps_of"),
             stepper=self._context.address,
             entry_words=stepper.entry_words,
             record_words=program.record_words,
@@ -147,8 +148,7 @@ class UnreducedGraph:
         """Return an edge as a step, with its process and result, and the state after it."""
         seen = self._stepper.taken(self.code(source), *self.labels.calls[hop.label])
         assert seen.after is not None
-        action = self._stepper.model.actions[seen.number]
-        return Step(action, seen.arguments, seen.process, seen.result), seen.after
+        return self._stepper.step_of(seen), seen.after
 
     # --- calling the kernel ---
 
@@ -160,11 +160,15 @@ class UnreducedGraph:
         """Call a kernel function until it is done, and return the edges that are its result."""
         c, polls = self.c, self._stepper.program.module.polls
         function = stoppable(self.kernel(name, 1 + len(arguments)), polls=polls)
+        tiers = self._stepper.tiers
+        tier_up = TierUp(self._memory, [tiers])
         while True:
             self._monitor.check()
+            c.list_steps = tiers.native.address("list_steps_of")
             c.fuel = _STATES_PER_CALL
             status = function(c.address, *arguments)
             self._stepper.raise_if_broken()
+            tier_up.tick()
             if status == Status.DONE:
                 break
             if status == Status.NEED_CAPACITY:
@@ -229,9 +233,8 @@ class _Component:
         self._graph = graph
         self._run = run
         self._must = must
-        self._search_code = run.store.program.native  # stays loaded if optimised code replaces it
         c = graph.c
-        c.find = self._search_code.address("find")
+        c.find = run.store.program.native.address("find")
         c.store = run.store.c.address
         c.marks = found.marks.address
         c.mark = found.mark(run.index(entry))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import ExitStack
+from functools import partial
 
 from attrs import evolve
 
@@ -17,16 +18,12 @@ from modelcheck.native.passes.passes import Bitmap
 from modelcheck.native.search.breadth_first import NEVER, explore
 from modelcheck.native.search.marks import Goal
 from modelcheck.native.search.prepare import (
-    AT_ONCE,
-    FOR_LONG_SEARCHES,
     combinations,
     prepare_code,
 )
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.trace import Backtracker
 from modelcheck.results.trace import Trace
-
-_MANY_STATES = 200_000
 
 
 @frozen(eq=False)
@@ -97,9 +94,8 @@ def shortest_pending(
     goal = Goal(max(0, explored.first_hit[0] + 1), checking=0)
 
     def build() -> Trace:
-        level = FOR_LONG_SEARCHES if explored.levels.states > _MANY_STATES else AT_ONCE
-        detailed = lower_pending(run.model, known, level, symmetry, detailed=True)
-        stepper = Stepper(detailed.model, level, program.shape, detailed)
+        detailed = partial(lower_pending, run.model, known, symmetry=symmetry, detailed=True)
+        stepper = Stepper(run.model, program.shape, detailed)
         trace = Backtracker(stepper, explored, least=options.least).path_to(goal).trace
         return evolve(trace, states=tuple(state[:-1] for state in trace.states))
 

@@ -11,8 +11,7 @@ from itertools import chain
 from attrs import evolve
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.failure import Failure
-from modelcheck.model.limits import Stop, StopReason
+from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -38,14 +37,13 @@ from modelcheck.native.graph.liveness import (
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.passes.monitor import PassMonitor
-from modelcheck.native.passes.passes import Pass, Passes
-from modelcheck.native.passes.possible import PossibilityChecker, as_invariant
+from modelcheck.native.passes.possible import as_invariant, compile_possible, nearest_dead_end
 from modelcheck.native.passes.refinement import RefinementChecker
 from modelcheck.native.search.marks import Goal, StatesLost
-from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
-from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import Stopped
-from modelcheck.native.search.trace import Backtracker, ShortestPath
+from modelcheck.native.search.trace import Backtracker
+from modelcheck.native.tier_up import stop_optimising
 from modelcheck.results import reasons
 from modelcheck.results.expectations import matters
 from modelcheck.results.obligations import Broken, liveness_result, refined_liveness_result
@@ -56,7 +54,6 @@ from modelcheck.results.reasons import (
     AbstractLiveness,
     Evaluated,
     NoTimeForTrace,
-    NoTrace,
     Reason,
     TraceLost,
     TraceTooLong,
@@ -68,10 +65,6 @@ from modelcheck.results.trace import Trace
 
 _LEAST_SECONDS = 0.3
 """The time that these checks still get after the search has used up the time limit."""
-
-_HURRY_SECONDS = 5
-_MANY_STATES = 200_000
-"""The number of states above which optimised code pays off, unless little time is left."""
 
 
 @frozen(eq=False)
@@ -85,17 +78,6 @@ class NamedObligations:
     obligations: Sequence[Obligation]
     model: Model
     through: Refinement | None = None
-
-
-@frozen(eq=False)
-class GraphFinding:
-    """The result for a property that is checked on the whole state graph.
-
-    last  how the trace of a failed refinement ends, "state" or "step"; None for any other result
-    """
-
-    result: PropertyResult
-    last: str | None = None
 
 
 class GraphChecker:
@@ -113,7 +95,9 @@ class GraphChecker:
         self.run = run
         self.model = run.model
         self._choices = choices
-        self.results: dict[str, GraphFinding] = {}
+        self.results: dict[str, PropertyResult] = {}
+        self.ends_in_step: dict[str, bool] = {}
+        """For each refinement whose trace ends in a wrong step or state: true for a step."""
         self.errors: dict[ErrorKind, int] = {}
         """For each kind of runtime error that these checks met, its least depth."""
         self.cut: Reason | None = None
@@ -128,10 +112,6 @@ class GraphChecker:
         began = time.monotonic()
         deadline = run.deadline.at_least(_LEAST_SECONDS)
         self._monitor = PassMonitor(Reports(run.watch.progress), run.explored.snapshot, deadline)
-        long = run.explored.levels.states > _MANY_STATES or run.has_many_steps
-        remaining = deadline.remaining()
-        hurry = remaining is not None and remaining < _HURRY_SECONDS
-        self._level = FOR_LONG_SEARCHES if long and not hurry else AT_ONCE
         self._check_all()
         self.seconds = time.monotonic() - began
 
@@ -176,7 +156,7 @@ class GraphChecker:
 
     def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: Reason) -> None:
         result = PropertyResult(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
-        self.results[each.name] = GraphFinding(result)
+        self.results[each.name] = result
 
     def _lacks_graph(self, *properties: AlwaysPossible | Refinement | Liveness) -> bool:
         """Return true if the graph is incomplete, on disk or on other machines.
@@ -204,7 +184,7 @@ class GraphChecker:
     def _is_violated(self, name: str) -> bool:
         if name in self._broken or self.run.is_seen(name):
             return True
-        return name in self.results and self.results[name].result.verdict in VIOLATED
+        return name in self.results and self.results[name].verdict in VIOLATED
 
     def _is_unseen(self, name: str, verdict: Verdict, steps: int | None) -> bool:
         """Return true if nothing needs the trace to a state or loop that misses a goal."""
@@ -242,13 +222,10 @@ class GraphChecker:
             if not self._monitor.reports.ask(self._monitor.snapshot):
                 raise
             stop = self._monitor.stop
+        if stop == INTERRUPTION:
+            stop_optimising(keep=False)
         self.cut = reasons.Stopped((stop,))
         return self.cut
-
-    def _in_passes(self, places: list[Pass], run_check: Callable[[Passes], None]) -> None:
-        """Run a check that makes passes over all states, and stop its threads afterwards."""
-        with closing(Passes(self.run.store, places, self._monitor)) as passes:
-            run_check(passes)
 
     # --- always possible ---
 
@@ -258,32 +235,29 @@ class GraphChecker:
 
         def run_check() -> None:
             code = run.compiled(
-                ("always possible", self._level, shape, threads),
-                lambda model: PossibilityChecker(
-                    model, properties, shape, threads, self._level, lender
-                ),
+                ("always possible", shape, threads),
+                lambda model: compile_possible(model, properties, shape, threads, lender),
             )
-            self._unseen[name] = code.may_meet
-            self._in_passes(code.places, partial(check_in, code))
+            self._unseen[name] = code.program.may_meet
+            with code.passes(run.store, self._monitor) as passes:
+                truths = code.truths(run.explored, passes)
+                self._met(name, truths.errors)
+                for number, each in enumerate(properties):
+                    if number in truths.unclear:
+                        self._undecided(each, Undecided.NO_VALUE)
+                    else:
+                        goals = truths.maps[number]
+                        conclude(each, nearest_dead_end(run.explored.levels, goals, passes))
 
-        def check_in(code: PossibilityChecker, passes: Passes) -> None:
-            truths = code.truths(run.explored, passes)
-            self._met(name, truths.errors)
-            possible = code.check(run.explored, truths, passes)
-            for number, each in enumerate(properties):
-                if number in truths.unclear:
-                    self._undecided(each, Undecided.NO_VALUE)
-                    continue
-                goal = possible.failures[number]
-                if goal is None and run.explored.counts.outside:
-                    self._undecided(each, Undecided.CONSTRAINED)
-                    continue
-                result = PropertyResult(each.name, "always possible", Verdict.HOLDS)
-                if goal is not None:
-                    is_unseen = self._is_unseen(each.name, Verdict.FAILS, goal.steps)
-                    trace = None if is_unseen else run.path_to(goal).trace
-                    result = evolve(result, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
-                self.results[each.name] = GraphFinding(result)
+        def conclude(each: AlwaysPossible, goal: Goal | None) -> None:
+            result = PropertyResult(each.name, "always possible", Verdict.HOLDS)
+            if goal is not None:
+                is_unseen = self._is_unseen(each.name, Verdict.FAILS, goal.steps)
+                trace = None if is_unseen else run.path_to(goal).trace
+                result = evolve(result, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
+            elif run.explored.counts.outside:
+                result = evolve(result, verdict=Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
+            self.results[each.name] = result
 
         reason = self._within_limits(name, run_check)
         if reason is not None:
@@ -306,38 +280,30 @@ class GraphChecker:
 
         def run_check() -> None:
             code = run.compiled(
-                ("refines", each.name, self._level, shape, threads),
-                lambda model: RefinementChecker(model, each, shape, threads, self._level, lender),
+                ("refines", each.name, shape, threads),
+                lambda model: RefinementChecker(model, each, shape, threads, lender),
             )
-            self._unseen[each.name] = code.may_meet
-            self._in_passes(code.places, partial(check_in, code))
-
-        def check_in(code: RefinementChecker, passes: Passes) -> None:
-            refined = code.check(run.explored, passes)
+            self._unseen[each.name] = code.mapped.program.may_meet
+            with code.passes(run.store, self._monitor) as passes:
+                refined = code.check(run.explored, passes)
             self._met(each.name, refined.errors)
-            if refined.unclear:
+            failed = partial(PropertyResult, each.name, "refines", Verdict.FAILS)
+            if refined.errors:
                 self._undecided(each, Undecided.NO_VALUE)
             elif refined.initial is not None:
                 state = run.unpack(run.explored.initial_state(refined.initial))
-                result = PropertyResult(each.name, "refines", Verdict.FAILS, 0, Trace((state,), ()))
-                self.results[each.name] = GraphFinding(result, "state")
+                self.results[each.name] = failed(0, Trace((state,), ()))
+                self.ends_in_step[each.name] = False
             elif refined.goal is not None and run.is_foreseen(each.name, refined.goal.steps):
-                result = PropertyResult(each.name, "refines", Verdict.FAILS, refined.goal.steps)
-                self.results[each.name] = GraphFinding(result)
+                self.results[each.name] = failed(refined.goal.steps)
             elif refined.goal is not None:
-                path = run.path_or_reason(refined.goal)
-                result = PropertyResult(each.name, "refines", Verdict.FAILS, refined.goal.steps)
-                if isinstance(path, NoTrace):
-                    self.results[each.name] = GraphFinding(evolve(result, reason=path))
-                else:
-                    last = "step" if path.end else "state"
-                    self.results[each.name] = GraphFinding(evolve(result, trace=path.trace), last)
+                self.results[each.name], path = run.traced(failed(refined.goal.steps), refined.goal)
+                if path is not None:
+                    self.ends_in_step[each.name] = path.end is not None
             elif run.why_open is not None:
                 self._undecided(each, run.why_open)
             else:
-                self.results[each.name] = GraphFinding(
-                    PropertyResult(each.name, "refines", Verdict.HOLDS)
-                )
+                self.results[each.name] = PropertyResult(each.name, "refines", Verdict.HOLDS)
 
         reason = self._within_limits(each.name, run_check)
         if reason is not None:
@@ -360,7 +326,7 @@ class GraphChecker:
         for each in properties:
             answer = answers.get(each.name)
             if answer is not None:
-                self.results[each.name] = GraphFinding(_liveness_result(each, answer))
+                self.results[each.name] = _liveness_result(each, answer)
             else:
                 self._undecided(each, reason or Undecided.ENDED_EARLY)
         return predicates
@@ -368,7 +334,7 @@ class GraphChecker:
     def _check_abstract_liveness(self, each: Refinement) -> None:
         """Check the abstract model's liveness properties, if the refinement's steps are valid."""
         late = self.results.get(each.name)
-        if not each.liveness or late is None or late.result.verdict is not Verdict.HOLDS:
+        if not each.liveness or late is None or late.verdict is not Verdict.HOLDS:
             return
         if self.run.explored.counts.outside:
             self._undecided(each, Undecided.CONSTRAINED)
@@ -401,7 +367,7 @@ class GraphChecker:
         else:
             with_traces = [(name, b) for name, b in broken if isinstance(b, Broken)]
             result = refined_liveness_result(each, with_traces)
-        self.results[each.name] = GraphFinding(result)
+        self.results[each.name] = result
 
     def _check_obligations(
         self, groups: Sequence[NamedObligations]
@@ -426,7 +392,7 @@ class GraphChecker:
                     each.name, each.obligations, choices, predicates, each.through
                 )
                 own[each.name] = predicates[first:]
-            runs = FairRuns.of(self.run, tuple(own), tuple(predicates), self._level, self._monitor)
+            runs = FairRuns.of(self.run, tuple(own), tuple(predicates), self._monitor)
             self._unseen[name] = runs.code.program.may_meet
             truths = runs.truths()
             self._met(name, truths.errors)
@@ -451,7 +417,7 @@ class GraphChecker:
         result = self.run.error(kind)
         late, early = self.errors.get(kind), result.steps
         if late is None or (early is not None and early < late):
-            return self.unless_cut(result)
+            return self._unless_cut(result)
         if early == late and result.reason == IN_INIT:
             return result
         traced = self.run.in_time(lambda: self._traced_error(kind, late, met_early=early == late))
@@ -471,12 +437,18 @@ class GraphChecker:
             path = backtracker.path_to(goal)
         except StatesLost:
             return PropertyResult(kind, kind, Verdict.FAILS, late, reason=TraceLost())
-        failure, where = self._explain(kind, path, expanded=goal.expanding is not None)
+        own = len(self.model.properties)
+        later = [
+            (each, self._evaluated[each.number - own][1])
+            for each in stepper.check(path.last)
+            if each.what == record.STATE_PROPERTY and each.number >= own
+        ]
+        failure, where = self.run.explain(kind, path, later, expanded=goal.expanding is not None)
         return PropertyResult(
             kind, kind, Verdict.FAILS, late, path.trace, failure=failure, reason=where
         )
 
-    def unless_cut(self, result: PropertyResult) -> PropertyResult:
+    def _unless_cut(self, result: PropertyResult) -> PropertyResult:
         """Turn a "no runtime error" result into undecided if an unfinished check could raise it."""
         may_be = any(result.kind in kinds for kinds in self._unseen.values())
         if may_be and result.verdict is Verdict.HOLDS:
@@ -487,9 +459,8 @@ class GraphChecker:
         """Return a stepper that also evaluates the predicates and mappings checked here."""
         if self._whole_stepper is None:
             predicates = tuple(predicate for predicate, _ in self._evaluated)
-            shape = self.run.shape
-            program = lower_claims(self.model, predicates, AT_ONCE, detailed=True)
-            self._whole_stepper = Stepper(self.model, AT_ONCE, shape, program)
+            write = partial(lower_claims, self.model, predicates, detailed=True)
+            self._whole_stepper = Stepper(self.model, self.run.shape, write)
         return self._whole_stepper
 
     def _error_goal(
@@ -502,23 +473,6 @@ class GraphChecker:
         own = self.run.error_goal(kind, steps)
         expanding = None if own.expanding is None else events.expanding + number
         return Goal(steps, events.checking + number, expanding, events.stepping + number)
-
-    def _explain(
-        self, kind: ErrorKind, path: ShortestPath, *, expanded: bool
-    ) -> tuple[Failure, Where | None]:
-        if path.end is not None:
-            return self.run.explain_step(kind, path)
-        seen: list[tuple[Record, Where]] = list(self.run.failures_at(path.last, expanded=expanded))
-        own = len(self.model.properties)
-        seen += [
-            (each, self._evaluated[each.number - own][1])
-            for each in self._stepper().check(path.last)
-            if each.what == record.STATE_PROPERTY and each.number >= own
-        ]
-        for each, where in seen:
-            if each.failure is not None and each.failure.kind == kind:
-                return each.failure, where
-        raise AssertionError("the last state has the failure that was seen there")
 
 
 def _liveness_result(each: Liveness, answer: LivenessResult) -> PropertyResult:

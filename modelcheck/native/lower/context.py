@@ -76,6 +76,7 @@ class Lender:
     words      the length of the states that it copies
     hit_words  the length of the array in which it reports events
     polls      as in `Module`
+    lines      the length of the IR that it is part of
     """
 
     code: object
@@ -83,6 +84,7 @@ class Lender:
     words: int
     hit_words: int
     polls: bool
+    lines: int
 
 
 @define(eq=False)

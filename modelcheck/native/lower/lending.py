@@ -54,6 +54,7 @@ def forwarding_step(c: Context, heading: str) -> None:
         # The steps report runtime errors by the lender's numbers. The search has seen them all.
         hits = f.alloca(c.lender.hit_words, "unread")
         c.module.polls |= c.lender.polls
+        c.module.borrowed_lines = c.lender.lines
     on = _switches(c)
     operands = f"ptr %s, ptr %ctx, ptr %cur, ptr {hits}, ptr %counts"
     callbacks = f"ptr @emit, ptr {'@fair' if on['fair'] else 'null'}"

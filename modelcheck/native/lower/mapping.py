@@ -59,8 +59,8 @@ def evaluated(each: Refinement) -> Invariant:
 
 def lower_mapped(
     model: Model, each: Refinement, level: int, lender: Lender | None = None
-) -> tuple[Program, Layout]:
-    """Lower a model with its `@map`; also return the abstract layout. Raises Unsupported."""
+) -> Program:
+    """Lower a model with its `@map`. Raises Unsupported."""
     abstract = layout_of(abstract_of(each))
     bare = evolve(model, properties=())
 
@@ -69,7 +69,7 @@ def lower_mapped(
         return write_program(c)
 
     start = partial(context_of, bare, level, lender=lender)
-    return cached_program(start, write, ("mapped", digest_of(each))), abstract
+    return cached_program(start, write, ("mapped", digest_of(each)))
 
 
 def map_function(c: Context, each: Refinement, abstract: Layout, function: str = "@map") -> None:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import ctypes
+from contextlib import closing
+from functools import partial
 
 from attrs import field
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.native.budget import OutOfMemory, OutOfTime
-from modelcheck.native.jit import Native
+from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import C, Status
 from modelcheck.native.lower.claims import key_words
 from modelcheck.native.lower.program import Program
@@ -16,6 +17,7 @@ from modelcheck.native.memory import Region
 from modelcheck.native.passes.edges import KeptEdges
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap, Pass
+from modelcheck.native.passes.predicates import PassCode
 from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool, stoppable
@@ -69,17 +71,16 @@ class ComponentFinder:
 
     Raises OutOfMemory.
 
-    native, program  machine code that includes the kernel's `components`, and its lowered model
-    edges            the edges that a sweep may keep for the walks
+    compiled  includes the kernel's `components`
+    edges     the edges that a sweep may keep for the walks
 
     Memory: 4 bytes per state, and up to 12 more during a walk, depending on the length of its path.
     Symmetry adds 4 bytes per state, and one per state and sort member. Time: each state is expanded
     once, and once more if its component has other states. That is cheap if its edges are kept.
     """
 
-    def __init__(self, native: Native, program: Program, store: Store) -> None:
-        self.native = native
-        self.program = program
+    def __init__(self, compiled: PassCode, store: Store) -> None:
+        self.code, program = compiled.code, compiled.program
         self.store = store
         self.size = store.c.next
         if self.size > MOST_STATES:
@@ -161,41 +162,40 @@ class ComponentFinder:
             if c.label < 2 * MOST_STATES:
                 raise OutOfMemory("there are too many components")
             self._walk(monitor)
-            if not left:
-                for each in (left, before):
-                    if each is not None:
-                        each.close()
-                return Components(fair, self._marks)
-            self.native.function("forget", 1)(c.address)
             if before is not None:
                 before.close()
+            if not left:
+                left.close()
+                return Components(fair, self._marks)
+            self.code.native.function("forget", 1)(c.address)
             allowed = roots = before = left
 
     def _walk(self, monitor: PassMonitor) -> None:
         """Run the kernel's walk to its end, enlarging the table of fairness instances as needed."""
-        c = self.c
-        self.store.c.stop = 0
-        monitor.total = self.store.inserted
-        function = stoppable(self.native.function("components", 1))
-        address = c.address
+        c, store = self.c, self.store
+        monitor.total = store.inserted
+        tier_up = store.tier_up(self.code)
 
         def stop() -> None:
-            self.store.c.stop = 1
+            store.c.stop = 1
 
         def tick() -> None:
             monitor.done = c.order
+            tier_up.tick()
             if monitor.is_over():
                 stop()
                 pool.cancellation.cancel()
+            elif native is not self.code.native:
+                stop()  # called again, the walk goes on with the faster code
 
-        pool = ThreadPool(1, stop, tick)
-        try:
+        with closing(ThreadPool(1, stop, tick)) as pool:
             while True:
-                status = pool.run([lambda: function(address)])[0]
+                store.c.stop = 0
+                native = self.code.native
+                walk = stoppable(native.function("components", 1))
+                (status,) = pool.run([partial(walk, c.address)])
                 if status is Status.DONE:
                     return
-                if status is Status.STOPPED:
-                    raise OutOfTime
-                self._make_instances(2 * c.instance_capacity)
-        finally:
-            pool.close()
+                monitor.check()
+                if status is Status.NEED_CAPACITY:
+                    self._make_instances(2 * c.instance_capacity)

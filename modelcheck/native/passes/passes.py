@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import ctypes
-import itertools
-import threading
-from collections.abc import Callable, Iterable, Sequence
+from collections import deque
+from collections.abc import Iterable, Sequence
+from functools import partial
 
 from modelcheck.native.budget import OutOfTime
-from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, struct
 from modelcheck.native.memory import Region
 from modelcheck.native.passes.monitor import PassMonitor
@@ -16,6 +15,7 @@ from modelcheck.native.search.levels import Range
 from modelcheck.native.search.store import Store
 from modelcheck.native.shape import Shape
 from modelcheck.native.threads import ThreadPool, stoppable
+from modelcheck.native.tier_up import TieredCode
 
 CHUNK = 1 << 14
 _FEW = 1 << 12
@@ -36,9 +36,21 @@ class Passes:
     """Runs kernel functions over ranges of stored states, in parallel and under a deadline.
 
     A KeyboardInterrupt stops the threads and propagates.
+
+    code    has the kernel functions
+    called  further code that they call
     """
 
-    def __init__(self, store: Store, places: Sequence[Pass], monitor: PassMonitor) -> None:
+    def __init__(
+        self,
+        store: Store,
+        places: Sequence[Pass],
+        monitor: PassMonitor,
+        code: TieredCode,
+        *called: TieredCode,
+    ) -> None:
+        self.code = code
+        self._tier_up = store.tier_up(code, *called)
         self.store = store
         self.places = places
         self.monitor = monitor
@@ -52,13 +64,7 @@ class Passes:
         self.pool.close()
 
     def go(
-        self,
-        native: Native,
-        name: str,
-        ranges: Iterable[Range],
-        *,
-        down: bool = False,
-        alone: bool = False,
+        self, name: str, ranges: Iterable[Range], *, down: bool = False, alone: bool = False
     ) -> None:
         """Run the kernel function `name` over all states in `ranges`, in reverse order if `down`.
 
@@ -67,7 +73,6 @@ class Passes:
         Raises OutOfTime.
         """
         self.monitor.check()
-        function = stoppable(native.function(name, 3))
         chunks = list(_chunks(ranges))
         if down:
             chunks.reverse()
@@ -76,33 +81,26 @@ class Passes:
             place.c.down = down
         self.monitor.total = sum(stop - first for first, stop in chunks)
         self.monitor.done = 0
-        if alone or self.monitor.total <= _FEW:
-            places = self.places[:1]
-        else:
-            places = self.places
-        numbers, lock = itertools.count(), threading.Lock()
+        places = self.places[:1] if alone or self.monitor.total <= _FEW else self.places
+        left = deque(chunks)
 
-        def take() -> int:
-            with lock:
-                return next(numbers)
+        def work(place: Pass) -> int:
+            while True:
+                try:
+                    first, stop = left.popleft()
+                except IndexError:
+                    return Status.DONE
+                if stoppable(self.code.native.function(name, 3))(place.c.address, first, stop):
+                    return Status.STOPPED
+                self.monitor.done += stop - first
 
-        def work(place: Pass) -> Callable[[], int]:
-            def run() -> int:
-                while (number := take()) < len(chunks):
-                    first, stop = chunks[number]
-                    if function(place.c.address, first, stop):
-                        return Status.STOPPED
-                    self.monitor.done += stop - first
-                return Status.DONE
-
-            return run
-
-        statuses = self.pool.run([work(place) for place in places])
-        if Status.STOPPED in statuses:
+        if Status.STOPPED in self.pool.run([partial(work, place) for place in places]):
             raise OutOfTime
+        self._tier_up.tick()
         self.monitor.check()
 
     def _tick(self) -> None:
+        self._tier_up.tick()
         if self.monitor.is_over():
             self._stop()
             self.pool.cancellation.cancel()
@@ -125,11 +123,10 @@ class Bitmap:
 
     def __init__(self, store: Store, size: int) -> None:
         self.words = -(-size // 64)
-        bytes_ = _WORD_BYTES * (self.words + 1)
-        store.reserve(bytes_)
         self._store = store
-        self._bytes = bytes_
-        self._region = Region.of(bytes_)
+        self._bytes = _WORD_BYTES * (self.words + 1)
+        store.reserve(self._bytes)
+        self._region = Region.of(self._bytes)
         self.address = self._region.address
 
     def close(self) -> None:

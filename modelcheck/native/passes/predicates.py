@@ -1,15 +1,20 @@
-"""Evaluates predicates on the stored states, giving one bit per state and predicate."""
+"""Compiles the code of a pass, and evaluates its predicates in every stored state."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable
+from contextlib import closing
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import ERROR_KINDS, ErrorKind
-from modelcheck.native.jit import Native
 from modelcheck.native.lower.program import Program
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap, Pass, Passes
 from modelcheck.native.search.breadth_first import Explored
+from modelcheck.native.search.prepare import AT_ONCE, shape_of
+from modelcheck.native.search.store import Store
+from modelcheck.native.shape import Shape
+from modelcheck.native.tier_up import TieredCode
 
 
 @frozen(eq=False)
@@ -26,32 +31,40 @@ class Truths:
     errors: dict[ErrorKind, int]
 
 
-@frozen(eq=False)
-class Predicates:
-    """Compiled predicates that can be evaluated in every stored state.
+class PassCode:
+    """A model compiled with a kernel file of passes, and its threads' buffers. Raises Unsupported.
 
-    `native` includes the kernel's `evaluate`, and the predicates are the invariants of `program`'s
-    model. Costs a bit per state and predicate, and one evaluation per state.
+    write  generates the model's IR for an optimisation level. Its invariants are the predicates
     """
 
-    native: Native
-    program: Program
-    places: Sequence[Pass]
+    def __init__(
+        self,
+        part: str,
+        write: Callable[[int], Program],
+        shape: Shape,
+        threads: int,
+        **constants: int,
+    ) -> None:
+        self.program = write(AT_ONCE)
+        self.code = TieredCode(part, shape, self.program.module, write, AT_ONCE, **constants)
+        self.places = [Pass(shape_of(self.program)) for _ in range(threads)]
 
-    def check(self, explored: Explored, passes: Passes) -> Truths:
+    def passes(self, store: Store, monitor: PassMonitor, *called: TieredCode) -> closing[Passes]:
+        """Start the threads for passes over a store, as a context manager."""
+        return closing(Passes(store, self.places, monitor, self.code, *called))
+
+    def truths(self, explored: Explored, passes: Passes) -> Truths:
         """Evaluate the predicates in every state of a complete search.
 
-        Raises OutOfTime, OutOfMemory.
+        Costs a bit per state and predicate. Raises OutOfTime, OutOfMemory.
         """
-        store = explored.store
-        count = len(self.program.model.properties)
-        assert store is not None
+        store, count = passes.store, len(self.program.model.properties)
         maps = tuple(Bitmap(store, store.c.next) for _ in range(count))
         for place in self.places:
             place.hits[:] = bytes(len(place.hits))  # the code may have served another search
             place.c.predicates = count
             place.c.allocate("truths", count)[:] = [each.address for each in maps]
-        passes.go(self.native, "evaluate", store.used())
+        passes.go("evaluate", store.used())
         unclear = self.program.events.unclear
         without = frozenset(n for n in range(count) if self._hit(unclear + n))
         return Truths(maps, without, self._errors(explored, passes))
@@ -69,7 +82,7 @@ class Predicates:
             place.hits[:] = bytes(len(place.hits))
         found: dict[ErrorKind, int] = {}
         for depth in range(len(explored.levels)):
-            passes.go(self.native, "evaluate", explored.levels.ranges(depth))
+            passes.go("evaluate", explored.levels.ranges(depth))
             for kind in wanted - found.keys():
                 if self._hit(events[kind]):
                     found[kind] = depth

@@ -4,31 +4,31 @@ from __future__ import annotations
 
 import ctypes
 from collections.abc import Sequence
-from functools import reduce
+from contextlib import closing
+from functools import partial, reduce
 from operator import or_
 from typing import NamedTuple
-
-from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import ERROR_KINDS, ErrorKind, Model, Refinement
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.context import Lender
 from modelcheck.native.lower.mapping import abstract_of, lower_mapped
 from modelcheck.native.lower.program import lower
 from modelcheck.native.memory import state_words
+from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Passes
-from modelcheck.native.passes.possible import places_of
+from modelcheck.native.passes.predicates import PassCode
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
-from modelcheck.native.search.prepare import combinations, shape_of
+from modelcheck.native.search.prepare import AT_ONCE, combinations, shape_of
 from modelcheck.native.search.store import Store
 from modelcheck.native.shape import Shape
 from modelcheck.native.threads import stoppable
+from modelcheck.native.tier_up import TieredCode
 
 _CACHE_WORDS = 1 << 16
 _BETWEEN_LOOKS_AT_THE_CLOCK = 1 << 10
@@ -40,15 +40,12 @@ class RefinementResult:
 
     goal     the nearest state or step that the abstract model does not allow
     initial  the index of the first initial state that it does not allow; if set, ignore `goal`
-    unclear  true if the mapping is undefined in some state
     errors   for each kind of runtime error in the mapping, its least depth
     """
 
     goal: Goal | None
     initial: int | None
-    unclear: bool
     errors: dict[ErrorKind, int]
-    _keeps: object = field(default=None, repr=False)
 
 
 class Seen(NamedTuple):
@@ -79,36 +76,34 @@ class RefinementChecker:
         each: Refinement,
         shape: Shape,
         threads: int,
-        level: int,
         lender: Lender | None = None,
     ) -> None:
-        program, layout = lower_mapped(model, each, level, lender)
+        write_abstract = partial(lower, abstract_of(each))
+        abstract = write_abstract(AT_ONCE)
         self.name = each.name
-        self.words = layout.words
-        self.may_meet = program.may_meet
-        self.native = with_kernel(
-            "refinement", program.module, shape, level, ABSTRACT_WORDS=self.words
-        )
-        abstract = lower(abstract_of(each), level)
-        assert abstract.layout == layout
-        self.abstract = with_kernel("abstract", abstract.module, shape_of(abstract), level)
-        self._polls = program.module.polls or abstract.module.polls
-        self.first = _First(combinations(abstract, self.abstract))
-        self.places = places_of(program, threads)
+        self.words = abstract.layout.words
+        write = partial(lower_mapped, model, each, lender=lender)
+        self.mapped = PassCode("refinement", write, shape, threads, ABSTRACT_WORDS=self.words)
+        self.abstract = TieredCode("abstract", shape_of(abstract), abstract.module, write_abstract)
+        self._polls = self.mapped.program.module.polls or abstract.module.polls
+        self.first = _First(combinations(abstract, self.abstract.native))
+        self.places = self.mapped.places
         self._contexts = [_abstract_context(shape_of(abstract)) for _ in self.places]
         for place, context in zip(self.places, self._contexts, strict=True):
             place.c.allocate("mapped", self.words + 1)
             place.c.allocate("after", self.words + 1)
-            place.c.leads = self.abstract.address("leads")
             place.c.abstract = context.address
+
+    def passes(self, store: Store, monitor: PassMonitor) -> closing[Passes]:
+        """Start the threads for `check` or `level`, as a context manager."""
+        return self.mapped.passes(store, monitor, self.abstract)
 
     def check(self, explored: Explored, passes: Passes) -> RefinementResult:
         """Check the refinement level by level, and return the nearest violation.
 
         Raises OutOfTime.
         """
-        levels, store = explored.levels, explored.store
-        assert store is not None
+        levels, store = explored.levels, passes.store
         errors: dict[ErrorKind, int] = {}
         nearest: int | None = None
         initial: int | None = None
@@ -132,7 +127,7 @@ class RefinementChecker:
             elif nearest is None and any(each.no_step for each in seen):
                 nearest = depth + 1
         goal = None if nearest is None else self.goal(nearest)
-        return RefinementResult(goal, initial, bool(errors), errors, self)
+        return RefinementResult(goal, initial, errors)
 
     def level(self, ranges: Sequence[Range], steps: bool, passes: Passes) -> Seen:
         """Check the refinement on the states in `ranges` and, if `steps`, on their steps too.
@@ -141,11 +136,12 @@ class RefinementChecker:
         """
         places = [place.c for place in self.places]
         for c in places:
+            c.leads = self.abstract.native.address("leads")
             c.steps = steps
             c.failed = 0
             c.misfit = False
             c.no_step = False
-        passes.go(self.native, "refine", ranges)
+        passes.go("refine", ranges)
         failed = reduce(or_, (c.failed for c in places))
         return Seen(failed, any(c.misfit for c in places), any(c.no_step for c in places))
 
@@ -153,7 +149,7 @@ class RefinementChecker:
         """Return a trace goal for the states and steps `steps` away that break the refinement."""
         data = self.places[0].c.address
         state, step = (
-            Test(self.native.function(name, 3), data, self.name)
+            Test(self.mapped.code.native.function(name, 3), data, self.name)
             for name in ("is_misfit", "is_no_step")
         )
         return Goal(steps, state=state, step=step)
@@ -161,8 +157,8 @@ class RefinementChecker:
     def _not_initial(self, store: Store, ranges: Sequence[Range], passes: Passes) -> int | None:
         """Return the index of the first initial state that maps to no abstract initial state."""
         place, known = self.places[0], dict[int, bool]()
-        map_state = stoppable(self.native.function("map_state", 2), polls=self._polls)
-        accepts = stoppable(self.abstract.function("accepts", 2), polls=self._polls)
+        map_state = stoppable(self.mapped.code.native.function("map_state", 2), polls=self._polls)
+        accepts = stoppable(self.abstract.native.function("accepts", 2), polls=self._polls)
         mapped = (ctypes.c_uint64 * self.words).from_address(place.c.mapped)
         abstract = place.c.abstract
         for first, stop in ranges:

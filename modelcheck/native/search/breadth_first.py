@@ -32,8 +32,9 @@ from modelcheck.native.search.levels import Levels, Range
 from modelcheck.native.search.marks import Elsewhere
 from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.state_file import StateFile
-from modelcheck.native.search.store import SearchCode, Store, job_of
+from modelcheck.native.search.store import Store, job_of
 from modelcheck.native.threads import stoppable
+from modelcheck.native.tier_up import TieredCode
 from modelcheck.results.estimate import Estimate, estimate
 from modelcheck.results.outcome import Machines
 from modelcheck.results.progress import STATES_OF_A_FAILED_CHECK, Progress, Reports, Snapshot
@@ -48,7 +49,6 @@ _LARGE_LEVEL = 1 << 12
 _LOG_CAPACITY = 1 << 16
 _STATES_A_RECORD = 1 << 20
 """Small levels are written to the checkpoint together once they hold about this many states."""
-_TRUSTED_GROWTH = 5
 _NO_LIMIT = (1 << 63) - 1
 
 
@@ -147,7 +147,7 @@ class Explored:
 
 
 def explore(
-    program: SearchCode,
+    program: TieredCode,
     initial: Combinations,
     limits: Limits,
     *,
@@ -183,7 +183,7 @@ class Search(Searcher):
 
     def __init__(
         self,
-        program: SearchCode,
+        program: TieredCode,
         limits: Limits,
         decided: Decided,
         threads: int,
@@ -459,10 +459,9 @@ class Search(Searcher):
 
     # --- progress ---
 
-    def _expected_seconds(self) -> float:
+    def _expected_factor(self) -> float:
         guess = self._estimate()
-        growth = 1 if guess is None else min(max(1, guess.factor / 2), _TRUSTED_GROWTH)
-        return super()._expected_seconds() * growth
+        return 1.0 if guess is None else guess.factor
 
     def _ending(self) -> Stop | None:
         """Report progress; return the reason to stop, if interrupted or out of time."""

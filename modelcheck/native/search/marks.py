@@ -8,7 +8,7 @@ from __future__ import annotations
 import ctypes
 import threading
 from array import array
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing
 from typing import Any, Protocol
 
@@ -195,21 +195,28 @@ class Marker:
             for first, end in ranges
             for at in range(first, end, self._chunk)
         ]
-        threads = len(self.store.workers)
+        threads, tier_up = len(self.store.workers), self.store.tier_up(self.stepper.tiers)
+
+        def in_turn() -> Iterator[Range]:
+            for chunk in chunks:
+                yield chunk
+                tier_up.tick()
+
         if goal.state or goal.step or threads == 1 or len(chunks) <= _FEW_CHUNKS:
             # A test has buffers for one thread only. A refinement's test runs code from other
             # LLVM modules, which may poll.
             refines = any(test and test.refinement for test in (goal.state, goal.step))
             polls = refines or self.stepper.program.module.polls
-            return joined(self._mark_chunk(chunk, polls=polls) for chunk in chunks)
+            return joined(self._mark_chunk(chunk, polls=polls) for chunk in in_turn())
         with closing(ThreadPool(threads, tick=poll)) as pool:
-            return joined(pool.map(self._mark_chunk, chunks))
+            return joined(pool.map(self._mark_chunk, in_turn()))
 
     def _mark_chunk(self, chunk: Range, *, polls: bool = False) -> Marked:
         stepper, c, indices, rows = self._own()
         for name in _OF_THE_LEVEL:
             setattr(c, name, getattr(self._next, name))
-        stoppable(self.stepper.native.function("mark", 3), polls=polls)(stepper.address, *chunk)
+        mark = self.stepper.tiers.native.function("mark", 3)
+        stoppable(mark, polls=polls)(stepper.address, *chunk)
         marked = Marked(c.count)
         marked.indices.frombytes(indices[: 8 * c.count])
         marked.rows.frombytes(rows[: 8 * c.count * (self.columns + 1)])

@@ -10,33 +10,30 @@ from hashlib import sha256
 from attrs import evolve
 
 from modelcheck.analysis.fingerprint import Content
-from modelcheck.cache import cached, code_digest, is_cached
+from modelcheck.cache import code_digest
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.effort import charged_to
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Values
 from modelcheck.model.types import Seq
 from modelcheck.native import record
-from modelcheck.native.background_compile import compile_ir, optimise_ir
 from modelcheck.native.compression import add_compression, stored_state
-from modelcheck.native.handover import Handover
-from modelcheck.native.jit import Native, cache_key, linked_text
+from modelcheck.native.jit import Native, linked_text
 from modelcheck.native.layout import WORD, unpack
-from modelcheck.native.link import text_for_kernel, with_kernel
+from modelcheck.native.link import text_for_kernel
 from modelcheck.native.lower import lending
 from modelcheck.native.lower.context import Lender
 from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.initial_order import transpositions
-from modelcheck.native.search.store import SearchCode
 from modelcheck.native.shape import Shape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.native.threads import stoppable
+from modelcheck.native.tier_up import FOR_LONG_SEARCHES, TieredCode
 
 AT_ONCE = 0
-FOR_LONG_SEARCHES = 2
-"""LLVM optimisation levels. In measurements, level 3 compiled longer and ran no faster."""
+"""The LLVM optimisation level of the code with which all work begins."""
 
 
 @frozen(eq=False)
@@ -50,7 +47,7 @@ class Prepared:
     """
 
     lowered: Lowered
-    program: SearchCode
+    program: TieredCode
     seconds: float
     lender: Lender | None = None
 
@@ -117,28 +114,17 @@ def prepare_code(
     began = time.perf_counter()
     lowered = write(AT_ONCE)
     shape = _compressing(lowered, shape_of(lowered, tuning, arrives=arrives))
-    was_long = ["optimised", lowered.module.text()]  # a hint: avoids lowering again in vain
 
-    def optimised() -> tuple[str, int, tuple[str, ...], str]:
-        long = write(FOR_LONG_SEARCHES)
-        module = long.module
-        text = text_for_kernel(module, _compressing(long, shape))
-        return text, FOR_LONG_SEARCHES, ("search", *module.parts), module.addresses
+    def write_again(level: int) -> Lowered:
+        long = write(level)
+        _compressing(long, shape)
+        return long
 
-    def better(memory: int, handover: Handover | None) -> Native:
-        code = optimised()
-        cached(was_long, bytes)  # before compiling, which may outlast this process
-        return optimise_ir(*code, memory, handover)
-
-    lender = None
-    if is_cached(was_long) and is_cached(cache_key(*(code := optimised())[:3])):
-        program = SearchCode(compile_ir(*code), shape)
-    else:
-        native = with_kernel("search", lowered.module, shape, AT_ONCE)
-        program = SearchCode(native, shape, better)
-        if lowered.lends:
-            address = native.address(lending.NAME)
-            lender = Lender(native, address, shape.words, shape.hit_words, lowered.module.polls)
+    module, lender = lowered.module, None
+    program = TieredCode("search", shape, module, write_again, AT_ONCE)
+    if lowered.lends:
+        address, lines = program.first.address(lending.NAME), module.text().count("\n")
+        lender = Lender(program.first, address, shape.words, shape.hit_words, module.polls, lines)
     return Prepared(lowered, program, time.perf_counter() - began, lender)
 
 

@@ -19,9 +19,9 @@ from modelcheck.native.memory import Words
 from modelcheck.native.record import joined
 from modelcheck.native.search.levels import Levels, Range
 from modelcheck.native.search.packets import Absorbing, Packers, packed
-from modelcheck.native.search.store import SearchCode, Stopped, Store, job_of
-from modelcheck.native.search.tier_up import TierUp
+from modelcheck.native.search.store import Stopped, Store, job_of
 from modelcheck.native.threads import ThreadPool, stoppable
+from modelcheck.native.tier_up import TieredCode, TierUp, stop_optimising
 
 _PATIENCE_SECONDS = 0.2
 """How long stopping threads get to finish their current states before they are cancelled."""
@@ -73,14 +73,14 @@ class Searcher:
     """
 
     def __init__(
-        self, program: SearchCode, threads: int, budget: int, beside: Callable[[], int] = int
+        self, program: TieredCode, threads: int, budget: int, beside: Callable[[], int] = int
     ) -> None:
         self.program = program
         self.budget = budget
         self.beside = beside
         self.started = time.monotonic()
         self.pool = ThreadPool(threads, self._stop, self._tick)
-        self.tier_up = TierUp(program, budget)
+        self.tier_up = TierUp(budget, [program], self._stop)  # the next call has the new code
         self.store: Store | None = None
         self.levels = Levels()
         self.packers = Packers(program.shape.words)
@@ -98,9 +98,10 @@ class Searcher:
         self.store = Store(self.program, self.pool.size, self.budget, pinned)
 
     def close(self) -> None:
-        """Stop the search threads, and the wait for the optimiser. The stored states remain."""
-        # After Ctrl-C or an error, the user expects that nothing keeps running.
-        self.tier_up.close(keep=INTERRUPTION not in self.cut and sys.exception() is None)
+        """Stop the search threads. The stored states remain."""
+        self.tier_up.charge()
+        if INTERRUPTION in self.cut or sys.exception() is not None:
+            stop_optimising(keep=False)  # the user expects that nothing keeps running
         self.pool.close()
 
     @property
@@ -199,7 +200,7 @@ class Searcher:
         store.c.pause = 0
         while left:
             # `_tick` is called only during a long call, and a search may have none but short ones.
-            self.tier_up.is_ready(time.monotonic() - self.started)
+            self.tier_up.tick()
             store.use_latest_code()
             store.c.stop = 0
             store.c.alone = int(len(calls) == 1)
@@ -249,20 +250,19 @@ class Searcher:
             self.store.c.stop = 1
 
     def _tick(self) -> None:
-        # Not while the table grows: it would be left half filled.
-        if not self.growing and self.tier_up.is_ready(self._expected_seconds()):
-            self._stop()  # called again, the kernel goes on with the faster code
-        if not self.growing and self._is_full():
-            self._stop()
+        if not self.growing:  # otherwise the table would be left half filled
+            self.tier_up.tick(self._expected_factor())
+            if self._is_full():
+                self._stop()
         if self._ending() is not None:
             self._stop()
             self._cancel_at = min(self._cancel_at, time.monotonic() + _PATIENCE_SECONDS)
             if time.monotonic() > self._cancel_at:
                 self.pool.cancellation.cancel()
 
-    def _expected_seconds(self) -> float:
-        """Return a lower estimate of the duration of the whole search."""
-        return time.monotonic() - self.started
+    def _expected_factor(self) -> float:
+        """Return an estimate of the size of the whole search, divided by its size so far."""
+        return 1.0
 
     def _ending(self) -> Stop | None:
         """Return the reason why the search must stop now, or None if it may continue."""

@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import builtins
 import ctypes
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
 
 from attrs import evolve, field
 
@@ -22,14 +23,14 @@ from modelcheck.native import record
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.layout import Layout
-from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.memory import as_bytes
 from modelcheck.native.record import joined, value_at
 from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.shape import Shape
 from modelcheck.native.threads import stoppable
-from modelcheck.results.trace import Process
+from modelcheck.native.tier_up import TieredCode
+from modelcheck.results.trace import Process, Step
 
 _WORD_BYTES = 8
 _MOST_KNOWN = 1 << 14
@@ -77,18 +78,21 @@ class Stepper:
 
     The constructor raises Unsupported, and the methods raise OutOfTime.
 
-    shape    the shape of a search's store, if the stepper is also to mark paths through that store
-    program  the detailed code to use, if it is not simply that of the model
+    shape  the shape of a search's store, if the stepper is also to mark paths through that store
+    write  generates the detailed code for an optimisation level, if it is not that of the model
+    tiers  the code for work on many states. Optimised code numbers its failures differently, so
+           records that are decoded come from `native`
     """
 
     def __init__(
         self,
         model: Model,
-        level: int = 0,
         shape: Shape | None = None,
-        program: Program | None = None,
+        write: Callable[[int], Program] | None = None,
+        level: int = 0,
     ) -> None:
-        program = self.program = program or lower(model, level, detailed=True)
+        self._write = write or partial(lower, model, detailed=True)
+        program = self.program = self._write(level)
         self.model = program.model
         self._histories = None if model.history is None else histories_of(model.history)
         self.processes = record.processes(model)
@@ -98,7 +102,8 @@ class Stepper:
         self.entry_words = program.record_words + shape.words + -(-properties // _WORD_BYTES)
         constants = {"RECORD_WORDS": program.record_words, "ENTRY_WORDS": self.entry_words}
         constants |= {"PROPERTIES": properties, "PROCESSES": len(self.processes) + 1}
-        self.native = with_kernel("stepper", program.module, shape, level, **constants)
+        self.tiers = TieredCode("stepper", shape, program.module, self._again, level, **constants)
+        self.native = self.tiers.first
         self._shape = own
         self.c = self.new_struct()
         self.hits, self.counts = own.allocate_reports(self.c)
@@ -108,6 +113,11 @@ class Stepper:
             {} for _ in model.actions
         ]
         self.ensure_capacity(64)
+
+    def _again(self, level: int) -> Program:
+        program = self._write(level)
+        assert program.record_words <= self.program.record_words, "unrolling adds no failure"
+        return program
 
     def new_struct(self) -> Struct:
         """Allocate a kernel `Stepper` struct without a record list; each thread needs its own."""
@@ -272,6 +282,10 @@ class Stepper:
             lines,
             program.layout,
         )
+
+    def step_of(self, seen: Record) -> Step:
+        """Convert the record of a step to a step of a trace."""
+        return Step(self.model.actions[seen.number], seen.arguments, seen.process, seen.result)
 
     def _failure(self, words: Sequence[int]) -> Failure:
         program = self.program

@@ -16,20 +16,16 @@ from collections.abc import Callable, Collection, Sequence
 from functools import partial
 from itertools import accumulate
 
-from attrs import field
-
 from modelcheck.analysis.members import Member
-from modelcheck.lazy_attrs import define
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.compression import GROUPS, NUMBER_BITS
-from modelcheck.native.handover import Handover
-from modelcheck.native.jit import Native
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.memory import Region, Words, address_space_is_limited, allocate
 from modelcheck.native.search.levels import Range
 from modelcheck.native.shape import Shape
 from modelcheck.native.symmetry import Group
 from modelcheck.native.threads import ThreadPool
+from modelcheck.native.tier_up import TieredCode, TierUp
 
 _LINE_SLOTS: int = C.LINE_SLOTS
 _LINE_BYTES = 8 * _LINE_SLOTS
@@ -54,21 +50,6 @@ _MOST_CANDIDATES = (1 << 32) - 2
 
 _CROWDED = 7 / 8
 """A dictionary that is this full grows when a store of candidates is empty, which is cheapest."""
-
-
-@define(eq=False)
-class SearchCode:
-    """A model's machine code, linked with the search kernel.
-
-    better  compiles an optimised version within a memory limit; None if there is none to come
-    due     the processor seconds for which searches must still run before it is compiled; None if
-            the expected duration of a search decides alone
-    """
-
-    native: Native = field(repr=False)
-    shape: Shape
-    better: Callable[[int, Handover | None], Native] | None = field(default=None, repr=False)
-    due: float | None = None
 
 
 class Stopped(Exception):
@@ -114,7 +95,7 @@ class Store:
     """
 
     def __init__(
-        self, program: SearchCode, threads: int, budget: int, pinned: Collection[Member] = ()
+        self, program: TieredCode, threads: int, budget: int, pinned: Collection[Member] = ()
     ) -> None:
         self.program = program
         self.shape = program.shape
@@ -156,13 +137,22 @@ class Store:
         self._dictionaries.clear()
 
     def use_latest_code(self) -> None:
-        """Point the kernel at the program's functions, and keep these alive."""
+        """Point the kernel at the program's best functions. Threads may be running meanwhile."""
         native = self.program.native
         for name in ("canonical", "orbit", "rename_process") if self.shape.symmetry else ():
             setattr(self.group.c, name, native.address(name))
         for name in ("compress", "flush", "decompress") if self.shape.compressed else ():
             setattr(self.c, name, native.address(name))
-        self._native = native  # last: the writer of a checkpoint may be calling the old ones
+
+    def tier_up(self, *codes: TieredCode) -> TierUp:
+        """Return the tier-up of a pass over the stored states that runs `codes`.
+
+        A pass calls the search's code for symmetry reduction and compression. That is often most of
+        its time, so the search's code is optimised first.
+        """
+        self.use_latest_code()
+        called = [self.program] if self.shape.symmetry or self.shape.compressed else []
+        return TierUp(self.budget, [*called, *codes], self.use_latest_code)
 
     # --- what is there ---
 
@@ -219,8 +209,7 @@ class Store:
 
     def copy_states(self, first: int, end: int, address: int) -> None:
         """Copy the stored states in `range(first, end)` to `address`, uncompressed."""
-        native = self._native  # stays alive, if another thread changes to better code
-        native.function("copy_states", 4)(self.c.address, first, end, address)
+        self.program.native.function("copy_states", 4)(self.c.address, first, end, address)
 
     def find(self, state: Sequence[int]) -> int | None:
         """Return the arena index of a state's representative, or None if it is not stored.

@@ -129,8 +129,7 @@ class Backtracker:
             if len(steps) == goal.steps and cost[self.columns] < NO_PATH:
                 return ShortestPath(Trace(tuple(states), tuple(steps)), None, states[-1])
             seen, row = self._next(goal, marked, len(steps), left, acted, states[-1])
-            action = self.stepper.model.actions[seen.number]
-            steps.append(Step(action, seen.arguments, seen.process, seen.result))
+            steps.append(self.stepper.step_of(seen))
             if seen.what != record.NOT_TAKEN:
                 assert seen.after is not None
                 states.append(seen.after)

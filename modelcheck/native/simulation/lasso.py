@@ -114,7 +114,7 @@ class RunGraph:
             walks = self.walks
             words = state_words(_number(state), walks.shape.words)
             truths = ctypes.create_string_buffer(len(walks.claims.predicates))
-            function = walks.native.function("evaluate_predicates", 2)
+            function = walks.code.native.function("evaluate_predicates", 2)
             evaluate = stoppable(function, polls=walks.program.module.polls)
             evaluate(ctypes.addressof(words), ctypes.addressof(truths))
             self._truths[state] = truths.raw

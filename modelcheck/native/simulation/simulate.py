@@ -12,7 +12,6 @@ import time
 from array import array
 from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
-from contextlib import suppress
 from functools import cache
 from math import inf
 from typing import TypeAlias
@@ -24,11 +23,10 @@ from modelcheck.model.capacities import Inferred
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectError, ExpectProperty, Reachable
 from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.cancellation import Cancellation
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import C, Status
-from modelcheck.native.layout import Unsupported
+from modelcheck.native.memory import available_memory
 from modelcheck.native.simulation.bounds import Bounds
 from modelcheck.native.simulation.replay import Replayer
 from modelcheck.native.simulation.walker import (
@@ -43,6 +41,7 @@ from modelcheck.native.simulation.walker import (
 )
 from modelcheck.native.simulation.walks import Walks
 from modelcheck.native.threads import start_threads
+from modelcheck.native.tier_up import TierUp
 from modelcheck.results.expectations import all_decided, matters
 
 RUNS, SEED, STEPS = 10_000, 0, 1000
@@ -58,10 +57,6 @@ Progress: TypeAlias = Callable[[int, int], None]
 
 _TICK_SECONDS = 0.05
 _PAUSE_PATIENCE_SECONDS = 10.0
-_OPTIMISER_PAYS_OFF = 2.5
-"""The expected time for runs, in units of the optimiser's time, that justifies optimised code."""
-_SECONDS_TO_MEASURE = 0.25
-"""The time for runs after which their speed is known well enough."""
 _MOST_STARTS = 64
 
 
@@ -180,7 +175,6 @@ class Simulation:
         self._counted = nothing(walks)
         self._counted_runs = 0
         self._starts: array[int] | None = None
-        self.may_optimise = True
         self._cancellation = Cancellation()
         self._time = deadline.at_least(min(LEAST_SECONDS, settings.seconds or 0.0))
 
@@ -235,6 +229,7 @@ class Simulation:
     def _run(self, pool: ThreadPoolExecutor, seconds: float) -> None:
         working: dict[Future[Status], Walker] = {}
         began, before = time.monotonic(), self.seconds
+        tier_up = TierUp(available_memory(), [self.walks.code]) if seconds == inf else None
         reported = -inf
         cancel_at = inf
 
@@ -273,8 +268,8 @@ class Simulation:
             if now - reported > 2 * _TICK_SECONDS:
                 reported = now
                 self._report()
-                if working and not is_stopping and seconds == inf:
-                    self._optimise_if_long()
+                if working and not is_stopping and tier_up is not None:
+                    tier_up.tick(self._expected_factor())
 
     def _report(self) -> None:
         if self._progress is not None:
@@ -282,20 +277,11 @@ class Simulation:
             runs = sum(e.runs for e in tallies) + sum(e.run - e.first for e in self._busy)
             self._progress(runs, sum(e.steps for e in tallies) + sum(e.steps for e in self._busy))
 
-    def _optimise_if_long(self) -> None:
-        """Switch to optimised code, once, if the remaining runs are expected to repay its cost."""
-        if not self.may_optimise or self.seconds < _SECONDS_TO_MEASURE:
-            return
+    def _expected_factor(self) -> float:
+        """Return the estimated time of all runs, divided by the time so far."""
         begun = self._next - sum(each.c.last - each.run for each in self._busy)
-        expected = self.deadline.remaining(self.seconds * self._last / (begun + 1)) or 0.0
-        if expected > _OPTIMISER_PAYS_OFF * self.walks.optimiser_seconds:
-            self.optimise()
-
-    def optimise(self) -> None:
-        """Switch to optimised code, if time and memory suffice to compile it."""
-        self.may_optimise = False
-        with suppress(OutOfTime, OutOfMemory, Unsupported), stopping_when(self.is_over):
-            self.walks.optimise()
+        left = self.deadline.remaining(self.seconds * (self._last / (begun + 1) - 1)) or 0.0
+        return 1 + left / max(self.seconds, _TICK_SECONDS)
 
     def _walker(self) -> Walker:
         settings = self.settings

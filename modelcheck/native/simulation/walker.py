@@ -199,7 +199,7 @@ class Walker:
 
         Raises OutOfTime.
         """
-        function = stoppable(self.walks.native.function("walk", 1), polls=self._polls)
+        function = stoppable(self.walks.code.native.function("walk", 1), polls=self._polls)
         began = time.thread_time()
         try:
             return Status(function(self.c.address))
@@ -289,7 +289,7 @@ class Walker:
 
     def list_starts(self) -> Iterator[array[int]]:
         """Enumerate the candidates that satisfy `init`, yielding all numbers so far per batch."""
-        function = stoppable(self.walks.native.function("starts", 4), polls=self._polls)
+        function = stoppable(self.walks.code.native.function("starts", 4), polls=self._polls)
         out = (ctypes.c_int64 * (_SCANNED_AT_ONCE + 1))()
         starts, total = array("q"), self.walks.total
         for first in range(0, total, _SCANNED_AT_ONCE):
@@ -301,7 +301,7 @@ class Walker:
     def initial_state(self, number: int) -> bytes:
         """Return the packed initial state for a number that `list_starts` has yielded."""
         out = ctypes.c_int64()
-        function = stoppable(self.walks.native.function("starts", 4), polls=self._polls)
+        function = stoppable(self.walks.code.native.function("starts", 4), polls=self._polls)
         function(self.c.address, number, 1, ctypes.addressof(out))
         return self.state
 

@@ -8,19 +8,15 @@ from functools import partial
 
 from attrs import Factory, evolve, field
 
-from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Liveness, Model
 from modelcheck.native.graph.claims import BoundObligation, Choices, claims_of
-from modelcheck.native.jit import Native
-from modelcheck.native.link import with_kernel
 from modelcheck.native.lower.claims import Predicate, lower_walks
 from modelcheck.native.lower.program import Program
 from modelcheck.native.search.initial import Combinations, InitialTables
-from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES, combinations, shape_of
+from modelcheck.native.search.prepare import AT_ONCE, combinations, shape_of
 from modelcheck.native.shape import Shape
-
-_KERNEL_SECONDS, _LINES_PER_SECOND = 0.3, 3_000
-"""The optimiser's approximate time for the kernel, and its speed on the LLVM IR of a model."""
+from modelcheck.native.tier_up import TieredCode
 
 
 @frozen(eq=False)
@@ -45,12 +41,12 @@ def liveness_claims(model: Model, choices: Choices, is_wanted: Callable[[str], b
     return Claims(of_property, tuple(predicates))
 
 
-@define(eq=False)
+@frozen(eq=False)
 class Walks:
     """A model compiled for random runs, with its candidate initial states.
 
-    tables             the kernel's tables of initial values; None if some variable has none
-    optimiser_seconds  the estimated time that `optimise` takes
+    code    all its versions make the same runs
+    tables  the kernel's tables of initial values; None if some variable has none
     """
 
     program: Program
@@ -58,13 +54,7 @@ class Walks:
     claims: Claims
     combinations: Combinations = field(repr=False)
     tables: InitialTables | None = field(repr=False)
-    optimiser_seconds: float
-    _codes: list[Native] = field(repr=False)
-
-    @property
-    def native(self) -> Native:
-        """The fastest machine code so far. All versions make the same runs."""
-        return self._codes[-1]
+    code: TieredCode = field(repr=False)
 
     @property
     def total(self) -> int:
@@ -76,23 +66,15 @@ class Walks:
         for event, claims in self.claims.of_property.items():
             yield from ((event, claim) for claim in claims)
 
-    def optimise(self) -> None:
-        """Compile optimised code for the runs. Raises as `compile_ir`.
-
-        The old code stays loaded, because other threads may be running it.
-        """
-        program = lower_walks(self.program.model, self.claims.predicates, FOR_LONG_SEARCHES)
-        self._codes.append(with_kernel("walk", program.module, self.shape, FOR_LONG_SEARCHES))
-
 
 def compile_walks(model: Model, claims: Claims | None = None) -> Walks:
     """Compile a model for random runs, without optimisation. Raises Unsupported, OutOfMemory."""
     claims = claims or Claims()
-    program = lower_walks(model, claims.predicates, AT_ONCE)
+    write = partial(lower_walks, model, claims.predicates)
+    program = write(AT_ONCE)
     shape = evolve(shape_of(program), actions=len(model.actions) + model.limit_counts)
-    native = with_kernel("walk", program.module, shape, AT_ONCE)
-    first = combinations(program, native)
+    code = TieredCode("walk", shape, program.module, write)
+    first = combinations(program, code.native)
     empty = any(not choice.values for choice in first.choices)
     tables = None if empty else InitialTables(first, shape, 0)
-    seconds = _KERNEL_SECONDS + program.module.text().count("\n") / _LINES_PER_SECOND
-    return Walks(program, shape, claims, first, tables, seconds, [native])
+    return Walks(program, shape, claims, first, tables, code)

@@ -31,8 +31,9 @@ from modelcheck.model.values import State, Value
 from modelcheck.native import record
 from modelcheck.native.layout import unpack
 from modelcheck.native.lower.program import lower
-from modelcheck.native.search.prepare import AT_ONCE, FOR_LONG_SEARCHES
+from modelcheck.native.search.prepare import AT_ONCE
 from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.tier_up import FOR_LONG_SEARCHES
 from modelcheck.reference.safety import all_of
 from modelcheck.reference.semantics import Instance, Semantics
 from tests.fuzz.generate.stuttering import stutters
@@ -296,7 +297,7 @@ class Native:
         self.model = model
         with checked():
             program = lower(model, written, detailed=True)
-        self.stepper = Stepper(model, level, program=program)
+        self.stepper = Stepper(model, write=lambda _: program, level=level)
         self.names = goal_names(model)
 
     @property

@@ -194,7 +194,7 @@ def checked() -> Iterator[None]:
     """
     with (
         Mutant(program, "write_program", lambda old: partial(_program, old), "").applied(),
-        mock.patch("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf")),
-        mock.patch("modelcheck.native.search.prepare.is_cached", lambda _: False),
+        mock.patch("modelcheck.native.tier_up._KERNEL_SECONDS", float("inf")),
+        mock.patch("modelcheck.native.tier_up.is_cached", lambda _: False),
     ):
         yield

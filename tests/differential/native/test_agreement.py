@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from modelcheck.native.search.prepare import FOR_LONG_SEARCHES
+from modelcheck.native.tier_up import FOR_LONG_SEARCHES
 from tests import corpus
 from tests.differential.sharing import every_let_shared
 from tests.fuzz.generate.drawn import draft

@@ -15,6 +15,7 @@ from modelcheck.model.model import Check
 from modelcheck.native.engine import Run
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search import prepare
+from modelcheck.native.tier_up import FOR_LONG_SEARCHES
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.trace import Trace
 from tests.differential.native.checked import checked
@@ -169,7 +170,7 @@ def tier(protocol: Protocol) -> tuple[int, int]:
     No drawn search lasts until better code takes over. So every other one begins with the code
     that is written for long searches; one in sixteen has it optimised, which takes longest.
     """
-    long = prepare.FOR_LONG_SEARCHES
+    long = FOR_LONG_SEARCHES
     return long * (protocol.seed % 2), long * (protocol.seed % 16 == 1)
 
 

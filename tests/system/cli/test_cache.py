@@ -97,7 +97,7 @@ def test_processes_share_it_and_get_over_rubbish(folder: Path, processes: int) -
 def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
     """With histories and broken liveness, whose code uses addresses."""
     asked = "commit/two_phase", "registers/quorum_register", "--states", "2000", "-j1"
-    calm = "from modelcheck.native.search import tier_up\ntier_up._AFTER_SECONDS = 1e9"
+    calm = "from modelcheck.native import tier_up\ntier_up._KERNEL_SECONDS = 1e9"
     first, entries = check(*asked, before=calm), set(folder.iterdir())
     assert "blocks" in first[1]
     lacking = f"{calm}\nimport sys\nsys.modules |= dict.fromkeys(['lark.lark', 'z3'])"

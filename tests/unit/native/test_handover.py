@@ -16,7 +16,7 @@ import pytest
 
 from modelcheck import api, cache
 from modelcheck.model.limits import Limits
-from modelcheck.native import budget, handover
+from modelcheck.native import budget, engine, handover
 from modelcheck.native.budget import Budget
 from modelcheck.native.search import searcher
 from modelcheck.native.search.prepare import prepare
@@ -45,14 +45,15 @@ SEARCH = f"""
 import math, sys
 from modelcheck import api
 from modelcheck.native.search.prepare import prepare
-from modelcheck.native.search.tier_up import TierUp
+from modelcheck.native.tier_up import stop_optimising
 model = api.load_source(api.decode("p.model", {TEXT!r}.encode()))["c"].model
 sys.executable = sys.argv[1] + "/compiler"
-tier_up = TierUp(prepare(model).program, 1 << 30)
-tier_up.is_ready(math.inf)
+program = prepare(model).program
+program.spent = math.inf
+program.advance(1 << 30)
 with open(sys.argv[1] + "/started") as started:
     print(started.read())
-tier_up.close(keep=sys.argv[2] == "True")
+stop_optimising(keep=sys.argv[2] == "True")
 """
 
 
@@ -99,12 +100,13 @@ def test_the_next_search_starts_with_optimised_code(
         if not _has_ended(pid):
             os.kill(pid, 9)
     model = api.load_source(api.decode("p.model", TEXT.encode()))["c"].model
-    assert (prepare(model).program.better is None) == is_kept
+    assert prepare(model).program.is_final == is_kept
 
 
 def test_only_an_interrupted_search_cancels_its_compiler(monkeypatch: pytest.MonkeyPatch) -> None:
     kept = list[bool]()
-    monkeypatch.setattr(searcher.TierUp, "close", lambda _, keep: kept.append(keep))
+    for module in (engine, searcher):
+        monkeypatch.setattr(module, "stop_optimising", lambda keep: kept.append(keep))
     check = api.load_source(api.decode("p.model", TEXT.encode()))["c"]
     api.check(check)
     api.check(check, Limits(depth=1))

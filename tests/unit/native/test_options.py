@@ -19,7 +19,6 @@ def test_only_options_that_cannot_change_a_result_are_left_out() -> None:
     }
     assert left_out == {
         "threads",
-        "frugal",
         "shared",
         "cache",
         "checkpoint",

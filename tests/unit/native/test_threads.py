@@ -7,20 +7,13 @@ That must not keep the process from ending.
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable
 
 import pytest
 
-from modelcheck.native.search import tier_up
 from modelcheck.native.threads import ThreadPool, start_threads
 
 
-@pytest.mark.parametrize(
-    "begin", [lambda: ThreadPool(2), lambda: tier_up.in_background(int)], ids=["search", "compile"]
-)
-def test_a_thread_whose_start_was_interrupted_ends(
-    begin: Callable[[], object], monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_thread_whose_start_was_interrupted_ends(monkeypatch: pytest.MonkeyPatch) -> None:
     started: list[threading.Thread] = []
     start = threading.Thread.start
 
@@ -30,10 +23,9 @@ def test_a_thread_whose_start_was_interrupted_ends(
         started.append(thread)
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(tier_up, "_pool", None)
     monkeypatch.setattr(threading.Thread, "start", interrupted)
     with pytest.raises(KeyboardInterrupt) as raised:
-        begin()
+        ThreadPool(2)
     (thread,) = started
     thread.join(60)
     assert not thread.is_alive()

@@ -69,7 +69,7 @@ def lamps(bits: int = 0) -> Check:
 def lowerings(monkeypatch: pytest.MonkeyPatch) -> Iterator[Mock]:
     """Counts how often the code of the actions is generated."""
     # On a slow machine the search would generate code for the optimiser as well.
-    monkeypatch.setattr("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf"))
+    monkeypatch.setattr("modelcheck.native.tier_up._KERNEL_SECONDS", float("inf"))
     with patch.object(steps, "_steps", wraps=steps._steps) as counted:
         yield counted
 

@@ -57,7 +57,7 @@ check c
 def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Path]:
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     # A slow machine must not make a search lower its model for the optimiser.
-    monkeypatch.setattr("modelcheck.native.search.tier_up._AFTER_SECONDS", float("inf"))
+    monkeypatch.setattr("modelcheck.native.tier_up._KERNEL_SECONDS", float("inf"))
     with cached():
         yield tmp_path / "modelcheck"
         monkeypatch.undo()  # first, or a patch of the same names would switch the cache on again
@@ -134,7 +134,7 @@ def _variants(model: Model) -> Iterator[Callable[[], Program]]:
         abstract = evolve(model, variables=(evolve(flag, position=0),), actions=())
         mapping = (("n", Compare("<", (Number(line, type=kind),), one)),)
         each = Refinement("r", abstract, mapping)
-        yield lambda each=each: lower_mapped(model, each, 0)[0]
+        yield lambda each=each: lower_mapped(model, each, 0)
 
 
 def test_every_option_is_part_of_the_key() -> None:

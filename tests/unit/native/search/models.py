@@ -12,11 +12,10 @@ from typing import TypeAlias
 from attrs import field, frozen
 
 from modelcheck.native.ir import Function, Module
-from modelcheck.native.link import with_kernel
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.levels import Levels
-from modelcheck.native.search.store import SearchCode
 from modelcheck.native.shape import Shape, Tuning
+from modelcheck.native.tier_up import TieredCode
 
 Successors: TypeAlias = Iterable[tuple[int, int]]
 """Action and packed state."""
@@ -58,11 +57,11 @@ class Hand:
             self.words, self.bits, self.hits, self.actions, self.inside is not None, tuning=tuning
         )
 
-    def program(self, tuning: Tuning | None = None, level: int = 1) -> SearchCode:
+    def program(self, tuning: Tuning | None = None, level: int = 1) -> TieredCode:
         shape = self.shape(tuning or Tuning())
         module = Module()
         self._add_model(module)
-        return SearchCode(with_kernel("search", module, shape, level), shape)
+        return TieredCode("search", shape, module, None, level)
 
     def _add_model(self, module: Module) -> None:
         f = Function(module, JUDGE)

@@ -267,7 +267,7 @@ def test_an_interruption_of_the_compiler_leaves_liveness_open(
         raise KeyboardInterrupt
 
     came: list[bool] = []
-    monkeypatch.setattr("modelcheck.native.graph.liveness.with_kernel", interrupt)
+    monkeypatch.setattr("modelcheck.native.graph.liveness.PassCode", interrupt)
     outcome = api.check(lively("it.at == 6"), progress=lambda so_far: bool(came))
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert outcome["Low"].verdict is Verdict.HOLDS

@@ -27,9 +27,9 @@ def work(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     """Gets, for each call of `spread_back`, how many steps the model's code has generated."""
     counted, spread_back = list[int](), possible.spread_back
 
-    def counting(native, bits, passes) -> None:
+    def counting(bits, passes) -> None:
         before = sum(sum(place.counts) for place in passes.places)
-        spread_back(native, bits, passes)
+        spread_back(bits, passes)
         counted.append(sum(sum(place.counts) for place in passes.places) - before)
 
     monkeypatch.setattr(possible, "spread_back", counting)
@@ -118,8 +118,8 @@ def test_the_depth_first_search_is_right_on_new_graphs(
 def compare_with_ancestors(seeds: Iterable[int], monkeypatch: pytest.MonkeyPatch) -> None:
     size, found, spread_back = 40, list[set[int]](), possible.spread_back
 
-    def noting(native, bits, passes) -> None:
-        spread_back(native, bits, passes)
+    def noting(bits, passes) -> None:
+        spread_back(bits, passes)
         # One thread stores the initial states in their order.
         found.append({index + 1 for index in range(size) if bits[index]})
 

@@ -16,9 +16,10 @@ from modelcheck.model.limits import Limits
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
 from modelcheck.native.search.initial import Choice, Combinations
-from modelcheck.native.search.store import SearchCode, Store
+from modelcheck.native.search.store import Store
 from modelcheck.native.shape import SANITY, Tuning
 from modelcheck.native.threads import ThreadPool
+from modelcheck.native.tier_up import TieredCode
 from modelcheck.report.reasons import stop_texts
 from modelcheck.results.progress import Snapshot
 from tests.markers import nightly_after, nightly_if, release_after
@@ -71,7 +72,7 @@ SMALL_TAGS = TUNINGS["small tags"]
 
 
 @cache
-def program(model: Hand, tuning: Tuning) -> SearchCode:
+def program(model: Hand, tuning: Tuning) -> TieredCode:
     return model.program(tuning)
 
 

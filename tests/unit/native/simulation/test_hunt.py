@@ -381,10 +381,10 @@ def test_a_hunt_within_its_budget_runs_beside_the_search() -> None:
 
 def test_a_hunt_that_waits_to_optimise_does_not_when_the_search_has_ended() -> None:
     runs = hunt.Hunt(texts.check_of(deep()), SearchOptions(), Hunting(share=0), None)
-    simulation = Mock(processor_seconds=1.0, walks=Mock(optimiser_seconds=1.0))
+    simulation = Mock(processor_seconds=1.0, walks=Mock(code=Mock(cost=1.0)))
     runs.close()
-    runs._optimise_if_due(Mock(simulation=simulation))
-    simulation.optimise.assert_not_called()
+    runs._optimise_if_due(Mock(simulation=simulation), 1 << 30)
+    simulation.walks.code.advance.assert_not_called()
 
 
 def test_the_budget_is_a_tenth_of_the_time_of_the_search() -> None:
