@@ -9,7 +9,7 @@ from attrs import asdict, evolve
 from benchmarks import ROOT
 from benchmarks.cases import WRITTEN, Case, Table, script
 from benchmarks.search.instances import MODELS, PEERS, known
-from benchmarks.search.tools import check, failing_check, peers, spin, write_peer_files
+from benchmarks.search.tools import all_checks, check, failing_check, peers, spin, write_peer_files
 
 INSTANCES = known()
 
@@ -79,6 +79,18 @@ def pipeline(name: str) -> Case:
     return Case(name, (check(path, "exactly_once"),), {"verdict": "holds"})
 
 
+def first_run(name: str, *arguments: object) -> Case:
+    """Return the case of a file in first_runs/, or else of `modelcheck check` with `arguments`."""
+    own = MODELS.with_name("first_runs") / f"{name}.model"
+    return Case(name, (all_checks(*arguments or [own]),), {"not passed": 0})
+
+
+def every_eleventh_protocol() -> list[str]:
+    """Return the names of a sample of the shipped protocols."""
+    paths = sorted((ROOT / "protocols").rglob("*.model"))[::11]
+    return [each.relative_to(ROOT / "protocols").with_suffix("").as_posix() for each in paths]
+
+
 def deciding(name: str, *arguments: str, is_quick: bool = False) -> Case:
     """Return a case of `deciding.py`, which searches only the traces that have no record."""
     records = ("--records", ROOT / "counterexamples")
@@ -141,6 +153,17 @@ TABLES = (
             alone("fenced_fair", "three"),
             alone("exactly_once/alternating_bit", "larger"),
             alone("exactly_once/lineage_chain", "larger"),
+        ),
+    ),
+    Table(
+        "first_runs",
+        ("checks", "distinct", "searches", "compilations"),
+        (
+            _quick(first_run("tiny", MODELS / "twophase.model", "n3")),
+            first_run("bounds_that_grow_late"),
+            first_run("liveness_waits_for_the_optimiser"),
+            first_run("protocols", *every_eleventh_protocol()),
+            first_run("long_search", MODELS / "twophase.model", "n9", "--symmetry", "off"),
         ),
     ),
     Table(

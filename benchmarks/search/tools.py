@@ -88,6 +88,27 @@ def read_failure(output: Output) -> Figures:
     }
 
 
+def all_checks(*arguments: object) -> Program:
+    """Return `modelcheck check` on whole files, in one process and without random runs."""
+    command = python("modelcheck", "check", *arguments, "-j1", "--hunt", "off")
+    return Program(
+        "modelcheck", (*command, "--format", "json", "--stats"), read_totals, is_ours=True
+    )
+
+
+def read_totals(output: Output) -> Figures:
+    """Read the JSON report of several checks, and add up their counts."""
+    checks = [each for file in json.loads(output.text)["files"] for each in file["checks"]]
+    stats = [each["stats"] for each in checks]
+    return {
+        "checks": len(checks),
+        "not passed": sum(each["status"] != "pass" for each in checks),
+        "distinct": sum(each["distinct"] for each in stats),
+        "searches": sum(each["effort"]["searches"] for each in stats),
+        "compilations": sum(each["effort"]["compilations"] for each in stats),
+    }
+
+
 def read_check(output: Output) -> Figures:
     """Read the JSON report of one check."""
     (file,) = json.loads(output.text)["files"]
