@@ -48,10 +48,8 @@ from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.histories import histories_of
-from modelcheck.native.ir import MASK, WORD
 from modelcheck.native.lower.events import Events
 from modelcheck.native.options import SearchOptions
-from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import (
     NEVER,
     Explored,
@@ -89,17 +87,13 @@ from modelcheck.results.outcome import (
 )
 from modelcheck.results.progress import NOTHING, Progress, Reports, Watch
 from modelcheck.results.reasons import (
-    IN_CONSTRAINT,
     IN_INIT,
-    IN_STOPS,
-    Evaluated,
     NoTimeForTrace,
     Reason,
     TraceLost,
     TraceTooLong,
     Undecided,
     Where,
-    in_property,
 )
 from modelcheck.results.trace import Trace
 
@@ -555,18 +549,11 @@ class Run:
         """Yield the packed states stored at one depth of the search, in arena order."""
         for first, stop in itertools.chain.from_iterable(self.explored.batches(depth)):
             for index in range(first, stop):
-                yield joined(self.store.state(index))
+                yield self.store.state(index)
 
     def unpack(self, code: int) -> State:
         """Decode a packed state into its Python values."""
         return self.prepared.lowered.layout.unpack(code)
-
-    def index(self, code: int) -> int:
-        """Return the store index of a packed state's representative, which must be stored."""
-        words = self.prepared.lowered.layout.words
-        index = self.store.find([code >> (WORD * i) & MASK for i in range(words)])
-        assert index is not None
-        return index
 
     # --- paths ---
 
@@ -625,57 +612,32 @@ class Run:
         later     the errors that the checks after the search have met in the last state
         expanded  false to leave out the errors in its guards and in `stops when`
         """
-        if path.end is not None:
-            return self._explain_step(kind, path)
-        for seen, where in itertools.chain(self._failures_at(path.last, expanded=expanded), later):
+        own = self._errors_at_end(path, expanded=expanded)
+        for seen, where in itertools.chain(((e, self.stepper.where(e)) for e in own), later):
             if seen.failure is not None and seen.failure.kind == kind:
                 return seen.failure, where
-        raise AssertionError("the last state has the failure that was seen there")
+        raise AssertionError("the end of the path has the failure that was seen there")
 
-    def _explain_step(self, kind: ErrorKind, path: ShortestPath) -> tuple[Failure, Where | None]:
-        """Return the runtime error in a path's last step, and its step property, if any."""
-        assert path.end is not None
-        if path.end.failure is not None:
-            return path.end.failure, None
-        before = path.trace.states[-2]
-        events = self.stepper.steps(before)
-        step = path.trace.steps[-1]
-        for number, seen in enumerate(events):
-            same = self.model.actions[seen.number] is step.action
-            if seen.what == record.TAKEN and same and seen.arguments == step.arguments:
-                for each in step_failures(events, number):
-                    if each.failure is not None and each.failure.kind == kind:
-                        assert each.property is not None
-                        return each.failure, in_property(self.model.properties[each.property].name)
-        raise AssertionError("the last step has the failure that was seen there")
-
-    def _failures_at(self, state: State, *, expanded: bool) -> Iterator[tuple[Record, Where]]:
-        """Yield the runtime errors in evaluating a state, each with its place, in order.
-
-        These are errors in the constraint and the properties and, if `expanded`, in guards and
-        `stops when`.
-        """
-        for seen in self.stepper.check(state):
-            if seen.what == record.CONSTRAINT:
-                yield seen, IN_CONSTRAINT
-            else:
-                yield seen, in_property(self.model.properties[seen.number].name)
-        if expanded and self.stepper.inside(state):
-            for seen in self.stepper.steps(state):
-                if seen.what == record.GUARD:
-                    action = self.model.actions[seen.number]
-                    yield seen, Where(Evaluated.GUARD, action.call(seen.arguments))
-                elif seen.what == record.STOPS:
-                    yield seen, IN_STOPS
+    def _errors_at_end(self, path: ShortestPath, *, expanded: bool) -> Iterator[Record]:
+        """Yield the records that may have a runtime error of a path's last step or state."""
+        stepper, end = self.stepper, path.end
+        if end is None:
+            yield from stepper.check(path.last)
+            if expanded and stepper.inside(path.last):
+                steps = stepper.steps(path.last)
+                yield from (each for each in steps if each.what in (record.GUARD, record.STOPS))
+        elif end.failure is not None:
+            yield end
+        else:
+            events = stepper.steps(path.trace.states[-2])
+            for number, seen in enumerate(events):
+                is_same = (seen.number, seen.arguments) == (end.number, end.arguments)
+                if seen.what == record.TAKEN and is_same:
+                    yield from step_failures(events, number)
 
     def _no_initial(self, kind: ErrorKind) -> tuple[State, Failure]:
         """Return the first candidate initial state in which `init` fails, and the failure."""
-        first = self._combinations()
-        for values in itertools.product(*(choice.values for choice in first.choices)):
-            code = first.base
-            for choice, value in zip(first.choices, values, strict=True):
-                mask = ((1 << choice.width) - 1) << choice.offset
-                code = code & ~mask | value << choice.offset
+        for code in self._combinations():
             _, seen = self.stepper.accept(code)
             for each in seen:
                 if each.failure is not None and each.failure.kind == kind:

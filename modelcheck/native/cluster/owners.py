@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from modelcheck.lazy_attrs import frozen
 from modelcheck.native.kernel.abi import C, Struct, struct
 from modelcheck.native.memory import as_bytes, state_words
-from modelcheck.native.search.levels import Range
+from modelcheck.native.search.levels import Range, length
 from modelcheck.native.search.store import Store, Worker, job_of
 from modelcheck.native.threads import stoppable
 
@@ -77,7 +77,7 @@ def learned(
     indices = _evenly(ranges, size)
     if len(indices) < _SAMPLE_A_GROUP // 4 * groups:
         return by_all_bits(shares)
-    states = [_code(store, index) for index in indices]
+    states = [store.state(index) for index in indices]
     changes = _changes(store, indices[:: -(-len(indices) // _STEPPED)], polls=polls)
     mask = _chosen(_columns(states, bits), _columns(changes, bits), len(states), groups)
     if mask == ALL_BITS:
@@ -91,12 +91,8 @@ def learned(
 
 
 def _evenly(ranges: Sequence[Range], count: int) -> list[int]:
-    stride = -(-sum(end - first for first, end in ranges) // count)
+    stride = -(-length(ranges) // count)
     return [index for first, end in ranges for index in range(first, end, stride)]
-
-
-def _code(store: Store, index: int) -> int:
-    return sum(word << 64 * number for number, word in enumerate(store.state(index)))
 
 
 def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
@@ -114,7 +110,7 @@ def _changes(store: Store, indices: Sequence[int], *, polls: bool) -> list[int]:
     expand = stoppable(store.program.native.function("expand", 2), polls=polls)
     for index in indices:
         job = job_of([(index, index + 1)], 1)
-        source = _code(store, index)
+        source = store.state(index)
         box.count = 0
         status = expand(worker.c.address, job.address)
         sent = ctypes.string_at(box.states, size * box.count)

@@ -237,7 +237,7 @@ class _Component:
         c.find = run.store.program.native.address("find")
         c.store = run.store.c.address
         c.marks = found.marks.address
-        c.mark = found.mark(run.index(entry))
+        c.mark = found.mark(run.store.index_of(entry))
         c.fair = found.fair.address
         c.must = must.address
         graph.kernel("forget_places", 1)(c.address)
@@ -253,7 +253,7 @@ class _Component:
 
     def is_required(self, state: int) -> bool:
         """Return true for the states of which a loop must visit one."""
-        return self._must[self._run.index(self._graph.code(state))]
+        return self._must[self._run.store.index_of(self._graph.code(state))]
 
     def nearest(self, start: int, demands: Demands) -> list[tuple[Hop, int | None]]:
         """Return the first shortest path that meets one of the demands. Raises TooFar."""

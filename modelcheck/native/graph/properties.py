@@ -10,15 +10,12 @@ from itertools import chain
 
 from attrs import evolve
 
-from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
     ErrorKind,
     Liveness,
-    Model,
-    Obligation,
     Refinement,
 )
 from modelcheck.model.stopping import stopping_when
@@ -65,19 +62,6 @@ from modelcheck.results.trace import Trace
 
 _LEAST_SECONDS = 0.3
 """The time that these checks still get after the search has used up the time limit."""
-
-
-@frozen(eq=False)
-class NamedObligations:
-    """The lines of one liveness property, with its name and the model that they refer to.
-
-    model  the model that their expressions belong to: the abstract model of `through`, if given
-    """
-
-    name: str
-    obligations: Sequence[Obligation]
-    model: Model
-    through: Refinement | None = None
 
 
 class GraphChecker:
@@ -321,8 +305,7 @@ class GraphChecker:
             return {}
         wanted = self.run.options.until
         first = sorted(properties, key=lambda each: each.name not in wanted)
-        groups = [NamedObligations(each.name, each.obligations, self.model) for each in first]
-        answers, reason, predicates = self._check_obligations(groups)
+        answers, reason, predicates = self._check_obligations(first)
         for each in properties:
             answer = answers.get(each.name)
             if answer is not None:
@@ -341,14 +324,9 @@ class GraphChecker:
             return
         if self._lacks_graph(each):
             return
-        groups = [
-            NamedObligations(
-                f"{each.name}.{claimed.name}", claimed.obligations, each.abstract, each
-            )
-            for claimed in each.abstract.properties
-            if isinstance(claimed, Liveness)
-        ]
-        answers, reason, predicates = self._check_obligations(groups)
+        claimed = (e for e in each.abstract.properties if isinstance(e, Liveness))
+        groups = [evolve(e, name=f"{each.name}.{e.name}") for e in claimed]
+        answers, reason, predicates = self._check_obligations(groups, each)
         for name, own in predicates.items():
             self._evaluated += [(predicate, in_property(name)) for predicate in own]
         if reason is not None:
@@ -370,9 +348,9 @@ class GraphChecker:
         self.results[each.name] = result
 
     def _check_obligations(
-        self, groups: Sequence[NamedObligations]
+        self, groups: Sequence[Liveness], through: Refinement | None = None
     ) -> tuple[dict[str, LivenessResult], Reason | None, dict[str, list[Predicate]]]:
-        """Check groups of obligations together.
+        """Check liveness properties together: those of the abstract model of `through`, if given.
 
         Returns the results by name, the reason why any are missing, and the predicates by name.
         """
@@ -383,13 +361,13 @@ class GraphChecker:
         if not groups:
             return answers, None, own
         name = groups[0].name
+        choices = partial(self._choices, model=self.model if through is None else through.abstract)
 
         def run_check() -> None:
             for each in groups:
                 first = len(predicates)
-                choices = partial(self._choices, model=each.model)
                 claims[each.name] = claims_of(
-                    each.name, each.obligations, choices, predicates, each.through
+                    each.name, each.obligations, choices, predicates, through
                 )
                 own[each.name] = predicates[first:]
             runs = FairRuns.of(self.run, tuple(own), tuple(predicates), self._monitor)
@@ -401,7 +379,7 @@ class GraphChecker:
                     if self._is_enough():
                         return
                     self._monitor.about = each.name
-                    needs = self._needs((each.through or each).name)
+                    needs = self._needs((through or each).name)
                     answer = checker.answer(len(each.obligations), claims[each.name], needs)
                     answers[each.name] = answer
                     if answer.broken is not None:

@@ -11,7 +11,7 @@ from modelcheck.native.budget import OutOfTime
 from modelcheck.native.kernel.abi import C, Status, struct
 from modelcheck.native.memory import Region
 from modelcheck.native.passes.monitor import PassMonitor
-from modelcheck.native.search.levels import Range
+from modelcheck.native.search.levels import Range, chunks, length
 from modelcheck.native.search.store import Store
 from modelcheck.native.shape import Shape
 from modelcheck.native.threads import ThreadPool, stoppable
@@ -73,16 +73,15 @@ class Passes:
         Raises OutOfTime.
         """
         self.monitor.check()
-        chunks = list(_chunks(ranges))
+        left = deque(chunks(ranges, CHUNK))
         if down:
-            chunks.reverse()
+            left.reverse()
         self.store.c.stop = 0
         for place in self.places:
             place.c.down = down
-        self.monitor.total = sum(stop - first for first, stop in chunks)
+        self.monitor.total = length(left)
         self.monitor.done = 0
         places = self.places[:1] if alone or self.monitor.total <= _FEW else self.places
-        left = deque(chunks)
 
         def work(place: Pass) -> int:
             while True:
@@ -107,12 +106,6 @@ class Passes:
 
     def _stop(self) -> None:
         self.store.c.stop = 1
-
-
-def _chunks(ranges: Iterable[Range]) -> Iterable[Range]:
-    for first, stop in ranges:
-        for begin in range(first, stop, CHUNK):
-            yield begin, min(stop, begin + CHUNK)
 
 
 class Bitmap:

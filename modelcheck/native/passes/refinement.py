@@ -21,7 +21,6 @@ from modelcheck.native.passes.passes import Passes
 from modelcheck.native.passes.predicates import PassCode
 from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import Explored
-from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.native.search.prepare import AT_ONCE, combinations, shape_of
@@ -86,7 +85,7 @@ class RefinementChecker:
         self.mapped = PassCode("refinement", write, shape, threads, ABSTRACT_WORDS=self.words)
         self.abstract = TieredCode("abstract", shape_of(abstract), abstract.module, write_abstract)
         self._polls = self.mapped.program.module.polls or abstract.module.polls
-        self.first = _First(combinations(abstract, self.abstract.native))
+        self.first = combinations(abstract, self.abstract.native)
         self.places = self.mapped.places
         self._contexts = [_abstract_context(shape_of(abstract)) for _ in self.places]
         for place, context in zip(self.places, self._contexts, strict=True):
@@ -165,8 +164,7 @@ class RefinementChecker:
             for index in range(first, stop):
                 if (index - first) % _BETWEEN_LOOKS_AT_THE_CLOCK == 0:
                     passes.monitor.check()
-                code = joined(store.state(index))
-                state = state_words(code, len(store.state(index)))
+                state = state_words(store.state(index), store.shape.words)
                 answer = map_state(place.c.address, ctypes.addressof(state))
                 if answer == 1:
                     return index
@@ -174,36 +172,10 @@ class RefinementChecker:
                     continue
                 seen = joined(mapped[:])
                 if seen not in known:
-                    known[seen] = self.first.may_be(seen) and bool(
-                        accepts(abstract, place.c.mapped)
-                    )
+                    known[seen] = seen in self.first and bool(accepts(abstract, place.c.mapped))
                 if not known[seen]:
                     return index
         return None
-
-
-class _First:
-    """A membership test for the combinations of an abstract model's initial values.
-
-    The combinations are never enumerated, because there may be too many.
-    """
-
-    def __init__(self, first: Combinations) -> None:
-        self._fixed = -1
-        self._base = first.base
-        self._choices = [
-            (choice.offset, (1 << choice.width) - 1, frozenset(choice.values))
-            for choice in first.choices
-        ]
-        for offset, mask, _ in self._choices:
-            self._fixed &= ~(mask << offset)
-        self._base &= self._fixed
-
-    def may_be(self, code: int) -> bool:
-        """Return true if a packed state is one of the combinations of initial values."""
-        return code & self._fixed == self._base and all(
-            code >> offset & mask in values for offset, mask, values in self._choices
-        )
 
 
 def _abstract_context(shape: Shape) -> Struct:

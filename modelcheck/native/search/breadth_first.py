@@ -123,7 +123,7 @@ class Explored:
         store = self.store
         assert store is not None and self.initial is not None
         if not store.shape.symmetry:
-            return joined(store.state(index))
+            return store.state(index)
         out = state_words(0, store.shape.words)
         find = stoppable(store.program.native.function("first_initial", 4), polls=True)
         find(store.c.address, self.initial.c.address, index, ctypes.addressof(out))

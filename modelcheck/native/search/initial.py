@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Collection, Sequence
-from itertools import accumulate
+from collections.abc import Collection, Iterator, Sequence
+from functools import cached_property
+from itertools import accumulate, product
+from operator import contains
 from typing import NamedTuple
 
 from modelcheck.analysis.members import Member
@@ -62,6 +64,26 @@ class Combinations:
     base: int
     choices: tuple[Choice, ...] = ()
     transpositions: tuple[Transposition, ...] = ()
+
+    def __iter__(self) -> Iterator[int]:
+        """Yield the candidates, packed."""
+        for values in product(*(choice.values for choice in self.choices)):
+            yield self._with(values)
+
+    def __contains__(self, code: int) -> bool:
+        """Return true if a packed state is a candidate, without listing them."""
+        values = [code >> each.offset & (1 << each.width) - 1 for each in self.choices]
+        return all(map(contains, self._value_sets, values)) and self._with(values) == code
+
+    @cached_property
+    def _value_sets(self) -> list[frozenset[int]]:
+        return [frozenset(each.values) for each in self.choices]
+
+    def _with(self, values: Sequence[int]) -> int:
+        code = self.base
+        for choice, value in zip(self.choices, values, strict=True):
+            code = code & ~((1 << choice.width) - 1 << choice.offset) | value << choice.offset
+        return code
 
 
 class InitialTables:

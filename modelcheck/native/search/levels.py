@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_right
+from collections.abc import Iterable, Iterator
 from operator import sub
 from typing import TypeAlias
 
@@ -110,3 +111,17 @@ class Levels:
     def end_many(self, counts: memoryview) -> None:
         """Finish several levels, given the running total of states after each as 64-bit words."""
         self._bounds.frombytes(counts.tobytes())
+
+
+def chunks(ranges: Iterable[Range], size: int) -> Iterator[Range]:
+    """Cut arena ranges at every multiple of `size`."""
+    for first, end in ranges:
+        while first < end:
+            stop = min(end, first - first % size + size)
+            yield first, stop
+            first = stop
+
+
+def length(ranges: Iterable[Range]) -> int:
+    """Return the number of indices in arena ranges."""
+    return sum(end - first for first, end in ranges)

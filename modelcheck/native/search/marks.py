@@ -21,7 +21,7 @@ from modelcheck.model.stopping import poll
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.memory import as_bytes, state_words
-from modelcheck.native.search.levels import Levels, Range
+from modelcheck.native.search.levels import Levels, Range, chunks
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool, stoppable
@@ -190,19 +190,15 @@ class Marker:
         c.step_test, c.step_data = (goal.step.address, goal.step.data) if goal.step else (0, 0)
 
     def _mark_ranges(self, goal: Goal, ranges: Sequence[Range]) -> Marked:
-        chunks = [
-            (at, min(end, at + self._chunk))
-            for first, end in ranges
-            for at in range(first, end, self._chunk)
-        ]
+        pieces = list(chunks(ranges, self._chunk))
         threads, tier_up = len(self.store.workers), self.store.tier_up(self.stepper.tiers)
 
         def in_turn() -> Iterator[Range]:
-            for chunk in chunks:
+            for chunk in pieces:
                 yield chunk
                 tier_up.tick()
 
-        if goal.state or goal.step or threads == 1 or len(chunks) <= _FEW_CHUNKS:
+        if goal.state or goal.step or threads == 1 or len(pieces) <= _FEW_CHUNKS:
             # A test has buffers for one thread only. A refinement's test runs code from other
             # LLVM modules, which may poll.
             refines = any(test and test.refinement for test in (goal.state, goal.step))

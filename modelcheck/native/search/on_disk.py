@@ -34,10 +34,10 @@ from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import available_memory
 from modelcheck.native.search.breadth_first import Decided, Explored, Search
 from modelcheck.native.search.checkpoint import Record
-from modelcheck.native.search.levels import Range
+from modelcheck.native.search.levels import Range, length
 from modelcheck.native.search.marks import StatesLost
 from modelcheck.native.search.searcher import Counts
-from modelcheck.native.search.sieve import chunks, new_states
+from modelcheck.native.search.sieve import new_states, short_ranges
 from modelcheck.native.search.state_file import StateFile, default_folder
 from modelcheck.results.progress import Snapshot
 
@@ -270,8 +270,7 @@ class DiskSearch(Search):
                     "it has too many levels, or too little memory"
                 )
                 raise OutOfMemory("the disk does not help")
-            load = sum(end - first for first, end in used) / store.slots
-            self._most_load = max(self._most_load, load)
+            self._most_load = max(self._most_load, length(used) / store.slots)
             new = new_states(store, file, since, self._in_parallel)
             self._append(file, new)
             self._in_parallel(self._check, new)  # (2)
@@ -284,7 +283,7 @@ class DiskSearch(Search):
             first, end = chunk
             file.append(self._store.address_of(first), end - first)
 
-        self._in_parallel(append, chunks(self._store, ranges), threads=1)
+        self._in_parallel(append, short_ranges(self._store, ranges), threads=1)
 
     def _check(self, thread: int, chunk: Range) -> None:
         self._kernel("check_states", self._store.workers[thread].c.address, *chunk)

@@ -13,7 +13,7 @@ from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Status, struct
 from modelcheck.native.link import kernel_alone
 from modelcheck.native.memory import allocate
-from modelcheck.native.search.levels import Range
+from modelcheck.native.search.levels import Range, length
 from modelcheck.native.search.store import Store, Worker
 from modelcheck.native.threads import ThreadPool, stoppable
 
@@ -92,7 +92,7 @@ def packed(
 
 def _divided(ranges: Sequence[Range], most: int, threads: int) -> Iterator[list[Range]]:
     """Split ranges into packets of about equal size, equally many for each thread."""
-    total = sum(end - first for first, end in ranges)
+    total = length(ranges)
     count = -(-total // most)
     size = most if count <= 1 else -(-total // (count + -count % threads))
     share, free = list[Range](), size

@@ -17,7 +17,7 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import Words
 from modelcheck.native.record import joined
-from modelcheck.native.search.levels import Levels, Range
+from modelcheck.native.search.levels import Levels, Range, length
 from modelcheck.native.search.packets import Absorbing, Packers, packed
 from modelcheck.native.search.store import Stopped, Store, job_of
 from modelcheck.native.threads import ThreadPool, stoppable
@@ -144,8 +144,7 @@ class Searcher:
         return self._expanding_ranges(self.levels.ranges(len(self.levels) - 1))
 
     def _expanding_ranges(self, ranges: Sequence[Range]) -> list[Callable[[], int]]:
-        size = sum(end - first for first, end in ranges)
-        self.job = job_of(ranges, min(4096, max(32, size // (16 * self.pool.size))))
+        self.job = job_of(ranges, min(4096, max(32, length(ranges) // (16 * self.pool.size))))
         job = self.job.address
         return [partial(self._kernel, "expand", w.c.address, job) for w in self._store.workers]
 

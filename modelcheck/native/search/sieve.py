@@ -8,7 +8,7 @@ from functools import partial
 from typing import Protocol, TypeVar
 
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.search.levels import Range
+from modelcheck.native.search.levels import Range, chunks, length
 from modelcheck.native.search.state_file import StateFile
 from modelcheck.native.search.store import Store
 
@@ -26,14 +26,9 @@ class InParallel(Protocol):
         """Return when all items are done."""
 
 
-def chunks(store: Store, ranges: Iterable[Range]) -> Iterator[Range]:
+def short_ranges(store: Store, ranges: Iterable[Range]) -> Iterator[Range]:
     """Cut arena ranges into short ones, each within a segment."""
-    size = min(_CHUNK_STATES, store.shape.segment)  # both are powers of two
-    for first, end in ranges:
-        while first < end:
-            stop = min(end, first - first % size + size)
-            yield first, stop
-            first = stop
+    return chunks(ranges, min(_CHUNK_STATES, store.shape.segment))  # both are powers of two
 
 
 def new_states(store: Store, file: StateFile, since: int, each: InParallel) -> list[Range]:
@@ -43,8 +38,8 @@ def new_states(store: Store, file: StateFile, since: int, each: InParallel) -> l
 
     Costs one read of that part of the file. Raises StatesLost, and what `each` raises.
     """
-    candidates = list(chunks(store, store.used()))
-    sieve, words = _in_table(store, sum(end - first for first, end in candidates))
+    candidates = list(short_ranges(store, store.used()))
+    sieve, words = _in_table(store, length(candidates))
     enter, strike, keep = (
         partial(file.native.function(name, 3), sieve.address)
         for name in ("enter", "strike", "keep")

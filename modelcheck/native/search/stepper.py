@@ -30,10 +30,19 @@ from modelcheck.native.search.prepare import shape_of
 from modelcheck.native.shape import Shape
 from modelcheck.native.threads import stoppable
 from modelcheck.native.tier_up import TieredCode
+from modelcheck.results.reasons import (
+    IN_CONSTRAINT,
+    IN_INIT,
+    IN_STOPS,
+    Evaluated,
+    Where,
+    in_property,
+)
 from modelcheck.results.trace import Process, Step
 
 _WORD_BYTES = 8
 _MOST_KNOWN = 1 << 14
+_PLACES = {record.CONSTRAINT: IN_CONSTRAINT, record.STOPS: IN_STOPS, record.INIT: IN_INIT}
 
 
 @frozen(eq=False)
@@ -46,7 +55,6 @@ class Record:
     code      the packed state after a step that was taken
     lines     for each property that was violated since the record before, by position: its first
               line that does not hold, from 1
-    violated  the positions of these properties
     """
 
     what: int
@@ -58,8 +66,6 @@ class Record:
     failure: Failure | None
     property: int | None
     lines: Mapping[int, int] = field(factory=dict)
-    violated: frozenset[int] = field(init=False)
-
     _layout: Layout | None = None
 
     @builtins.property
@@ -68,9 +74,6 @@ class Record:
         if self.code is None or self._layout is None:
             return None
         return self._layout.unpack(self.code)
-
-    def __attrs_post_init__(self) -> None:
-        object.__setattr__(self, "violated", frozenset(self.lines))
 
 
 class Stepper:
@@ -286,6 +289,16 @@ class Stepper:
     def step_of(self, seen: Record) -> Step:
         """Convert the record of a step to a step of a trace."""
         return Step(self.model.actions[seen.number], seen.arguments, seen.process, seen.result)
+
+    def where(self, seen: Record) -> Where | None:
+        """Return the place of a record's runtime error; None for the updates of a step."""
+        model = self.model
+        if seen.what == record.GUARD:
+            return Where(Evaluated.GUARD, model.actions[seen.number].call(seen.arguments))
+        number = seen.number if seen.what == record.STATE_PROPERTY else seen.property
+        if number is not None:
+            return in_property(model.properties[number].name)
+        return _PLACES.get(seen.what)
 
     def _failure(self, words: Sequence[int]) -> Failure:
         program = self.program

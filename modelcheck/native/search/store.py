@@ -20,7 +20,7 @@ from modelcheck.analysis.members import Member
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.compression import GROUPS, NUMBER_BITS
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
-from modelcheck.native.memory import Region, Words, address_space_is_limited, allocate
+from modelcheck.native.memory import Region, Words, address_space_is_limited, allocate, state_words
 from modelcheck.native.search.levels import Range
 from modelcheck.native.shape import Shape
 from modelcheck.native.symmetry import Group
@@ -196,11 +196,11 @@ class Store:
         found.append((start, self.c.next))
         return [(first, end) for first, end in found if first < end]
 
-    def state(self, index: int) -> tuple[int, ...]:
-        """Return the stored state at `index`, as unsigned 64-bit words."""
+    def state(self, index: int) -> int:
+        """Return the stored state at `index`, packed."""
         buffer = (ctypes.c_uint64 * self.shape.words)()
         self.copy_states(index, index + 1, ctypes.addressof(buffer))
-        return tuple(buffer)
+        return int.from_bytes(buffer, "little")
 
     def address_of(self, index: int) -> int:
         """Return the address in the arena of the stored state at `index`."""
@@ -211,15 +211,17 @@ class Store:
         """Copy the stored states in `range(first, end)` to `address`, uncompressed."""
         self.program.native.function("copy_states", 4)(self.c.address, first, end, address)
 
-    def find(self, state: Sequence[int]) -> int | None:
-        """Return the arena index of a state's representative, or None if it is not stored.
+    def index_of(self, code: int) -> int:
+        """Return the arena index of a packed state's representative. Raises KeyError.
 
         The table must be `sound` and `indexed`.
         """
         assert self.indexed and self.sound
-        words = (ctypes.c_uint64 * (len(state) + 1))(*state)
+        words = state_words(code, self.shape.words)
         index = self.program.native.function("find", 2)(self.c.address, ctypes.addressof(words))
-        return None if index < 0 else index
+        if index < 0:
+            raise KeyError(code)
+        return index
 
     # --- growth ---
 

@@ -181,7 +181,7 @@ class Backtracker:
             return False
         seen = events[number]
         if event < len(self.stepper.model.properties):
-            return event in seen.violated
+            return event in seen.lines
         kind = ERROR_KINDS[event - self.stepper.program.events.stepping]
         if seen.failure is not None:
             return seen.failure.kind == kind

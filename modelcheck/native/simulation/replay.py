@@ -49,12 +49,12 @@ class Replayer:
 
     def __init__(self, model: Model) -> None:
         self.model = model
-        self._stepper = Stepper(model)
-        self.program = self._stepper.program
+        self.stepper = Stepper(model)
+        self.program = self.stepper.program
         self._filter = struct("Filter")
         self._label = self._filter.allocate("label", self.program.argument_words + 2)
-        self._stepper.c.filter = self._filter.address
-        self._stepper.ensure_capacity(_MOST_SUCCESSORS)
+        self.stepper.c.filter = self._filter.address
+        self.stepper.ensure_capacity(_MOST_SUCCESSORS)
 
     @property
     def work(self) -> int:
@@ -67,7 +67,7 @@ class Replayer:
 
     def is_inside(self, state: bytes) -> bool:
         """Return true if a packed state satisfies the model's constraint."""
-        return self.model.constraint is None or bool(self._stepper.call("is_inside", state))
+        return self.model.constraint is None or bool(self.stepper.call("is_inside", state))
 
     def unpack(self, state: bytes) -> State:
         """Convert a packed state to its tuple of values."""
@@ -79,7 +79,7 @@ class Replayer:
         The number of successors listed is capped. A state outside the constraint has none.
         """
         self._select()
-        stepper = self._stepper
+        stepper = self.stepper
         skip = self.program.record_words * _WORD_BYTES
         hit = stepper.call("expand", state, goal)
         data = as_bytes(stepper.entries)
@@ -109,7 +109,7 @@ class Replayer:
         """Return all the runtime errors that make a state report an event."""
         whats, kind = self.records_of(event)
         entries = self._all(_LISTS.get(whats[0], "list_steps"), state, whats, kind)
-        failures = (self._stepper.decode(words).failure for words in entries)
+        failures = (self.stepper.decode(words).failure for words in entries)
         return [each for each in failures if each is not None]
 
     def records_of(self, event: int) -> tuple[tuple[int, ...], int]:
@@ -130,7 +130,7 @@ class Replayer:
         self._select()
         self._label[: len(label) + 1] = [len(label), *label]
         self._filter.label = ctypes.addressof(self._label)
-        return self._stepper.decode(self._first("list_steps", state))
+        return self.stepper.decode(self._first("list_steps", state))
 
     def culprit(
         self, state: bytes, whats: Sequence[int], *, kind: int = -1, hit: int = -1
@@ -142,7 +142,7 @@ class Replayer:
         hit    if not -1, the event that the record must report
         """
         self._select(whats, kind=kind, hit=hit)
-        return self._stepper.decode(self._first(_LISTS.get(whats[0], "list_steps"), state))
+        return self.stepper.decode(self._first(_LISTS.get(whats[0], "list_steps"), state))
 
     def replay(
         self, state: bytes, labels: Sequence[Label], goal: int
@@ -153,7 +153,7 @@ class Replayer:
         position in `labels` and the state after it. The starting state is not checked.
         """
         taken = self._replay(state, labels, goal)
-        return self._stepper.hits[goal] != 0, taken
+        return self.stepper.hits[goal] != 0, taken
 
     def follow(self, state: bytes, labels: Sequence[Label]) -> list[tuple[int, bytes]]:
         """Take the labelled steps as `replay` does, but do not stop at any event."""
@@ -167,7 +167,7 @@ class Replayer:
         log = allocate(len(labels) * words)
         self._select()
         arguments = goal, coded.buffer_info()[0], len(labels), ctypes.addressof(log)
-        count = self._stepper.call("replay", state, *arguments)
+        count = self.stepper.call("replay", state, *arguments)
         return read_log(log, words, count)
 
     def _select(
@@ -189,7 +189,7 @@ class Replayer:
         self, function: str, state: bytes, whats: Sequence[int], kind: int = -1
     ) -> list[list[int]]:
         """Return the words of all selected records of a state, however many there are."""
-        stepper = self._stepper
+        stepper = self.stepper
         while True:
             self._select(whats, kind=kind)
             stepper.call(function, state)
@@ -204,6 +204,6 @@ class Replayer:
 
     def _first(self, function: str, state: bytes) -> list[int]:
         self._filter.work += 1
-        self._stepper.call(function, state)
-        assert self._stepper.c.count, "the record is there"
-        return self._stepper.entries[: self._stepper.entry_words]
+        self.stepper.call(function, state)
+        assert self.stepper.c.count, "the record is there"
+        return self.stepper.entries[: self.stepper.entry_words]

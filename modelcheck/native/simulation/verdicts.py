@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from functools import cached_property, partial
+from functools import partial
 
 from attrs import evolve
 
@@ -27,8 +27,8 @@ from modelcheck.model.stopping import (
 )
 from modelcheck.native.simulation.lasso import LassoShortener, RunGraph, lasso_of
 from modelcheck.native.simulation.replay import NO_EVENT
-from modelcheck.native.simulation.run_trace import RunTrace, TraceBuilder
-from modelcheck.native.simulation.shorten import Shortener
+from modelcheck.native.simulation.run_trace import path_of, trace_of, with_trace
+from modelcheck.native.simulation.shorten import Path, Shortener
 from modelcheck.native.simulation.simulate import Occurrence, Simulation
 from modelcheck.native.threads import in_cancellable_thread
 from modelcheck.results.expectations import check_expectations, is_listed, matters
@@ -180,16 +180,11 @@ class Verdicts:
         is_shown = matters(self._check, name)
         try:
             with self._tracing.applied():
-                built = self._trace(event, met, shortened=is_shown)
-                traced = evolve(
-                    result,
-                    steps=len(built.trace.steps),
-                    trace=built.trace,
-                    failure=built.failure,
-                    reason=built.reason,
-                    origin=self._origin(met, met.steps + is_step),
+                path = self._path(event, met, shortened=is_shown)
+                traced = with_trace(result, self._simulation.replayer(), event, path)
+                traced = self._confirm(
+                    evolve(traced, origin=self._origin(met, met.steps + is_step))
                 )
-                traced = self._confirm(traced)
         except OutOfTime:
             return self._unconfirmed(name, kind)
         return traced if is_shown else result
@@ -203,7 +198,7 @@ class Verdicts:
         """Return the result for a liveness violation that the kernel reports. Raises OutOfTime."""
         simulation = self._simulation
         graph = RunGraph(simulation.walks, simulation.replayer(), simulation.bounds)
-        path = self._builder.path(simulation.path(met))
+        path = path_of(graph.replayer, simulation.path(met))
         claims = simulation.walks.claims.of_property[number]
         lassos = ((claim, lasso_of(graph, claim, path)) for claim in claims)
         claim, lasso = next((e for e in lassos if e[1]), (claims[0], None))
@@ -215,7 +210,7 @@ class Verdicts:
         )
         self._shorten(shortener)
         lasso = shortener.lasso
-        trace = evolve(self._builder.trace(lasso.path), loop=lasso.loop)
+        trace = evolve(trace_of(graph.replayer, lasso.path), loop=lasso.loop)
         # One run cannot show whether the property blocks somewhere, or only livelocks.
         result = PropertyResult(
             each.name,
@@ -232,27 +227,23 @@ class Verdicts:
 
     # --- traces ---
 
-    @cached_property
-    def _builder(self) -> TraceBuilder:
-        return TraceBuilder(self._simulation.replayer())
-
     def _origin(self, met: Occurrence, steps: int) -> Origin:
         settings = self._simulation.settings
         return Origin(met.run, steps, settings.seed, settings.steps, self._model)
 
-    def _trace(self, event: int, met: Occurrence, *, shortened: bool) -> RunTrace:
-        """Build the trace of an event. Raises OutOfTime."""
-        simulation, builder = self._simulation, self._builder
-        if not met.legs:
-            return builder.build_initial(event, met.state)
-        path = builder.path(simulation.path(met), without_loops=True)
+    def _path(self, event: int, met: Occurrence, *, shortened: bool) -> Path:
+        """Return the path to an event. Raises OutOfTime."""
+        simulation = self._simulation
+        if not met.legs:  # a runtime error in `init`
+            return Path((met.state,), ())
+        path = path_of(simulation.replayer(), simulation.path(met), without_loops=True)
         if not shortened:
-            return builder.build(event, path)
-        shortener = Shortener(builder.replayer, event, path, simulation.some_starts())
+            return path
+        shortener = Shortener(simulation.replayer(), event, path, simulation.some_starts())
         self._shorten(shortener)
         # The shorter path may end in the overflow of an inferred bound, which is the same event.
         is_real = not simulation.bounds.exceeded(event, shortener.path.states[-1])
-        return builder.build(event, shortener.path if is_real else path)
+        return shortener.path if is_real else path
 
     def _shorten(self, shortener: Shortener) -> None:
         """Let a shortener work until it is done, interrupted or out of time."""

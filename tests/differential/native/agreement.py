@@ -324,7 +324,7 @@ class Native:
         violated: frozenset[int] = frozenset()
         unclear: list[tuple[int, Why | None]] = []
         for seen in self.stepper.steps(state):
-            violated |= seen.violated
+            violated |= frozenset(seen.lines)
             if seen.what == record.STOPS:
                 stops = why(seen.failure)
             elif seen.what == record.STEP_PROPERTY:

@@ -75,7 +75,7 @@ def test_dictionaries_count_for_the_limit_of_memory() -> None:
     run = Run(api.load(MODELS / "mutex.model")["c8"], SearchOptions(limits=Limits(memory=8 << 20)))
     assert stop_texts(run.explored.limits) == ("memory: 8M",)
     assert run.explored.bytes <= 8 << 20
-    assert all(run.index(code) >= 0 for code in run.codes(5))
+    assert all(run.store.index_of(code) >= 0 for code in run.codes(5))
 
 
 @pytest.mark.slow

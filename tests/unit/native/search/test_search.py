@@ -14,6 +14,7 @@ from attrs import evolve
 
 from modelcheck.model.limits import Limits
 from modelcheck.native.budget import OutOfMemory
+from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import Store
@@ -96,7 +97,7 @@ def level_states(found: Explored, depth: int) -> list[int]:
     """The packed states of a level, in the arena's order."""
     assert found.store is not None
     return [
-        sum(word << 64 * number for number, word in enumerate(found.store.state(index)))
+        found.store.state(index)
         for first, end in found.levels.ranges(depth)
         for index in range(first, end)
     ]
@@ -370,10 +371,11 @@ def test_every_state_is_found_at_its_index_and_no_other_is(
     for depth in range(len(found.levels)):
         for first, end in found.levels.ranges(depth):
             for index in range(first, end):
-                assert store.find(store.state(index)) == index
+                assert store.index_of(store.state(index)) == index
                 assert depth_of(found.levels, index) == depth
     for word in (1 << 63, 12345, (1 << 64) - 1):
-        assert store.find([word] * model.words) is None
+        with pytest.raises(KeyError):
+            store.index_of(joined([word] * model.words))
 
 
 # --- sizes ---
