@@ -9,8 +9,8 @@ Importing the package is cheap: the names below are loaded when they are used.
 
 from __future__ import annotations
 
+import functools
 import sys
-from functools import cache
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
@@ -137,7 +137,7 @@ __all__ = [
 ]
 
 
-@cache
+@functools.cache
 def _homes() -> dict[str, str]:
     """Return the module of each public name, as the imports for the type checker give it."""
     import ast
