@@ -9,21 +9,28 @@ names, Lark's tokens for the rest, and None where something optional is absent.
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cache
 from typing import Any, Final, TypeAlias
 
+from attrs import evolve, fields
 from lark import Token, Tree
 
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder.base import present
 from modelcheck.parse.builder.behaviour import Protocol
 from modelcheck.parse.builder.claims import ClaimMaker
-from modelcheck.parse.builder.plain_rules import LIST_RULES, NODE_RULES
+from modelcheck.parse.builder.messages import Lines
+from modelcheck.parse.builder.plain_rules import LIST_RULES, NODE_RULES, REPEATED_FROM
 from modelcheck.parse.builder.processes import ProcessMaker
+from modelcheck.parse.words import words
 from modelcheck.source import Span
 
 __all__ = ["Builder", "Item", "Protocol"]
 
 Item: TypeAlias = t.AnyDeclaration | Protocol
+
+_KEYWORDS: Final = words("BREAK CONTINUE FOLD GOTO LIMIT LOCAL MAPS OTHERWISE REACH RULE")
+"""The tokens that are left out. Lark keeps these keywords only because a pattern defines them."""
 
 
 class Builder(ClaimMaker, ProcessMaker):
@@ -47,8 +54,12 @@ class Builder(ClaimMaker, ProcessMaker):
             children = [
                 built.pop(id(child)) if isinstance(child, Tree) else self._leaf(child)
                 for child in tree.children
+                if not (isinstance(child, Token) and child.type in _KEYWORDS)
             ]
-            built[id(tree)] = self._apply(tree.data, span, children)
+            made = self._apply(tree.data, span, children)
+            if isinstance(made, t.Declaration) and span is not None:
+                made = evolve(made, doc=self.docs.get(span.start))
+            built[id(tree)] = made
         item: Item = built[id(root)]
         if not isinstance(item, t.Process | t.Procedure):
             self.structure.no_jumps(item)
@@ -60,10 +71,20 @@ class Builder(ClaimMaker, ProcessMaker):
             return present(tuple(children))
         if rule not in NODE_RULES:
             return _METHODS[rule](self, span, *children)
-        node: Any = NODE_RULES[rule]
-        if issubclass(node, t.Declaration):
-            return node(*children, doc=self._doc(span), span=span)
-        return node(*children, span=span)
+        parts = [str(each) if isinstance(each, Token) else each for each in children]
+        if (first := REPEATED_FROM.get(rule)) is not None:
+            parts[first:] = [present(tuple(parts[first:]))]
+        if parts and isinstance(lines := parts[-1], Lines):
+            return NODE_RULES[rule](*parts[:-1], lines.body, messages=lines.messages, span=span)
+        node: Any = NODE_RULES[rule](*parts, span=span)
+        absent = {name: () for name in _lists(node.__class__) if getattr(node, name) is None}
+        return evolve(node, **absent) if absent else node
+
+
+@cache
+def _lists(kind: Any) -> list[str]:
+    """Return the names of a node class's fields that are tuples and cannot be None."""
+    return [each.name for each in fields(kind) if each.type.endswith(", ...]")]
 
 
 _METHODS: Final[dict[str, Callable[..., Any]]] = {

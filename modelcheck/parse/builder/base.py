@@ -42,9 +42,6 @@ class Maker:
         assert token.start_pos is not None and token.end_pos is not None
         return Span(self.source, self.start + token.start_pos, self.start + token.end_pos)
 
-    def _doc(self, span: Span) -> str | None:
-        return self.docs.get(span.start)
-
     def _number(self, digits: Token) -> int:
         return self.structure.number(str(digits), self._span(digits))
 

@@ -21,11 +21,6 @@ class Protocol(t.Node):
     name: t.Identifier
 
 
-def modifier_of(token: Token | None) -> Any:
-    """Return the text of a variable's modifier, such as `volatile`, or None."""
-    return None if token is None else str(token)
-
-
 class BehaviourMaker(TermMaker):
     """Builder methods for the grammar rules of types, state, actions and statements."""
 
@@ -37,25 +32,22 @@ class BehaviourMaker(TermMaker):
 
     def import_(self, span: Span, path: Token, *names: t.Identifier) -> t.Import:
         """Build the node for an `import` declaration."""
-        return t.Import(
-            str(path)[1:-1], names, path_span=self._span(path), doc=self._doc(span), span=span
-        )
+        return t.Import(str(path)[1:-1], names, path_span=self._span(path), span=span)
 
     def param(
         self, span: Span, word: Token, names: Names, type: t.TypeRef, default: t.Term | None
     ) -> t.Parameter:
         """Build the node for a `param` or `axis` declaration of parameters."""
         axis = word.type == "AXIS"
-        return t.Parameter(names, type, default, axis, doc=self._doc(span), span=span)
+        return t.Parameter(names, type, default, axis, span=span)
 
     def rule_axis(self, span: Span, word: Token, *names: t.Identifier) -> t.RuleAxis:
         """Build the node for an `axis` declaration that lists named rules."""
-        return t.RuleAxis(names, doc=self._doc(span), span=span)
+        return t.RuleAxis(names, span=span)
 
     def named(self, span: Span, rule: t.Identifier, part: Any) -> Any:
         """Attach a rule name to the node of a statement or declaration."""
-        doc = {"doc": self._doc(span)} if isinstance(part, t.Declaration) else {}
-        return evolve(part, rule=rule, **doc)
+        return evolve(part, rule=rule)
 
     def named_variable(self, span: Span, rule: t.Identifier, *parts: Any) -> t.Variable:
         """Build the node for a state variable whose declaration is a named rule."""
@@ -65,35 +57,15 @@ class BehaviourMaker(TermMaker):
         """Build one identifier from names that are joined by dots."""
         return t.Identifier(".".join(each.name for each in names), span=span)
 
-    def union(self, span: Span, name: t.Identifier, *forms: t.Form) -> t.Union:
-        """Build the node for the declaration of a union type."""
-        return t.Union(name, forms, doc=self._doc(span), span=span)
-
-    def ordered_enum(self, span: Span, name: t.Identifier, *forms: t.Form) -> t.Union:
-        """Build the node for `type T = A < B < C`."""
-        return t.Union(name, forms, True, doc=self._doc(span), span=span)
-
-    def fresh_type(self, span: Span, name: t.Identifier) -> t.Union:
-        """Build the node for `type T = fresh`."""
-        return t.Union(name, (), fresh=True, doc=self._doc(span), span=span)
-
     def record(
         self, span: Span, name: t.Identifier, fields: tuple[t.FieldDeclaration, ...]
     ) -> t.Union:
         """Build the node for `type T(x: X)`: a union with the single variant `T`."""
         form_span = Span(self.source, name.span.start, span.end)
         form = t.Form(name, fields, span=form_span)
-        return t.Union(name, (form,), doc=self._doc(span), span=span)
-
-    def type_parameter(self, span: Span, name: t.Identifier, kind: Token) -> t.TypeParameter:
-        """Build the node for a parameter `T: type` or `T: sort`."""
-        return t.TypeParameter(name, "sort" if kind.type == "SORT" else "type", span=span)
+        return t.Union(name, (form,), span=span)
 
     # --- state -------------------------------------------------------------------
-
-    def state(self, span: Span, *groups: t.Group) -> t.State:
-        """Build the node for a `state` declaration."""
-        return t.State(groups, doc=self._doc(span), span=span)
 
     def each_group(
         self,
@@ -103,21 +75,21 @@ class BehaviourMaker(TermMaker):
         variables: tuple[t.Variable, ...],
     ) -> t.Group:
         """Build the node for an `each` group, whose variables exist once for each member."""
-        return t.Group("each", name, variables, member, doc=self._doc(span), span=span)
+        return t.Group("each", name, variables, member, span=span)
 
     def single_group(
         self, span: Span, name: t.Identifier, variables: tuple[t.Variable, ...]
     ) -> t.Group:
         """Build the node for a group of variables with a single owner."""
         self.structure.place_name(name, "group")
-        return t.Group("single", name, variables, doc=self._doc(span), span=span)
+        return t.Group("single", name, variables, span=span)
 
     def channel_group(
         self, span: Span, name: t.Identifier, variables: tuple[t.Variable, ...]
     ) -> t.Group:
         """Build the node for a `channel` group of variables."""
         self.structure.place_name(name, "group")
-        return t.Group("channel", name, variables, doc=self._doc(span), span=span)
+        return t.Group("channel", name, variables, span=span)
 
     def variable(
         self,
@@ -128,9 +100,8 @@ class BehaviourMaker(TermMaker):
         type: t.TypeRef,
     ) -> t.Variable:
         """Build the node for a state variable without an initial value."""
-        doc = self._doc(span)
-        is_private = private is not None
-        return t.Variable(name, type, modifier_of(modifier), private=is_private, doc=doc, span=span)
+        word: Any = modifier and str(modifier)
+        return t.Variable(name, type, word, private=private is not None, span=span)
 
     def variable_with_initial(self, span: Span, *parts: Any) -> t.Variable:
         """Build the node for a state variable with an initial value."""
@@ -158,9 +129,7 @@ class BehaviourMaker(TermMaker):
         self.structure.guards(body)
         if at_most is not None:
             self.structure.bound_on_action(name, at_most)
-        return t.Action(
-            name, False, fairness, binders or (), at_most, body, doc=self._doc(span), span=span
-        )
+        return t.Action(name, False, fairness, binders or (), at_most, body, span=span)
 
     def fault(
         self,
@@ -176,17 +145,11 @@ class BehaviourMaker(TermMaker):
         self.structure.guards(body)
         if fairness is not None:
             self.structure.fair_fault(name, fairness)
-        return t.Action(
-            name, True, None, binders or (), at_most, body, doc=self._doc(span), span=span
-        )
+        return t.Action(name, True, None, binders or (), at_most, body, span=span)
 
     def fairness(self, span: Span, strongly: Token | None, per: Names | None) -> t.Fairness:
         """Build the node for a `fair` or `strongly fair` annotation."""
         return t.Fairness(strongly is not None, per, span=span)
-
-    def fair_group(self, span: Span, fairness: t.Fairness, *names: t.Identifier) -> t.FairGroup:
-        """Build the node for a `fair one of` declaration."""
-        return t.FairGroup(fairness, names, doc=self._doc(span), span=span)
 
     def choices(self, span: Span, binders: tuple[t.Binder, ...]) -> tuple[t.Binder, ...]:
         """Return the binders in an action's parameter list unchanged."""
@@ -198,26 +161,15 @@ class BehaviourMaker(TermMaker):
         """Build the node for an `effect` declaration, and report any guard in its body."""
         self.structure.place_name(name, "effect")
         self.structure.no_guards(body, "an effect")
-        return t.Effect(name, parameters, body, doc=self._doc(span), span=span)
+        return t.Effect(name, parameters, body, span=span)
 
     def local_let(
         self, span: Span, name: t.Identifier, type: t.TypeRef | None, value: t.Term
     ) -> t.LocalLet:
-        """Build the node for a `let` in an action or a process."""
+        """Build the node for a `let` in an action, a process or a property."""
         return t.LocalLet(name, value, type, span=span)
 
-    def limit(self, span: Span, word: Token, condition: t.Term) -> t.When:
-        """Build the node for a `limit` statement."""
-        return t.When(condition, limit=True, span=span)
-
-    def update(self, span: Span, place: t.Term, operator: Token, value: t.Term) -> t.Update:
-        """Build the node for an assignment with `:=`, `+=` or `-=`."""
-        match str(operator):
-            case "+=":
-                return t.Update(place, "+=", value, span=span)
-            case "-=":
-                return t.Update(place, "-=", value, span=span)
-        return t.Update(place, ":=", value, span=span)
+    let_line = local_let
 
     def if_statement(
         self, span: Span, condition: t.Term, block: Block, *rest: Any
@@ -230,10 +182,6 @@ class BehaviourMaker(TermMaker):
             self.structure.no_guards(branch, "an `if` block")
         self.structure.no_guards(otherwise or (), "an `else` block")
         return t.IfStatement(branches, otherwise, span=span)
-
-    def elif_(self, span: Span, condition: t.Term, block: Block) -> tuple[t.Term, Block]:
-        """Return the condition and the block of an `elif` branch as a pair."""
-        return condition, block
 
     def for_(self, span: Span, binders: tuple[t.Binder, ...], body: Block) -> t.For:
         """Build the node for a `for` statement, and report any guard in its body."""
@@ -250,30 +198,9 @@ class BehaviourMaker(TermMaker):
         """Build the node for a module's `on lose` block, and report any guard in its body."""
         self.structure.no_guards(body, "`on lose`")
         named = t.NamedType(type.name, span=type.span) if type else None
-        return t.OnLose(member, named, body, doc=self._doc(span), span=span)
-
-    def effect_call(
-        self, span: Span, effect: t.Identifier, arguments: tuple[t.Term, ...] | None
-    ) -> t.EffectCall:
-        """Build the node for a statement that calls an effect."""
-        return t.EffectCall(effect, arguments or (), span=span)
+        return t.OnLose(member, named, body, span=span)
 
     def part_effect(self, span: Span, *parts: Any) -> t.EffectCall:
         """Build the node for a statement that calls a module's effect: `module.effect(x)`."""
         call = self.part_call(span, *parts)
         return t.EffectCall(call.function, call.arguments, span=span)
-
-    def call_marker(
-        self,
-        span: Span,
-        object: t.Identifier,
-        operation: t.Identifier,
-        arguments: tuple[t.Term, ...] | None,
-        caller: t.Term,
-    ) -> t.CallMarker:
-        """Build the node for the statement `call object.operation(x) by caller`."""
-        return t.CallMarker(object, operation, arguments or (), caller, span=span)
-
-    def return_nothing(self, span: Span, caller: t.Term) -> t.ReturnMarker:
-        """Build the node for the statement `return by caller`, which has no value."""
-        return t.ReturnMarker(None, caller, span=span)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from typing import Any
 
 from attrs import evolve
@@ -11,7 +12,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder.base import Block, Names, Parameters
 from modelcheck.parse.builder.behaviour import BehaviourMaker
-from modelcheck.parse.builder.messages import Lines, MessageMaker
+from modelcheck.parse.builder.messages import MessageMaker
 from modelcheck.source import Span
 
 
@@ -23,20 +24,6 @@ class Faults:
     budgets: tuple[t.Budget, ...]
 
 
-@frozen
-class Settings:
-    """One parsed line of settings in a check or proof."""
-
-    settings: tuple[t.Setting, ...]
-
-
-@frozen
-class Expect:
-    """One parsed `expect` line of a check."""
-
-    expectations: tuple[t.Expectation, ...]
-
-
 _COUNT_DIGITS = 600
 """With symmetry reduction, counts go far beyond 64 bits."""
 
@@ -45,18 +32,6 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
     """Builder methods for the grammar rules of objects, templates, properties, checks, proofs."""
 
     # --- objects, templates ------------------------------------------------------
-
-    def object(
-        self,
-        span: Span,
-        name: t.Identifier,
-        parameters: Parameters | None,
-        variables: tuple[t.Variable, ...],
-        *operations: t.Operation,
-    ) -> t.Object:
-        """Build the node for an `object` declaration."""
-        doc = self._doc(span)
-        return t.Object(name, parameters or (), variables, operations, doc=doc, span=span)
 
     def operation(
         self,
@@ -68,13 +43,13 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
     ) -> t.Operation:
         """Build the node for an operation of an object or a module, and report misplaced guards."""
         self.structure.guards(body)
-        return t.Operation(name, parameters, result, body, doc=self._doc(span), span=span)
+        return t.Operation(name, parameters, result, body, span=span)
 
     def private_member(
         self, span: Span, word: Token, member: t.Effect | t.Operation
     ) -> t.Effect | t.Operation:
         """Mark the node of a module's effect or operation as `private`."""
-        return evolve(member, private=True, doc=self._doc(span), span=span)
+        return evolve(member, private=True, span=span)
 
     def template(
         self,
@@ -88,53 +63,17 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
         presentation = tuple(each for each in body if isinstance(each, t.Presentation))
         members = tuple(each for each in body if not isinstance(each, t.Property | t.Presentation))
         parts = parameters or (), properties, members, presentation
-        return t.Template(name, *parts, doc=self._doc(span), span=span)
+        return t.Template(name, *parts, span=span)
 
     def summary(self, span: Span, quoted: Token) -> t.Summary:
         """Build the node for a `summary` line."""
-        return t.Summary(quoted[1:-1], doc=self._doc(span), span=span)
-
-    def setting_list(self, span: Span, *settings: t.SettingValues) -> t.SettingList:
-        """Build the node for a `setting` line."""
-        return t.SettingList(settings, doc=self._doc(span), span=span)
+        return t.Summary(quoted[1:-1], span=span)
 
     def setting_values(
         self, span: Span, name: t.Identifier, values: t.Term | None
     ) -> t.SettingValues:
         """Build the node for one entry of a `setting` line."""
         return t.SettingValues(t.Name(name.name, span=name.span), values, span=span)
-
-    def use(
-        self,
-        span: Span,
-        template: t.Identifier,
-        bindings: tuple[t.Binding, ...] | None,
-        alias: t.Identifier | None,
-        condition: t.Term | None = None,
-    ) -> t.Use:
-        """Build the node for a `use` declaration, which instantiates a template."""
-        return t.Use(template, bindings or (), alias, condition, doc=self._doc(span), span=span)
-
-    def linearizable(
-        self,
-        span: Span,
-        name: t.Identifier,
-        object: t.Identifier,
-        bindings: tuple[t.Binding, ...] | None,
-    ) -> t.Linearizable:
-        """Build the node for a `linearizable` property."""
-        return t.Linearizable(name, object, bindings or (), doc=self._doc(span), span=span)
-
-    def sequentially_consistent(
-        self,
-        span: Span,
-        name: t.Identifier,
-        object: t.Identifier,
-        bindings: tuple[t.Binding, ...] | None,
-    ) -> t.SequentiallyConsistent:
-        """Build the node for a `sequentially consistent` property."""
-        doc = self._doc(span)
-        return t.SequentiallyConsistent(name, object, bindings or (), doc=doc, span=span)
 
     def basic_binding(self, span: Span, name: t.Identifier, value: Token) -> t.TypeBinding:
         """Build the node for a type argument that is `int` or `bool`, such as `Value = bool`."""
@@ -156,47 +95,9 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
 
     # --- properties --------------------------------------------------------------
 
-    def invariant(self, span: Span, name: t.Identifier, lines: Lines) -> t.Invariant:
-        """Build the node for an `invariant`."""
-        return t.Invariant(name, lines[0], messages=lines[1], doc=self._doc(span), span=span)
-
-    def lemma(self, span: Span, name: t.Identifier, lines: Lines) -> t.Invariant:
-        """Build the node for a `lemma`: an invariant that is marked as a lemma."""
-        return evolve(self.invariant(span, name, lines), lemma=True)
-
-    def step(
-        self, span: Span, name: t.Identifier, events: tuple[t.Event, ...] | None, lines: Lines
-    ) -> t.Step:
-        """Build the node for a `step` property."""
-        return t.Step(name, events, lines[0], messages=lines[1], doc=self._doc(span), span=span)
-
-    def reachable(self, span: Span, name: t.Identifier, lines: Lines) -> t.Reachable:
-        """Build the node for a `reachable` property."""
-        return t.Reachable(name, lines[0], messages=lines[1], doc=self._doc(span), span=span)
-
-    def always_possible(self, span: Span, name: t.Identifier, lines: Lines) -> t.AlwaysPossible:
-        """Build the node for an `always possible` property."""
-        return t.AlwaysPossible(name, lines[0], messages=lines[1], doc=self._doc(span), span=span)
-
-    def liveness(self, span: Span, name: t.Identifier, lines: Lines) -> t.Liveness:
-        """Build the node for a `liveness` property."""
-        return t.Liveness(name, lines[0], messages=lines[1], doc=self._doc(span), span=span)
-
-    def always_eventually(self, span: Span, body: t.Term) -> t.Modal:
-        """Build the node for the temporal formula `always eventually p`."""
-        return t.Modal("always eventually", body, span=span)
-
-    def eventually_always(self, span: Span, body: t.Term) -> t.Modal:
-        """Build the node for the temporal formula `eventually always p`."""
-        return t.Modal("eventually always", body, span=span)
-
-    def eventually(self, span: Span, body: t.Term) -> t.Modal:
-        """Build the node for the temporal formula `eventually p`."""
-        return t.Modal("eventually", body, span=span)
-
     def requires(self, span: Span, condition: t.Term, message: t.Message) -> t.Requires:
         """Build the node for a `requires` line of a module."""
-        return t.Requires(condition, messages=(message,), doc=self._doc(span), span=span)
+        return t.Requires(condition, messages=(message,), span=span)
 
     def refines(
         self,
@@ -209,7 +110,7 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
     ) -> t.Refines:
         """Build the node for a `refines` declaration."""
         parts = mappings or (), liveness is not None, bindings or (), condition
-        return t.Refines(protocol, *parts, doc=self._doc(span), span=span)
+        return t.Refines(protocol, *parts, span=span)
 
     def upper_mapping(self, span: Span, name: t.Identifier, value: t.Term) -> t.Mapping:
         """Build the node for a refinement mapping's entry for a sort or parameter."""
@@ -222,80 +123,44 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
     # --- checks, proofs ----------------------------------------------------------
 
     def check(
-        self,
-        span: Span,
-        name: t.Identifier,
-        like: t.Identifier | None,
-        *lines: Settings | Faults | Expect | t.Restriction | t.Scenario,
+        self, span: Span, name: t.Identifier, like: t.Identifier | None, *lines: object
     ) -> t.Check:
         """Build the node for a `check`; report a second `faults` line or a missing `expect`."""
-        settings: list[t.Setting] = []
-        expectations: list[t.Expectation] = []
-        faults: Faults | None = None
-        for line in lines:
-            match line:
-                case Settings():
-                    settings += line.settings
-                case Expect():
-                    expectations += line.expectations
-                case Faults():
-                    if faults is not None:
-                        self.structure.second_faults(faults.span, line.span)
-                    faults = line
-        scenarios = tuple(line for line in lines if isinstance(line, t.Scenario))
+        entries = _entries(lines)
+        faults = [each for each in entries if isinstance(each, Faults)]
+        for first, second in pairwise(faults):
+            self.structure.second_faults(first.span, second.span)
+        expectations = tuple(each for each in entries if isinstance(each, t.Expectation))
+        scenarios = tuple(each for each in entries if isinstance(each, t.Scenario))
         if not expectations and not scenarios:
             self.structure.missing_expect(name)
         return t.Check(
             name,
             like,
-            tuple(settings),
-            faults.budgets if faults else None,
-            tuple(expectations),
-            tuple(line for line in lines if isinstance(line, t.Restriction)),
+            tuple(each for each in entries if isinstance(each, t.Setting)),
+            faults[-1].budgets if faults else None,
+            expectations,
+            tuple(each for each in entries if isinstance(each, t.Restriction)),
             scenarios,
-            doc=self._doc(span),
             span=span,
         )
 
-    def scenario(
-        self, span: Span, *lines: tuple[t.ScenarioStep, ...] | t.Then | t.Cannot
-    ) -> t.Scenario:
+    def scenario(self, span: Span, *lines: object) -> t.Scenario:
         """Build the node for a `scenario`, with one entry for each step of a line of steps."""
-        entries: list[t.ScenarioStep | t.Then | t.Cannot] = []
-        for line in lines:
-            entries += line if isinstance(line, tuple) else [line]
-        return t.Scenario(tuple(entries), span=span)
+        return t.Scenario(_entries(lines), span=span)
 
     def any_argument(self, span: Span, blank: Token) -> t.AnyArgument:
         """Build the node for `_` as an argument of a scenario's step."""
         return t.AnyArgument(span=span)
 
-    def settings(self, span: Span, *settings: t.Setting) -> Settings:
-        """Collect the settings on one line of a check or proof."""
-        return Settings(settings)
-
-    def rules(self, span: Span, word: Token, *names: t.Identifier) -> Settings:
+    def rules(self, span: Span, word: Token, *names: t.Identifier) -> tuple[t.Setting, ...]:
         """Convert a `with` or `without` line into one setting for each named rule or property."""
         value = t.Name(str(word), span=self._span(word))
-        return Settings(
-            tuple(t.Setting(name, value, span=value.span.to(name.span)) for name in names)
-        )
+        return tuple(t.Setting(name, value, span=value.span.to(name.span)) for name in names)
 
     def faults(self, span: Span, only: Token | None = None, *budgets: t.Budget) -> Faults:
         """Collect the fault budgets on the `faults` line of a check."""
         return Faults(span, tuple(evolve(each, only=bool(only)) for each in budgets))
-
-    def restriction(self, span: Span, word: Token, condition: t.Term) -> t.Restriction:
-        """Build the node for an `init` or `constraint` line of a check."""
-        return t.Restriction(str(word), condition, span=span)
-
-    def unbounded(self, span: Span, fault: t.Identifier) -> t.Budget:
-        """Build the node for the unlimited fault budget `fault = any`."""
-        return t.Budget(fault, None, span=span)
-
-    def expect(self, span: Span, *expectations: t.Expectation) -> Expect:
-        """Collect the expectations on one `expect` line."""
-        return Expect(expectations)
 
     def expect_property(
         self, span: Span, path: Names, verdict: Token, steps: Token | None = None
@@ -305,34 +170,11 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
         word: Any = str(verdict)
         return t.ExpectProperty(path, word, number, span=span)
 
-    def expect_error(self, span: Span, kind: Token) -> t.ExpectError:
-        """Build the node for an expected deadlock or runtime error."""
-        word: Any = str(kind)
-        return t.ExpectError(word, span=span)
-
     def expect_count(self, span: Span, kind: Token, count: Token) -> t.ExpectCount:
         """Build the node for an expected count, such as `distinct 288`."""
         word: Any = str(kind)
         number = int(count) if len(count) <= _COUNT_DIGITS else self._number(count)
         return t.ExpectCount(word, number, span=span)
-
-    def proof(
-        self,
-        span: Span,
-        name: t.Identifier,
-        generalised: Names | None,
-        settings: Settings | None,
-        *goals: t.Goal,
-    ) -> t.Proof:
-        """Build the node for a `proof` declaration."""
-        return t.Proof(
-            name,
-            generalised or (),
-            settings.settings if settings else (),
-            goals,
-            doc=self._doc(span),
-            span=span,
-        )
 
     def goal(self, span: Span, *parts: Any) -> t.Goal:
         """Build the node for a proof goal from its property names, method and `using` list."""
@@ -346,3 +188,8 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
     def method(self, span: Span, word: Token, k: Token | None = None) -> tuple[str, int | None]:
         """Return the name of a proof method, and its depth k if one was written."""
         return str(word), None if k is None else self._number(k)
+
+
+def _entries(lines: tuple[object, ...]) -> tuple[Any, ...]:
+    """Return the entries of some lines, each of which is one entry or a tuple of several."""
+    return tuple(each for line in lines for each in (line if isinstance(line, tuple) else (line,)))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from typing import Any, TypeAlias
+from typing import NamedTuple
 
 from attrs import evolve
 from lark import Token
@@ -15,8 +15,12 @@ from modelcheck.parse.builder.base import Maker, present
 from modelcheck.parse.embedded import parse_after
 from modelcheck.source import Span
 
-Lines: TypeAlias = tuple[tuple[Any, ...], tuple[t.Message, ...]]
-"""The lines of a property's body, and the messages that were written between them."""
+
+class Lines(NamedTuple):
+    """The lines of a property's body, and the messages that were written between them."""
+
+    body: tuple[t.Node, ...]
+    messages: tuple[t.Message, ...]
 
 
 class MessageMaker(Maker):
@@ -31,9 +35,9 @@ class MessageMaker(Maker):
                 messages.append(evolve(line, after=len(body)))
             else:
                 body.append(line)
-        return tuple(body), tuple(messages)
+        return Lines(tuple(body), tuple(messages))
 
-    def message(self, span: Span, word: Token, text: t.Text) -> t.Message:
+    def message(self, span: Span, text: t.Text) -> t.Message:
         """Build the node for an `otherwise` line; `property_body` sets its position."""
         return t.Message(0, text, span=span)
 

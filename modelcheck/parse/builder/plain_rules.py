@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from functools import partial
 from typing import Final
 
 from modelcheck.parse import tree as t
 
-NODE_RULES: Final[dict[str, type[t.Node]]] = {
+NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
     # types, binders, expressions and patterns
     "set_type": t.SetType,
     "bag_type": t.BagType,
@@ -22,60 +24,123 @@ NODE_RULES: Final[dict[str, type[t.Node]]] = {
     "and_": t.And,
     "not_": t.Not,
     "if_term": t.If,
+    "quantified": t.Quantified,
+    "extreme": t.Extreme,
+    "let_term": t.LetTerm,
+    "fold": t.Fold,
+    "reach": t.Reach,
     "seq_comprehension": t.SeqComprehension,
     "each": t.Each,
     "is_": t.Is,
+    "is_not": partial(t.Is, negated=True),
     "at_any": t.At,
     "in_": t.In,
+    "not_in": partial(t.In, negated=True),
+    "with_": t.With,
     "subset": t.Subset,
     "get": t.Get,
     "next_": t.Next,
     "index": t.Index,
     "slice": t.Slice,
     "make": t.Make,
+    "call": t.Call,
+    "set_literal": t.SetLiteral,
+    "seq_literal": t.SeqLiteral,
     "none_literal": t.NoneLiteral,
     "comprehension": t.Comprehension,
     "parenthesized": t.Parenthesized,
     "form_pattern": t.FormPattern,
     "some_pattern": t.SomePattern,
     "none_pattern": t.NonePattern,
+    "seq_pattern": partial(t.SeqPattern, more=False),
+    "head_pattern": partial(t.SeqPattern, more=True),
     # declarations of names, state and actions; statements
     "sort": t.Sort,
     "alias": t.Alias,
+    "union": t.Union,
+    "ordered_enum": partial(t.Union, ordered=True),
+    "fresh_type": partial(t.Union, forms=(), fresh=True),
     "bare_form": t.Form,
     "form_with_fields": t.Form,
     "field": t.FieldDeclaration,
     "let": t.Let,
     "value_parameter": t.ValueParameter,
     "upper_parameter": t.UpperParameter,
+    "type_parameter": t.TypeParameter,
     "function_parameter": t.FunctionParameter,
     "init": t.Init,
+    "state": t.State,
+    "fair_group": t.FairGroup,
     "when": t.When,
+    "limit": partial(t.When, limit=True),
+    "update": t.Update,
+    "effect_call": t.EffectCall,
+    "call_marker": t.CallMarker,
+    "return_nothing": partial(t.ReturnMarker, None),
     "return_value": t.ReturnMarker,
     "abandon": t.Abandon,
     "returns": t.Returns,
     # processes
     "return_": t.Return,
+    "break_": t.Break,
+    "continue_": t.Continue,
+    "goto": t.Goto,
+    "procedure_call": t.ProcedureCall,
     # templates, properties and checks
     "upper_binding": t.TypeBinding,
     "value_binding": t.ValueBinding,
     "show": t.Show,
+    "setting_list": t.SettingList,
+    "object": t.Object,
+    "use": t.Use,
+    "linearizable": t.Linearizable,
+    "sequentially_consistent": t.SequentiallyConsistent,
+    "invariant": t.Invariant,
+    "lemma": partial(t.Invariant, lemma=True),
+    "step": t.Step,
+    "reachable": t.Reachable,
+    "always_possible": t.AlwaysPossible,
+    "liveness": t.Liveness,
     "axiom": t.Axiom,
     "assumption": t.Assumption,
     "event": t.Event,
     "forall_temporal": t.ForallTemporal,
     "leads_to": t.LeadsTo,
+    "always_eventually": partial(t.Modal, "always eventually"),
+    "eventually_always": partial(t.Modal, "eventually always"),
+    "eventually": partial(t.Modal, "eventually"),
     "stops": t.StopsWhen,
     "constraint": t.Constraint,
     "lower_mapping": t.Mapping,
     "setting": t.Setting,
     "budget": t.Budget,
+    "unbounded": partial(t.Budget, bound=None),
+    "restriction": t.Restriction,
+    "expect_error": t.ExpectError,
     "expect_holds": t.ExpectHolds,
     "scenario_step": t.ScenarioStep,
     "then": t.Then,
     "cannot": t.Cannot,
+    "proof": t.Proof,
 }
-"""Rules whose children are, in order, the fields of a node. A declaration gets its doc comment."""
+"""Rules whose children are, in order, the fields of a node.
+
+A token stands for its text, and an absent list for (), unless its field can be None.
+"""
+
+REPEATED_FROM: Final = {
+    "fair_group": 1,
+    "head_pattern": 0,
+    "object": 3,
+    "ordered_enum": 1,
+    "proof": 3,
+    "seq_pattern": 0,
+    "setting_list": 0,
+    "state": 0,
+    "union": 1,
+    "with_": 1,
+}
+"""The node rules that end in a repetition: the children from this index on are one field."""
 
 LIST_RULES: Final = frozenset(
     {
@@ -85,7 +150,10 @@ LIST_RULES: Final = frozenset(
         "bindings",
         "block",
         "body",
+        "change",
+        "elif_",
         "events",
+        "expect",
         "fields",
         "goal_name",
         "head",
@@ -95,6 +163,7 @@ LIST_RULES: Final = frozenset(
         "pattern_arguments",
         "process_block",
         "scenario_steps",
+        "settings",
         "step_arguments",
         "step_names",
         "uppers",

@@ -5,8 +5,6 @@ from __future__ import annotations
 from itertools import takewhile
 from typing import Any
 
-from lark import Token
-
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder.base import Maker, Parameters
 from modelcheck.source import Span
@@ -35,7 +33,7 @@ class ProcessMaker(Maker):
         leading = takewhile(lambda line: isinstance(line, t.When), lines)
         guards = tuple(line for line in leading if isinstance(line, t.When))
         body = self._without_guards(lines[len(guards) :])
-        return t.Process(name, member, guards, body, fairness, doc=self._doc(span), span=span)
+        return t.Process(name, member, guards, body, fairness, span=span)
 
     def procedure(
         self,
@@ -48,13 +46,7 @@ class ProcessMaker(Maker):
         """Build the node for a `procedure` declaration."""
         self.structure.procedure_name(name)
         body = self._without_guards(lines)
-        return t.Procedure(name, parameters or (), result, body, doc=self._doc(span), span=span)
-
-    def procedure_call(
-        self, span: Span, name: t.Identifier, arguments: tuple[t.Term, ...] | None
-    ) -> t.ProcedureCall:
-        """Build the node for a call of a procedure, with or without parentheses."""
-        return t.ProcedureCall(name, arguments or (), span=span)
+        return t.Procedure(name, parameters or (), result, body, span=span)
 
     def branch(self, span: Span, condition: t.Term, block: Lines, *rest: Any) -> t.Branch:
         """Build the node for an `if` between actions; `rest` is its `elif`s, then its `else`."""
@@ -78,18 +70,6 @@ class ProcessMaker(Maker):
     ) -> t.ForLoop:
         """Build the node for a `for` loop between actions."""
         return t.ForLoop(binder, name, self._without_guards(body), span=span)
-
-    def break_(self, span: Span, word: Token, loop: t.Identifier | None) -> t.Break:
-        """Build the node for a `break`."""
-        return t.Break(loop, span=span)
-
-    def continue_(self, span: Span, word: Token, loop: t.Identifier | None) -> t.Continue:
-        """Build the node for a `continue`."""
-        return t.Continue(loop, span=span)
-
-    def goto(self, span: Span, word: Token, action: t.Identifier) -> t.Goto:
-        """Build the node for a `goto`."""
-        return t.Goto(action, span=span)
 
     def either(self, span: Span, *branches: Lines) -> t.Either:
         """Build the node for an `either`, and report a branch that begins with no action."""

@@ -7,7 +7,7 @@ from typing import Any
 from lark import Token
 
 from modelcheck.parse import tree as t
-from modelcheck.parse.builder.base import Maker, present
+from modelcheck.parse.builder.base import Maker
 from modelcheck.source import Span
 
 
@@ -26,7 +26,7 @@ class TermMaker(Maker):
 
     # --- binders -----------------------------------------------------------------
 
-    def in_maps(self, span: Span, word: Token, key: t.ElementType, value: t.TypeRef) -> t.InMaps:
+    def in_maps(self, span: Span, key: t.ElementType, value: t.TypeRef) -> t.InMaps:
         """Build the node for the binder domain `map K to V`."""
         return t.InMaps(t.MapType(key, value, span=span), span=span)
 
@@ -36,80 +36,18 @@ class TermMaker(Maker):
 
     # --- terms -------------------------------------------------------------------
 
-    def quantified(
-        self, span: Span, word: Token, binders: tuple[t.Binder, ...], body: t.Term
-    ) -> t.Quantified:
-        """Build the node for a `forall`, `exists`, `count`, `sum` or `the` expression."""
-        quantifier: Any = str(word)
-        return t.Quantified(quantifier, binders, body, span=span)
-
-    def extreme(self, span: Span, word: Token, binder: t.Binder, key: t.Term) -> t.Extreme:
-        """Build the node for `max x in S by key` or `min x in S by key`."""
-        return t.Extreme(str(word), binder, key, span=span)
-
     def else_term(self, span: Span, value: t.Term) -> t.Term:
         """Return the last branch of a conditional expression; its span does not include `else`."""
         return value
-
-    def let_term(
-        self,
-        span: Span,
-        word: Token,
-        name: t.Identifier,
-        type_: t.TypeRef | None,
-        value: t.Term,
-        body: t.Term,
-    ) -> t.LetTerm:
-        """Build the node for the expression `let x = value: body`."""
-        return t.LetTerm(name, type_, value, body, span=span)
-
-    def let_line(
-        self, span: Span, word: Token, name: t.Identifier, type_: t.TypeRef | None, value: t.Term
-    ) -> t.LocalLet:
-        """Build the node for a line `let x = value` among the conditions of a property."""
-        return t.LocalLet(name, value, type_, span=span)
-
-    def fold(
-        self,
-        span: Span,
-        word: Token,
-        name: t.Identifier,
-        type_: t.TypeRef | None,
-        initial: t.Term,
-        binder: t.Binder,
-        body: t.Term,
-    ) -> t.Fold:
-        """Build the node for `fold total = initial for x in D: body`."""
-        return t.Fold(name, type_, initial, binder, body, span=span)
-
-    def reach(self, span: Span, word: Token, binder: t.Binder, successors: t.Term) -> t.Reach:
-        """Build the node for `reach(x in S: successors)`."""
-        return t.Reach(binder, successors, span=span)
 
     def compare(self, span: Span, left: t.Term, operator: Token, right: t.Term) -> t.Compare:
         """Build the node for a comparison such as `a <= b`."""
         sign: Any = str(operator)
         return t.Compare(sign, left, right, span=span)
 
-    def is_not(self, span: Span, subject: t.Term, pattern: t.Pattern) -> t.Is:
-        """Build the node for the negated pattern test `v is not P`."""
-        return t.Is(subject, pattern, True, span=span)
-
     def at_one(self, span: Span, subject: t.Term, action: t.Identifier) -> t.At:
         """Build the node for `h at charge`, which names a single action."""
         return t.At(subject, (action,), span=span)
-
-    def not_in(self, span: Span, element: t.Term, collection: t.Term) -> t.In:
-        """Build the node for the negated membership test `x not in S`."""
-        return t.In(element, collection, True, span=span)
-
-    def with_(self, span: Span, subject: t.Term, *changes: tuple[t.Identifier, t.Term]) -> t.With:
-        """Build the node for the record update `r with (a = 1)`."""
-        return t.With(subject, changes, span=span)
-
-    def change(self, span: Span, name: t.Identifier, value: t.Term) -> tuple[t.Identifier, t.Term]:
-        """Return the field name and the new value of one entry in a `with` expression."""
-        return name, value
 
     def binary(self, span: Span, left: t.Term, operator: Token, right: t.Term) -> t.Binary:
         """Build the node for a binary operation such as `a + b` or `S union T`."""
@@ -128,18 +66,12 @@ class TermMaker(Maker):
         """Build the node for an upper-case name that is used as an expression."""
         return t.Upper(name.name, span=span)
 
-    def call(
-        self, span: Span, function: t.Identifier, arguments: tuple[t.Term, ...] | None
-    ) -> t.Call:
-        """Build the node for a function call."""
-        return t.Call(function, arguments or (), span=span)
-
     def part_call(
         self, span: Span, part: t.Term, name: t.Identifier, arguments: tuple[t.Term, ...] | None
     ) -> t.Call:
         """Build the node for a call with a qualified name: `module.f(x)`."""
         whole = f"{''.join(part.span.text.split())}.{name.name}"
-        return self.call(span, t.Identifier(whole, span=part.span.to(name.span)), arguments)
+        return t.Call(t.Identifier(whole, span=part.span.to(name.span)), arguments or (), span=span)
 
     def int_literal(self, span: Span, digits: Token) -> t.IntLiteral:
         """Build the node for an integer literal."""
@@ -149,19 +81,11 @@ class TermMaker(Maker):
         """Build the node for the literal `true` or `false`."""
         return t.BoolLiteral(word == "true", span=span)
 
-    def set_literal(self, span: Span, items: tuple[t.Term, ...] | None) -> t.SetLiteral:
-        """Build the node for a set literal such as `{a, b}`."""
-        return t.SetLiteral(items or (), span=span)
-
-    def seq_literal(self, span: Span, items: tuple[t.Term, ...] | None) -> t.SeqLiteral:
-        """Build the node for a sequence literal such as `[a, b]`."""
-        return t.SeqLiteral(items or (), span=span)
-
     def named_term(self, span: Span, rule: t.Identifier, inner: t.Term) -> t.Parenthesized:
         """Build the node for a parenthesized expression that is a named rule."""
         return t.Parenthesized(inner, rule=rule, span=span)
 
-    def rule_test(self, span: Span, word: Token, rule: t.Identifier) -> t.RuleTest:
+    def rule_test(self, span: Span, rule: t.Identifier) -> t.RuleTest:
         """Build the node for the condition `rule name`."""
         return t.RuleTest(rule=rule, span=span)
 
@@ -170,14 +94,6 @@ class TermMaker(Maker):
         return t.TupleTerm((first, *rest), span=span)
 
     # --- patterns ----------------------------------------------------------------
-
-    def seq_pattern(self, span: Span, *items: t.Pattern | None) -> t.SeqPattern:
-        """Build the node for a sequence pattern of fixed length, such as `[a, b]`."""
-        return t.SeqPattern(present(items), False, span=span)
-
-    def head_pattern(self, span: Span, *items: t.Pattern) -> t.SeqPattern:
-        """Build the node for a pattern that matches a prefix of a sequence: `[a, ..]`."""
-        return t.SeqPattern(items, True, span=span)
 
     def bind_pattern(self, span: Span, name: t.Identifier | Token) -> t.BindPattern:
         """Build the node for a pattern that is a lower-case name or `_`."""
