@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
+
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.parse.local_lets import LocalLets
 from modelcheck.parse.mistakes.situation import (
@@ -53,48 +55,43 @@ def operators(s: Situation) -> Diagnostic | None:
 def prefixes(s: Situation) -> Diagnostic | None:
     """Diagnose a quantifier, `if` or `not` that needs parentheses."""
     if s.found in PREFIXES | {"not"} and s.wants_term and s.before:
-        extent = (
-            "it extends as far to the right as possible"
-            if s.found != "not"
-            else ("`not` has lower precedence than comparisons")
-        )
-        return s.report(
-            "needs-parentheses",
-            f"`{s.found}` needs parentheses after `{s.before}`",
-            note=f"an expression that starts with `{s.found}` cannot be an operand here, because "
-            f"{extent}",
-            help=f"put the whole expression `{s.found} ...` in parentheses",
-        )
+        return _as_operand(s, s.token, s.before)
     if s.found in PREFIXES and s.declaration == "liveness" and s.index == 0:
-        return s.report(
-            "quantifier-before-temporal",
-            f"`{s.found}` cannot enclose a temporal formula",
-            note="only `forall` can enclose `~>` and `eventually`",
-            help=f"put `({s.found} ...)` in parentheses on the left of `~>`",
-        )
+        return _around_temporal(s, s.token)
     return None
+
+
+def _as_operand(s: Situation, prefix: RawToken, operator: str) -> Diagnostic:
+    word = prefix.text
+    why = "it extends as far to the right as possible"
+    if word == "not":
+        why = "`not` has lower precedence than comparisons"
+    return s.report(
+        "needs-parentheses",
+        f"`{word}` needs parentheses after `{operator}`",
+        at=prefix,
+        note=f"an expression that starts with `{word}` cannot be an operand here, because {why}",
+        help=f"put the whole expression `{word} ...` in parentheses",
+    )
+
+
+def _around_temporal(s: Situation, prefix: RawToken) -> Diagnostic:
+    return s.report(
+        "quantifier-before-temporal",
+        f"`{prefix.text}` cannot enclose a temporal formula",
+        at=prefix,
+        note="only `forall` can enclose `~>` and `eventually`",
+        help=f"put `({prefix.text} ...)` in parentheses on the left of `~>`",
+    )
 
 
 def local_names(s: Situation) -> Diagnostic | None:
     """Diagnose a local `let` or a `fold` that is misplaced or incomplete."""
     is_start = s.before in ("let", "fold") and s.word() and s.after in ("=", ":")
     if is_start and s.declaration == "liveness" and "~>" in s.accepted:
-        return s.report(
-            "quantifier-before-temporal",
-            f"`{s.before}` cannot enclose a temporal formula",
-            at=s.line.tokens[s.index - 1],
-            note="only `forall` can enclose `~>` and `eventually`",
-            help=f"put `({s.before} ...)` in parentheses on the left of `~>`",
-        )
-    if is_start and s.index > 1 and s.line.tokens[s.index - 2].text in INFIX:
-        return s.report(
-            "needs-parentheses",
-            f"`{s.before}` needs parentheses after `{s.line.tokens[s.index - 2].text}`",
-            at=s.line.tokens[s.index - 1],
-            note=f"an expression that starts with `{s.before}` cannot be an operand here, because "
-            "it extends as far to the right as possible",
-            help=f"put the whole expression `{s.before} ...` in parentheses",
-        )
+        return _around_temporal(s, s.line.tokens[s.index - 1])
+    if is_start and s.index > 1 and (operator := s.line.tokens[s.index - 2].text) in INFIX:
+        return _as_operand(s, s.line.tokens[s.index - 1], operator)
     ends = s.where != "token" or s.found in (*CLOSERS, ":", ",")
     if ends and "for" in s.accepted and "and" in s.accepted:
         return s.report(
@@ -134,19 +131,9 @@ def range_as_value(s: Situation) -> Diagnostic | None:
 def relations(s: Situation) -> Diagnostic | None:
     """Diagnose a chained comparison, or an invalid pattern after `is`."""
     if s.found in RELATIONS and s.found not in s.accepted and s.accepted & {"and", "or"}:
-        earlier = _earlier_relation(s)
-        if earlier is not None:
-            aggregate = _aggregate_before(s, earlier)
-            if aggregate is not None:
-                return _compared_inside(s, earlier, aggregate)
-            return s.report(
-                "chained-comparison",
-                f"comparisons cannot be chained: `{s.found}` follows `{earlier.text}`",
-                labels=[(earlier, "")],
-                note="the result of a comparison can only be compared again if it is in "
-                "parentheses",
-                help="write two comparisons joined by `and`, or use parentheses",
-            )
+        connectives = ("and", "or", "implies", "not", ":", "then", "when")
+        if earlier := _nearest(s, s.index, RELATIONS, connectives):
+            return _chained(s, earlier)
     if s.before == "is" or (s.before == "not" and "some" in s.accepted):
         if s.word(LOWER) and "some" in s.accepted and s.found not in RESERVED:
             return s.report(
@@ -165,51 +152,32 @@ def relations(s: Situation) -> Diagnostic | None:
     return None
 
 
-def _compared_inside(s: Situation, earlier: RawToken, aggregate: RawToken) -> Diagnostic:
-    """Diagnose `count x in S: a == b <= c`, where the count was meant to be compared."""
-    whole = " ".join(s.source.text[aggregate.start : s.token.start].split())
-    if len(whole) > 60:
-        whole = f"{aggregate.text} ..."
-    return s.report(
-        "chained-comparison",
-        f"comparisons cannot be chained: `{s.found}` follows `{earlier.text}`",
-        labels=[(earlier, "")],
-        note=f"the body of `{aggregate.text}` starts after `:` and extends as far to the right "
-        "as possible",
-        help=f"put the `{aggregate.text}` in parentheses: `({whole}) {s.found} ...`",
-    )
+def _chained(s: Situation, earlier: RawToken) -> Diagnostic:
+    """Diagnose `a < b < c`, or `count x in S: a == b <= c` where the count was to be compared."""
+    note = "the result of a comparison can only be compared again if it is in parentheses"
+    help = "write two comparisons joined by `and`, or use parentheses"
+    if aggregate := _nearest(s, s.line.tokens.index(earlier), ("count", "sum", "the"), PREFIXES):
+        word = aggregate.text
+        whole = " ".join(s.source.text[aggregate.start : s.token.start].split())
+        if len(whole) > 60:
+            whole = f"{word} ..."
+        note = f"the body of `{word}` starts after `:` and extends as far to the right as possible"
+        help = f"put the `{word}` in parentheses: `({whole}) {s.found} ...`"
+    headline = f"comparisons cannot be chained: `{s.found}` follows `{earlier.text}`"
+    return s.report("chained-comparison", headline, labels=[(earlier, "")], note=note, help=help)
 
 
-def _aggregate_before(s: Situation, earlier: RawToken) -> RawToken | None:
-    """Return the `count`, `sum` or `the` whose body contains the comparison `earlier`."""
+def _nearest(
+    s: Situation, end: int, wanted: Container[str], stops: Container[str]
+) -> RawToken | None:
+    """Return the last `wanted` token before index `end`, in the same brackets and after `stops`."""
     depth = 0
-    for token in reversed(s.line.tokens[: s.line.tokens.index(earlier)]):
-        if token.text in OPENERS.values():
-            depth += 1
-        elif token.text in OPENERS:
-            if depth == 0:
-                return None
-            depth -= 1
-        elif depth == 0 and token.text in ("count", "sum", "the"):
+    for token in reversed(s.line.tokens[:end]):
+        depth += (token.text in CLOSERS) - (token.text in OPENERS)
+        if depth == 0 and token.text in wanted:
             return token
-        elif depth == 0 and token.text in PREFIXES:
-            return None
-    return None
-
-
-def _earlier_relation(s: Situation) -> RawToken | None:
-    depth = 0
-    for token in reversed(s.line.tokens[: s.index]):
-        if token.text in OPENERS.values():
-            depth += 1
-        elif token.text in OPENERS:
-            if depth == 0:
-                return None
-            depth -= 1
-        elif depth == 0 and token.text in RELATIONS:
-            return token
-        elif depth == 0 and token.text in ("and", "or", "implies", "not", ":", "then", "when"):
-            return None
+        if depth < 0 or (depth == 0 and token.text in stops):
+            break
     return None
 
 
