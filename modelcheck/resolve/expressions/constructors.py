@@ -251,15 +251,19 @@ def wrong_arguments(
     e: ElaborationContext, union: TypeEntity | Union, form: Form, given: int, span: Span, *more: str
 ) -> None:
     """Report a constructor with too few or too many arguments; `more` is further help."""
-    signature = f"{form.name}({', '.join(f.name for f in form.fields)})"
     declared = [] if isinstance(union, Union) else [_declared_at(union, form.name)]
     e.collector.error(
         "constructor-arguments",
         f"`{form.name}` takes {number_of(len(form.fields), 'argument')}, not {given}",
         span,
         labels=(Label(each, "declared here") for each in declared),
-        help=(f"write `{signature if form.fields else form.name}`", *more),
+        help=(f"write `{signature(form)}`", *more),
     )
+
+
+def signature(form: Form) -> str:
+    """Write a variant with the names of its fields: `Vote(by, term)`, `Idle`."""
+    return f"{form.name}({', '.join(f.name for f in form.fields)})" if form.fields else form.name
 
 
 def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Term:

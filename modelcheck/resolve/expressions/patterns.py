@@ -6,80 +6,77 @@ becomes a `Let` of the matched part, around the expressions that may use it.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import assert_never
 
 from attrs import Factory, evolve
 
-from modelcheck.diagnostics import Collector, Label, did_you_mean, listing
+from modelcheck.diagnostics import Label, did_you_mean, listing
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
-from modelcheck.model.types import BOOL, NOTHING, Bool, Nothing, Option, Range, Seq, Type, Union
+from modelcheck.model.types import BOOL, Bool, Nothing, Option, Range, Seq, Type, Union
+from modelcheck.model.visit import bound_names, walk
 from modelcheck.parse import tree
+from modelcheck.resolve.expressions.constructors import number_of, signature
+from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.expressions.fresh import reject_inspection
 from modelcheck.resolve.symbols.builtins import literal, size_interval
 from modelcheck.resolve.symbols.intervals import is_number
-from modelcheck.resolve.symbols.scope import PRESENT, Condition
+from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
+from modelcheck.resolve.symbols.scope import PRESENT, Condition, Scope
 from modelcheck.resolve.symbols.types import describe
-from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Span
 
 
-@define
-class Matched:
-    """The tests, name bindings and known variants collected while compiling a pattern."""
-
-    tests: list[core.Term] = Factory(list)
-    lets: list[tuple[str, core.Term, Span]] = Factory(list)
-    facts: dict[core.Term, frozenset[int]] = Factory(dict)
-    refutable: int = 0
-    """The number of tests after the first. If it is 0, a failed match excludes the variant."""
-
-
-def match_pattern(
-    pattern: tree.Pattern,
-    subject: core.Term,
-    span: Span,
-    collector: Collector,
-    parameter: Callable[[str, Span], core.Term | None],
-    uses: Uses,
-) -> tuple[Condition, list[tuple[str, core.Term, Span]]]:
-    """Compile a pattern into the condition that `subject` matches, and the names it binds.
-
-    parameter  returns the expression for a parameter's name, or None for any other name
-    """
-    matched = Matched()
-    matcher = _Matcher(matched, collector, parameter, uses)
-    matcher.match(pattern, subject)
-    tests = tuple(matched.tests)
-    term: core.Term
-    if not tests:
-        term = core.Truth(True, span=span)
-    elif len(tests) == 1:
-        term = tests[0]
-    else:
-        term = core.And(tests, span=span)
+def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> Condition:
+    """Elaborate `v is P` or `v is not P`, with the names and the facts that the pattern gives."""
+    subject = e.term(term.subject, scope)
+    matcher = _Matcher(e, scope)
+    matcher.match(term.pattern, subject)
+    tests, places = tuple(matcher.tests), matcher.places
+    # Each pattern variable evaluates the subject again. If the subject itself binds the name of
+    # an earlier pattern variable, that would overwrite it.
+    parts = walk(subject, called=False) if len(places) > 1 else ()
+    inner = {name: part.span or term.span for part in parts for name in bound_names(part)}
+    for name, span in places.items():
+        e.reject_shadowing(name, span, scope, matched=True, also=inner.get(name))
+    whole: core.Term = core.And(tests) if tests else core.Truth(True)
     excluded: dict[core.Term, frozenset[int]] = {}
-    if matched.refutable == 0 and isinstance(term, core.IsForm):
-        union = term.subject.type
-        if isinstance(union, Union):
-            every = frozenset(range(len(union.forms)))
-            excluded[term.subject] = every - {term.form}
-    if isinstance(term, core.Not) and isinstance(term.operand, core.IsPresent):
-        excluded[subject] = PRESENT  # the pattern is `none`
-    lets = tuple((name, value) for name, value, _ in matched.lets)
-    return Condition(term, lets, matched.facts, excluded), matched.lets
+    if len(tests) == 1:  # only then does a failed match exclude the variant
+        whole = tests[0]
+        if isinstance(whole, core.IsForm) and isinstance(union := whole.subject.type, Union):
+            excluded[whole.subject] = frozenset(range(len(union.forms))) - {whole.form}
+        elif isinstance(whole, core.Not):
+            excluded[subject] = PRESENT  # the pattern is `none`
+    whole = evolve(whole, span=term.span)
+    if isinstance(subject.type, Nothing):
+        whole = e.wrong(term.span)
+    if not term.negated:
+        lets = tuple(matcher.lets.items())
+        return Condition(whole, lets, matcher.facts, excluded, tuple(places.values()))
+    if first := next(iter(places), None):
+        e.collector.error(
+            "binding-under-not",
+            f"cannot bind `{first}` in a negated pattern",
+            places[first],
+            help=("after `is not`, write `_` for the fields of a variant",),
+        )
+    return Condition(core.Not(whole, span=term.span), (), excluded, matcher.facts)
 
 
 @define
 class _Matcher:
-    """Compiles one pattern recursively, collecting the result in `matched`."""
+    """Compiles one pattern recursively, and collects its tests, its names and the known variants.
 
-    matched: Matched
-    collector: Collector
-    parameter: Callable[[str, Span], core.Term | None]
-    uses: Uses
+    lets, places  for each name that the pattern binds, the matched part and the name's position
+    """
+
+    e: ElaborationContext
+    scope: Scope
+    tests: list[core.Term] = Factory(list)
+    lets: dict[str, core.Term] = Factory(dict)
+    places: dict[str, Span] = Factory(dict)
+    facts: dict[core.Term, frozenset[int]] = Factory(dict)
 
     def match(self, pattern: tree.Pattern, subject: core.Term) -> None:
         """Add the tests and bindings for matching `subject` against any kind of pattern."""
@@ -112,52 +109,35 @@ class _Matcher:
 
     def test(self, term: core.Term) -> None:
         """Add a condition that must be true for the pattern to match."""
-        if self.matched.tests:
-            self.matched.refutable += 1
-        self.matched.tests.append(term)
+        self.tests.append(term)
         if isinstance(term, core.IsPresent):
-            self.matched.facts[term.option] = PRESENT
+            self.facts[term.option] = PRESENT
 
     def bind(self, name: str, subject: core.Term, span: Span) -> None:
         """Bind a pattern variable to the matched value; report a name that is bound twice."""
-        for other, _, first in self.matched.lets:
-            if other == name:
-                self.collector.error(
-                    "repeated-binding",
-                    f"the pattern binds `{name}` twice",
-                    span,
-                    label="bound again here",
-                    labels=(Label(first, "first bound here"),),
-                    help=("rename the second one, and then compare the two with `==`",),
-                )
-                return
-        self.matched.lets.append((name, subject, span))
+        if name in self.places:
+            self.e.collector.error(
+                "repeated-binding",
+                f"the pattern binds `{name}` twice",
+                span,
+                label="bound again here",
+                labels=(Label(self.places[name], "first bound here"),),
+                help=("rename the second one, and then compare the two with `==`",),
+            )
+        else:
+            self.lets[name] = subject
+            self.places[name] = span
 
     def lost(self, pattern: tree.Pattern) -> None:
         """Bind the names of an erroneous pattern to placeholders, to avoid follow-up errors."""
-        match pattern:
-            case tree.BindPattern(name):
-                if name != "_":
-                    wrong = core.Truth(False, type=NOTHING, span=pattern.span)
-                    self.bind(name, wrong, pattern.span)
-            case tree.FormPattern():
-                for argument in pattern.arguments or ():
-                    self.lost(argument)
-            case tree.SomePattern(item):
-                self.lost(item)
-            case tree.SeqPattern(items):
-                for item in items:
-                    self.lost(item)
-            case tree.NonePattern() | tree.IntPattern() | tree.BoolPattern():
-                pass
-            case _:
-                assert_never(pattern)
+        for each in tree.nodes(pattern):
+            if isinstance(each, tree.BindPattern):
+                self.match(each, self.e.wrong(each.span))
 
     def sequence(self, pattern: tree.SeqPattern, subject: core.Term) -> None:
         """Compile a sequence pattern: a test of the length, then a match of each element."""
         if not isinstance(subject.type, Seq):
-            if not isinstance(subject.type, Nothing):
-                self.mismatch(subject.type, Seq(subject.type), pattern.span)
+            self.mismatch(subject.type, Seq(subject.type), pattern.span)
             self.lost(pattern)
             return
         length = core.Size(subject, type=size_interval(subject))
@@ -176,7 +156,7 @@ class _Matcher:
         if isinstance(type_, Option):
             return type_
         if not isinstance(type_, Nothing):
-            self.collector.error(
+            self.e.collector.error(
                 "not-an-option",
                 f"{describe(type_)} is not an optional type",
                 span,
@@ -193,15 +173,16 @@ class _Matcher:
             self.test(core.IsPresent(subject, span=span))
             subject = core.Item(subject, type=type_.item, span=subject.span)
             wanted = True
-        if not wanted:
-            if not isinstance(type_, Nothing):
-                self.mismatch(type_, literal.type, span)
-            return
-        self.test(core.Equal(subject, literal, span=span))
+        if wanted:
+            self.test(core.Equal(subject, literal, span=span))
+        else:
+            self.mismatch(type_, literal.type, span)
 
     def mismatch(self, type_: Type, other: Type, span: Span) -> None:
         """Report a pattern of type `other` that can never match a value of type `type_`."""
-        self.collector.error(
+        if isinstance(type_, Nothing):
+            return
+        self.e.collector.error(
             "pattern-mismatch",
             f"expected a pattern for {describe(type_)}, found {describe(other)}",
             span,
@@ -217,7 +198,7 @@ class _Matcher:
             self.test(core.IsPresent(subject, span=pattern.name.span))
             subject = core.Item(subject, type=type_.item, span=subject.span)
             type_ = type_.item
-        if reject_inspection(self.collector, type_, pattern.span):
+        if reject_inspection(self.e.collector, type_, pattern.span):
             self.lost(pattern)
             return
         index = type_.form_index(name) if isinstance(type_, Union) else None
@@ -227,23 +208,22 @@ class _Matcher:
             return
         assert isinstance(type_, Union)
         form = type_.forms[index]
-        self.uses.add(pattern.name.span, form)
+        self.e.uses.add(pattern.name.span, form)
         # A union with one variant needs no test, but reports show the first test.
-        if len(type_.forms) > 1 or not self.matched.tests:
+        if len(type_.forms) > 1 or not self.tests:
             self.test(core.IsForm(subject, index, span=pattern.span))
-        known = self.matched.facts.get(subject, frozenset(range(len(type_.forms))))
-        self.matched.facts[subject] = known & {index}
+        known = self.facts.get(subject, frozenset(range(len(type_.forms))))
+        self.facts[subject] = known & {index}
         if pattern.arguments is None:
             return
         if len(pattern.arguments) != len(form.fields):
-            self.collector.error(
+            self.e.collector.error(
                 "pattern-arguments",
-                f"`{name}` has {_fields(len(form.fields))}, but the pattern has "
+                f"`{name}` has {number_of(len(form.fields), 'field')}, but the pattern has "
                 f"{len(pattern.arguments)}",
                 pattern.span,
                 help=(
-                    f"write `{_example(name, [f.name for f in form.fields])}`, with `_` for "
-                    f"fields to ignore, or just `{name}`",
+                    f"write `{signature(form)}`, with `_` for fields to ignore, or just `{name}`",
                 ),
             )
             self.lost(pattern)
@@ -255,18 +235,19 @@ class _Matcher:
     def not_a_form(self, pattern: tree.FormPattern, subject: core.Term, type_: Type) -> None:
         """Compile a pattern name that is no variant: compare with a parameter, or report it."""
         name = pattern.name.name
-        if pattern.arguments is None:
-            value = self.parameter(name, pattern.name.span)
-            if value is not None:
-                if not agree(type_, value.type):
-                    self.mismatch(type_, value.type, pattern.span)
-                else:
-                    self.test(core.Equal(subject, value, span=pattern.span))
-                return
+        entity = self.scope.module.find_upper(name) if pattern.arguments is None else None
+        self.e.uses.add(pattern.name.span, entity)
+        if isinstance(entity, ParameterEntity | BoundValue):
+            value = self.e.term(tree.Upper(name, span=pattern.name.span), self.scope)
+            if agree(type_, value.type):
+                self.test(core.Equal(subject, value, span=pattern.span))
+            else:
+                self.mismatch(type_, value.type, pattern.span)
+            return
         if isinstance(type_, Nothing):
             return
         if not isinstance(type_, Union):
-            self.collector.error(
+            self.e.collector.error(
                 "not-a-union",
                 f"cannot match {describe(type_)} against the variant `{name}`",
                 pattern.name.span,
@@ -275,17 +256,9 @@ class _Matcher:
             )
             return
         forms = [form.name for form in type_.forms]
-        self.collector.error(
+        self.e.collector.error(
             "unknown-variant",
             f"`{type_.name}` has no variant `{name}`",
             pattern.name.span,
             help=(did_you_mean(name, forms) or f"its variants are {listing(forms[:8])}",),
         )
-
-
-def _fields(count: int) -> str:
-    return {0: "no fields", 1: "one field"}.get(count, f"{count} fields")
-
-
-def _example(name: str, fields: list[str]) -> str:
-    return f"{name}({', '.join(fields)})" if fields else name

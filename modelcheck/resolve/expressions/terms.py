@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from attrs import evolve
-
 from modelcheck.diagnostics import Label
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
@@ -20,7 +18,7 @@ from modelcheck.model.types import (
     Set,
     Type,
 )
-from modelcheck.model.visit import bound_names, read_in, walk
+from modelcheck.model.visit import read_in
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind, quantified
 from modelcheck.resolve.expressions.calls import call
@@ -39,11 +37,10 @@ from modelcheck.resolve.expressions.desugar import bound_by_both, extreme, seq_c
 from modelcheck.resolve.expressions.folds import fold, reach
 from modelcheck.resolve.expressions.narrowing import unwrapped_for, with_option_facts
 from modelcheck.resolve.expressions.operators import binary, compare, negative
-from modelcheck.resolve.expressions.patterns import match_pattern
+from modelcheck.resolve.expressions.patterns import pattern_test
 from modelcheck.resolve.expressions.processes import at
 from modelcheck.resolve.expressions.references import get, lower_word, next_state
 from modelcheck.resolve.symbols.intervals import narrowed
-from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
 from modelcheck.resolve.symbols.scope import Condition, Scope, both, either, outside, wrap
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
@@ -79,7 +76,7 @@ class Elaborator(ElaborationContext):
                 body = wrap(premise.lets, conclusion.term)
                 return Condition(core.Implies(premise.term, body, span=term.span))
             case tree.Is():
-                return self._is(term, scope)
+                return pattern_test(self, term, scope)
             case tree.At():
                 return at(self, term, scope)
             case _:
@@ -224,50 +221,6 @@ class Elaborator(ElaborationContext):
             both(left.when_false, right.when_false),
             tuple(each for each in left.places + right.places if each.text in dict(lets)),
         )
-
-    def _is(self, term: tree.Is, scope: Scope) -> Condition:
-        subject = self.term(term.subject, scope)
-        condition, bound = match_pattern(
-            term.pattern,
-            subject,
-            term.span,
-            self.collector,
-            lambda name, span: self._parameter_named(name, span, scope),
-            self.uses,
-        )
-        # Each pattern variable evaluates the subject again. If the subject itself binds the name of
-        # an earlier pattern variable, that would overwrite it.
-        parts = walk(subject, called=False) if len(bound) > 1 else ()
-        inner = {name: part.span or term.span for part in parts for name in bound_names(part)}
-        for name, _, span in bound:
-            self.reject_shadowing(name, span, scope, matched=True, also=inner.get(name))
-        whole = evolve(condition.term, span=term.span)
-        if isinstance(subject.type, Nothing):
-            whole = self.wrong(term.span)
-        if not term.negated:
-            return evolve(condition, term=whole, places=tuple(span for _, _, span in bound))
-        if bound:
-            name, _, span = bound[0]
-            self.collector.error(
-                "binding-under-not",
-                f"cannot bind `{name}` in a negated pattern",
-                span,
-                help=("after `is not`, write `_` for the fields of a variant",),
-            )
-        return Condition(
-            core.Not(whole, span=term.span), (), condition.when_false, condition.when_true
-        )
-
-    def _parameter_named(self, name: str, span: Span, scope: Scope) -> core.Term | None:
-        entity = scope.module.find_upper(name)
-        self.uses.add(span, entity)
-        match entity:
-            case ParameterEntity():
-                return self.parameter_term(entity, span)
-            case BoundValue():
-                return evolve(entity.term, span=span)
-            case _:
-                return None
 
     def _only_branch(self, term: tree.If, condition: Condition, scope: Scope) -> tree.Term | None:
         """Return the branch that the settings choose, if the other one reads an absent module."""
