@@ -43,16 +43,7 @@ from modelcheck.source import Span
 def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     """Elaborate a call of a `let`, a template's function parameter or a built-in function."""
     name = term.function.name
-    if name in scope.names:
-        e.collector.error(
-            "not-a-function",
-            f"`{name}` is a value, not a function",
-            term.function.span,
-            labels=(Label(scope.names[name].span, "first bound here"),),
-            help=("index a sequence or map with square brackets: `s[i]`, `m[k]`",),
-        )
-        return e.wrong(term.span)
-    entity = scope.module.find_lower(name)
+    entity = scope.names.get(name) or scope.module.find_lower(name)
     e.uses.add(term.function.span, entity)
     match entity:
         case LetEntity():
@@ -74,7 +65,7 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
                 ),
             )
             return e.wrong(term.span)
-        case GroupEntity() | BoundValue():
+        case Bound() | GroupEntity() | BoundValue():
             e.collector.error(
                 "not-a-function",
                 f"`{name}` is not a function",

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import assert_never
-
 from attrs import evolve
 
 from modelcheck.diagnostics import Label, did_you_mean, listing, near, there_are
@@ -44,48 +42,59 @@ LARGEST_DOMAIN = 1 << 20
 
 
 def upper_word(
-    e: ElaborationContext, term: tree.Upper, scope: Scope, hint: Type | None
+    e: ElaborationContext, term: tree.Upper | tree.Make, scope: Scope, hint: Type | None
 ) -> core.Term:
-    """Elaborate an upper-case name: a parameter, a constructor, or a type as a set of values."""
-    name = term.name
-    span = term.span
+    """Elaborate a constructor with its arguments, a parameter, or a type as a set of values."""
+    word = term.form if isinstance(term, tree.Make) else term
+    arguments = term.arguments if isinstance(term, tree.Make) else ()
+    name, span = word.name, term.span
     entity = scope.module.find_upper(name)
-    if expected := _expected_union(e, name, entity, hint, span):
-        return _make_form(e, expected, name, (), span, scope)
-    e.uses.add(span, entity)
+    if expected := _expected_union(e, name, entity, hint, word.span):
+        return _make_form(e, expected, name, arguments, span, scope)
+    e.uses.add(word.span, entity)
+    if isinstance(entity, FormEntity):
+        return _make_form(e, _union_meant(e, entity, hint, span), name, arguments, span, scope)
+    if isinstance(entity, TypeEntity):
+        type_ = e.types.declared(entity, word.span)
+        forms = type_.forms if isinstance(type_, Union) else ()
+        # Without its arguments, the name of a record is its type.
+        if any(each.name == name and (arguments or not each.fields) for each in forms):
+            return _make_form(e, entity, name, arguments, span, scope)
+    for argument in arguments:
+        e.term(argument, scope)
     match entity:
+        case None:
+            unknown_upper(e, name, word.span, scope, hint)
+            return e.wrong(span)
+        case _ if arguments:
+            e.collector.error(
+                "not-a-constructor",
+                f"`{name}` takes no arguments",
+                word.span,
+                labels=(Label(entity.span, "declared here"),),
+                help=(
+                    "only variants and `let` functions take arguments; function names are "
+                    "lower-case",
+                ),
+            )
+            return e.wrong(span)
         case ParameterEntity():
             return e.parameter_term(entity, span)
         case BoundValue():
             return evolve(entity.term, span=span)
-        case FormEntity():
-            return _make_form(e, _union_meant(e, entity, hint, span), name, (), span, scope)
-        case SortEntity() | BoundType():
-            return universe(
-                e, e.types.named(name, span, scope.module), span, wide=may_be_wide(e, scope)
-            )
-        case TypeEntity():
-            type_ = e.types.declared(entity, span)
-            if isinstance(type_, Union) and entity.name in [f.name for f in type_.forms]:
-                index = type_.form_index(entity.name)
-                if index is not None and not type_.forms[index].fields:
-                    return core.Make(index, (), type=type_, span=span)
+        case SortEntity() | BoundType() | TypeEntity():
+            type_ = e.types.named(name, span, scope.module)
             return universe(e, type_, span, wide=may_be_wide(e, scope))
-        case TemplateEntity() | ObjectEntity() | ProtocolEntity():
-            e.collector.error(
-                "not-a-value",
-                f"`{name}` is not a value",
-                span,
-                labels=(Label(entity.span, "declared here"),),
-                help=(
-                    "use a template with `use`, an object with `linearizable`, and a protocol "
-                    "with `refines`",
-                ),
-            )
-        case None:
-            unknown_upper(e, name, span, scope, hint)
-        case _:
-            assert_never(entity)
+    e.collector.error(
+        "not-a-value",
+        f"`{name}` is not a value",
+        span,
+        labels=(Label(entity.span, "declared here"),),
+        help=(
+            "use a template with `use`, an object with `linearizable`, and a protocol with "
+            "`refines`",
+        ),
+    )
     return e.wrong(span)
 
 
@@ -166,38 +175,6 @@ def too_wide(e: ElaborationContext, span: Span, headline: str) -> None:
             "iterate over a smaller range, or over a set in the state that holds the values in use",
         ),
     )
-
-
-def make(e: ElaborationContext, term: tree.Make, scope: Scope, hint: Type | None) -> core.Term:
-    """Elaborate a constructor applied to arguments, such as `Vote(n, t)`."""
-    name = term.form.name
-    entity = scope.module.find_upper(name)
-    if expected := _expected_union(e, name, entity, hint, term.form.span):
-        return _make_form(e, expected, name, term.arguments, term.span, scope)
-    e.uses.add(term.form.span, entity)
-    if isinstance(entity, FormEntity):
-        return _make_form(
-            e, _union_meant(e, entity, hint, term.span), name, term.arguments, term.span, scope
-        )
-    if isinstance(entity, TypeEntity):
-        type_ = e.types.declared(entity, term.form.span)
-        if isinstance(type_, Union) and type_.form_index(name) is not None:
-            return _make_form(e, entity, name, term.arguments, term.span, scope)
-    for argument in term.arguments:
-        e.term(argument, scope)
-    if entity is None:
-        unknown_upper(e, name, term.form.span, scope, hint)
-    else:
-        e.collector.error(
-            "not-a-constructor",
-            f"`{name}` takes no arguments",
-            term.form.span,
-            labels=(Label(entity.span, "declared here"),),
-            help=(
-                "only variants and `let` functions take arguments; function names are lower-case",
-            ),
-        )
-    return e.wrong(term.span)
 
 
 def _union_meant(

@@ -16,7 +16,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind, most_choices
 from modelcheck.resolve.expressions.context import ElaborationContext, bare
 from modelcheck.resolve.expressions.folds import folded_comprehension, has_order, is_ordered_set
-from modelcheck.resolve.expressions.operators import is_ordered, numbers_of
+from modelcheck.resolve.expressions.operators import components, is_ordered, numbers_of
 from modelcheck.resolve.symbols.builtins import literal, size_interval
 from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, wrap
 
@@ -51,9 +51,8 @@ def bound_by_both(left: Condition, right: Condition) -> Lets:
 def extreme(e: ElaborationContext, term: tree.Extreme, scope: Scope) -> core.Term:
     """Desugar `max v in S by key` (or `min`) to `the v` whose key no other value beats."""
     (binder,), inner = bind(e, (term.binder,), scope)
-    written = bare(term.key)
     keys = list[core.Term]()
-    for each in written.items if isinstance(written, tree.TupleTerm) else (written,):
+    for each in components(bare(term.key)):
         key = e.plain(each, inner)
         numbers = numbers_of(key)
         if not numbers:

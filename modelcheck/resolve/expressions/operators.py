@@ -204,28 +204,40 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
 
 def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Term:
     """Elaborate an equality or an order comparison of two values or two tuples."""
-    left, right = _bare_tuple(term.left), _bare_tuple(term.right)
-    if isinstance(left, tree.TupleTerm) or isinstance(right, tree.TupleTerm):
-        return _compare_tuples(e, left, right, term, scope)
-    operator = term.operator
+    lefts, rights = components(term.left), components(term.right)
+    operator, span = term.operator, term.span
+    if len(lefts) != len(rights):
+        e.collector.error(
+            "tuple-lengths",
+            "a tuple can only be compared with a tuple of the same length",
+            span,
+            help=("give both sides the same number of elements: `(a, b) >= (c, d)`",),
+        )
+        return e.wrong(span)
     if operator == "==" or operator == "!=":
         if match_meant(e, term, scope):
-            return e.wrong(term.span)
-        pair = e.alike(term.left, term.right, scope)
-        if pair is None:
-            return e.wrong(term.span)
-        equal = core.Equal(*pair, span=term.span)
-        return core.Not(equal, span=term.span) if operator == "!=" else equal
-    first, second = e.plain_operands(term.left, term.right, scope)
-    if _have_one_order(first, second):
-        return core.Compare(operator, numbers_of(first), numbers_of(second), span=term.span)
-    if not is_ordered(e, first, term.left.span, operator):
-        return e.wrong(term.span)
-    if not is_ordered(e, second, term.right.span, operator):
-        return e.wrong(term.span)
-    if isinstance(first.type, Nothing) or isinstance(second.type, Nothing):
-        return e.wrong(term.span)
-    return core.Compare(operator, (first,), (second,), span=term.span)
+            return e.wrong(span)
+        equals: list[core.Term] = []
+        for a, b in zip(lefts, rights, strict=True):
+            pair = e.alike(a, b, scope)
+            if pair is None:
+                return e.wrong(span)
+            equals.append(core.Equal(*pair, span=a.span if len(lefts) > 1 else span))
+        whole = core.And(tuple(equals), span=span) if len(equals) > 1 else equals[0]
+        return core.Not(whole, span=span) if operator == "!=" else whole
+    firsts: list[tuple[core.Term, ...]] = []
+    seconds: list[tuple[core.Term, ...]] = []
+    for a, b in zip(lefts, rights, strict=True):
+        first, second = e.plain_operands(a, b, scope)
+        if not _have_one_order(first, second) and not (
+            is_ordered(e, first, a.span, operator) and is_ordered(e, second, b.span, operator)
+        ):
+            return e.wrong(span)
+        firsts.append(numbers_of(first))
+        seconds.append(numbers_of(second))
+    if not all(firsts + seconds):  # a component has the type `Nothing`
+        return e.wrong(span)
+    return core.Compare(operator, sum(firsts, ()), sum(seconds, ()), span=span)
 
 
 def _have_one_order(first: core.Term, second: core.Term) -> bool:
@@ -296,47 +308,7 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
     return False
 
 
-def _compare_tuples(
-    e: ElaborationContext, left: tree.Term, right: tree.Term, term: tree.Compare, scope: Scope
-) -> core.Term:
-    if (
-        not isinstance(left, tree.TupleTerm)
-        or not isinstance(right, tree.TupleTerm)
-        or len(left.items) != len(right.items)
-    ):
-        e.collector.error(
-            "tuple-lengths",
-            "a tuple can only be compared with a tuple of the same length",
-            term.span,
-            help=("give both sides the same number of elements: `(a, b) >= (c, d)`",),
-        )
-        return e.wrong(term.span)
-    operator = term.operator
-    if operator == "==" or operator == "!=":
-        equals: list[core.Term] = []
-        for a, b in zip(left.items, right.items, strict=True):
-            pair = e.alike(a, b, scope)
-            if pair is None:
-                return e.wrong(term.span)
-            equals.append(core.Equal(*pair, span=a.span))
-        whole = core.And(tuple(equals), span=term.span)
-        return core.Not(whole, span=term.span) if operator == "!=" else whole
-    firsts: tuple[core.Term, ...] = ()
-    seconds: tuple[core.Term, ...] = ()
-    for a, b in zip(left.items, right.items, strict=True):
-        first, second = e.plain_operands(a, b, scope)
-        if is_ordered_enum(first.type) and _have_one_order(first, second):
-            first, second = position_of(first), position_of(second)
-        firsts, seconds = (*firsts, first), (*seconds, second)
-        if not is_ordered(e, first, a.span, operator):
-            return e.wrong(term.span)
-        if not is_ordered(e, second, b.span, operator):
-            return e.wrong(term.span)
-    if any(isinstance(each.type, Nothing) for each in firsts + seconds):
-        return e.wrong(term.span)
-    return core.Compare(operator, firsts, seconds, span=term.span)
-
-
-def _bare_tuple(term: tree.Term) -> tree.Term:
+def components(term: tree.Term) -> tuple[tree.Term, ...]:
+    """Return the elements of a tuple; any other expression is its own only component."""
     inner = bare(term)
-    return inner if isinstance(inner, tree.TupleTerm) else term
+    return inner.items if isinstance(inner, tree.TupleTerm) else (term,)

@@ -22,7 +22,7 @@ from modelcheck.model.visit import read_in
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind, quantified
 from modelcheck.resolve.expressions.calls import call
-from modelcheck.resolve.expressions.constructors import make, upper_word, with_fields
+from modelcheck.resolve.expressions.constructors import upper_word, with_fields
 from modelcheck.resolve.expressions.containers import (
     index_of,
     map_term,
@@ -107,7 +107,7 @@ class Elaborator(ElaborationContext):
                 )
             case tree.Name():
                 return lower_word(self, term, scope, hint)
-            case tree.Upper():
+            case tree.Upper() | tree.Make():
                 return upper_word(self, term, scope, hint)
             case tree.IntLiteral(value):
                 number = core.Number(value, type=Range(value, value), span=term.span)
@@ -159,8 +159,6 @@ class Elaborator(ElaborationContext):
                 return reach(self, term, scope)
             case tree.Call():
                 return call(self, term, scope)
-            case tree.Make():
-                return make(self, term, scope, hint)
             case tree.Get():
                 return get(self, term, scope)
             case tree.Next():
