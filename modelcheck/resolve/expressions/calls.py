@@ -264,7 +264,12 @@ def apply_let(
     if scope.site.object and reads.state is not None:
         _reject_in_object(e, entity, reads.state, span)
         return e.wrong(span)
-    _validate_reads(e, entity.name, reads, span, scope)
+    if reads.state is not None:
+        what = f"`{entity.name}` reads the state, which is not allowed"
+        e.state_read(span, scope, what, (Label(reads.state, "read here"),))
+    if reads.ghost is not None:
+        what = f"`{entity.name}` reads a ghost variable"
+        e.ghost_read(span, scope, what, (Label(reads.ghost, "read here"),))
     if isinstance(made.result, Nothing):
         return e.wrong(span)
     return core.Call(made, elaborated, type=made.result, span=span)
@@ -283,26 +288,6 @@ def _reject_in_object(e: ElaborationContext, entity: LetEntity, read: Span, span
         notes=("an operation can read only its arguments and the state of its own object",),
         help=("pass the value to the operation as an argument",),
     )
-
-
-def _validate_reads(
-    e: ElaborationContext, name: str, reads: Reads, span: Span, scope: Scope
-) -> None:
-    if reads.state is not None:
-        e.note(Reads(state=span))
-        if not scope.site.state:
-            e.collector.error(
-                "state-in-constant",
-                f"`{name}` reads the state, which is not allowed in {scope.site.word}",
-                span,
-                labels=(Label(reads.state, "read here"),),
-                notes=("only parameters and literals can be used here",),
-                help=("move what depends on the state into a guard, an update or a property",),
-            )
-    if reads.ghost is not None:
-        e.ghost_read(
-            span, scope, f"`{name}` reads a ghost variable", (Label(reads.ghost, "read here"),)
-        )
 
 
 def parameter_types(

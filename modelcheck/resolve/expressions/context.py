@@ -297,14 +297,14 @@ class ElaborationContext(ABC):
     def _is_ghost(self, term: core.Term) -> bool:
         """Return true if a value bound by a pattern is a part of a ghost variable."""
         match term:
-            case core.Get(subject, _):
-                return self._is_ghost(subject)
-            case core.Item(option):
-                return self._is_ghost(option)
-            case core.Next(inner):
+            case (
+                core.Get(inner)
+                | core.Item(inner)
+                | core.Next(inner)
+                | core.Lookup(inner)
+                | core.At(inner)
+            ):
                 return self._is_ghost(inner)
-            case core.Lookup(subject, _) | core.At(subject, _):
-                return self._is_ghost(subject)
             case core.Read(variable):
                 return variable.ghost
             case core.If():
@@ -497,6 +497,22 @@ class ElaborationContext(ABC):
                 else "rename the new one",
             ),
         )
+
+    def state_read(self, span: Span, scope: Scope, what: str, labels: Sequence[Label] = ()) -> None:
+        """Record a read of the state, and report an error if the scope needs a constant.
+
+        what  the start of the message, such as "`store.fence` cannot be read"
+        """
+        self.note(Reads(state=span))
+        if not scope.site.state:
+            self.collector.error(
+                "state-in-constant",
+                f"{what} in {scope.site.word}",
+                span,
+                labels=labels,
+                notes=("only parameters and literals can be used here",),
+                help=("move what depends on the state into a guard, an update or a property",),
+            )
 
     def ghost_read(self, span: Span, scope: Scope, what: str, labels: Sequence[Label] = ()) -> None:
         """Record a read of a ghost variable, and report an error if the scope forbids it.

@@ -9,7 +9,7 @@ from modelcheck.diagnostics import Label, hint, listing
 from modelcheck.model import terms as core
 from modelcheck.model.types import BOOL, END, Nothing, Type, Union
 from modelcheck.parse import tree
-from modelcheck.resolve.expressions.context import ElaborationContext, Reads, bare, shortened
+from modelcheck.resolve.expressions.context import ElaborationContext, bare, shortened
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import GroupEntity, Module
 from modelcheck.resolve.symbols.processes import ProcessEntity
@@ -167,15 +167,7 @@ def _state(
     scope: Scope,
 ) -> core.Term:
     """Build the read of a process's variable; a placeholder if it has no type yet."""
-    e.note(Reads(state=span))
-    if not scope.site.state:
-        e.collector.error(
-            "state-in-constant",
-            f"the state of the process `{process.name}` cannot be read in {scope.site.word}",
-            span,
-            notes=("only parameters and literals can be used here",),
-            help=("move what depends on the state into a guard, an update or a property",),
-        )
+    e.state_read(span, scope, f"the state of the process `{process.name}` cannot be read")
     if process.variable is None or not scope.site.state:
         return e.wrong(span)
     return core.Read(process.variable, member, type=process.variable.type, span=span)

@@ -261,27 +261,14 @@ def read(
     e: ElaborationContext, variable: Variable, index: core.Term | None, span: Span, scope: Scope
 ) -> core.Term:
     """Build the read of a state variable, and report an error if the scope forbids the read."""
-    e.note(Reads(state=span))
+    name = f"{written(variable)}.{variable.name}"
+    e.state_read(span, scope, f"`{name}` cannot be read")
     e.uses.add(span, variable)
     if not scope.site.state:
-        state_in_constant(e, f"{written(variable)}.{variable.name}", span, scope)
         return e.wrong(span)
     if variable.ghost:
-        e.ghost_read(
-            span, scope, f"the ghost variable `{written(variable)}.{variable.name}` is read"
-        )
+        e.ghost_read(span, scope, f"the ghost variable `{name}` is read")
     return core.Read(variable, index, type=variable.type, span=span)
-
-
-def state_in_constant(e: ElaborationContext, what: str, span: Span, scope: Scope) -> None:
-    """Report a state variable that is read where a constant is required."""
-    e.collector.error(
-        "state-in-constant",
-        f"`{what}` cannot be read in {scope.site.word}",
-        span,
-        notes=("only parameters and literals can be used here",),
-        help=("move what depends on the state into a guard, an update or a property",),
-    )
 
 
 def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
@@ -430,7 +417,7 @@ def _group_variable(
     names = [variable.name.name for variable in entity.declaration.variables]
     if term.field.name in names and not scope.site.state:
         # Constants are elaborated before the variables.
-        state_in_constant(e, full_name, term.span, scope)
+        e.state_read(term.span, scope, f"`{full_name}` cannot be read")
         return e.wrong(term.span)
     names += _lets_of_module(entity.name, scope)
     close = near(term.field.name, names)
