@@ -13,8 +13,10 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     SequentialObject,
 )
+from modelcheck.model.statements import ReturnOperation
 from modelcheck.model.types import Type
 from modelcheck.model.variables import Owner
+from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.markers import Signature
 from modelcheck.resolve.declarations.properties import bind_parameters, open_parameters
@@ -23,7 +25,7 @@ from modelcheck.resolve.declarations.statements import BodyWrites, Statements
 from modelcheck.resolve.expressions.calls import parameter_types
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.names import GroupEntity, LowerEntity, Module, ObjectEntity
-from modelcheck.resolve.symbols.scope import Bound, Scope, Site
+from modelcheck.resolve.symbols.scope import Scope, Site
 
 ARGUMENT = Site("an argument of an object", state=False)
 
@@ -140,16 +142,13 @@ class Objects:
         scope = Scope(instance, Site("an operation", object=True))
         types = parameter_types(self.terms, operation.parameters, instance)
         for parameter, type_ in zip(operation.parameters, types, strict=True):
-            name = parameter.name
-            self.terms.reject_shadowing(name.name, name.span, scope)
-            scope = scope.bind(name.name, Bound(type_, name.span))
+            scope = self.terms.declare(parameter.name, type_, scope)
         result: Type | None = None
         if operation.result is not None:
             result = self.terms.types.of(operation.result, instance)
-        written = BodyWrites()
-        statements = Statements(self.terms, self.collector, None, result)
-        body = statements.body(operation.body, scope, written)
-        if result is not None and not written.returns:
+        statements = Statements(self.terms, self.collector, None)
+        body = statements.body(operation.body, scope, BodyWrites(result=result))
+        if result is not None and not any(isinstance(each, ReturnOperation) for each in walk(body)):
             self.collector.error(
                 "operation-without-result",
                 f"`{operation.name.name}` has a result type but no `returns`",

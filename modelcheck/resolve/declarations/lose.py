@@ -60,8 +60,8 @@ class Losing:
     collector: Collector
     scope: Scope
     reactions: Sequence[EffectEntity]
-    note_write: Callable[[Variable, Span], None]
-    call: Callable[[EffectEntity, tree.EffectCall, Scope], list[stmt.Statement]]
+    note_write: Callable[[Variable, Span, Scope], None]
+    call: Callable[[EffectEntity, tree.EffectCall, Scope], tuple[list[stmt.Statement], object]]
 
     def elaborate(self, lose: tree.Lose) -> list[stmt.Statement]:
         """Return the resets of a `lose`, followed by the calls of its `on lose` blocks."""
@@ -137,7 +137,7 @@ class Losing:
         made: list[stmt.Statement] = []
         for reaction in reactions:
             call = tree.EffectCall(reaction.declaration.name, (member,), span=lose.span)
-            made += self.call(reaction, call, scope)
+            made += self.call(reaction, call, scope)[0]
         return made
 
     def _union_keys(self) -> list[Union]:
@@ -182,7 +182,7 @@ class Losing:
         ]
         if not volatile:
             return []
-        self.note_write(volatile[0], lose.span)
+        self.note_write(volatile[0], lose.span, self.scope)
         losing = list(dict.fromkeys(v.owner for v in volatile))
         if member is not None and not all_of_one_type(losing):
             ambiguous_member(self.collector, "`lose`", losing, lose.owner.span)

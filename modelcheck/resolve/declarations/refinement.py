@@ -38,7 +38,7 @@ from modelcheck.resolve.symbols.names import (
     SortEntity,
     TemplateEntity,
 )
-from modelcheck.resolve.symbols.scope import Bound, Scope, Site
+from modelcheck.resolve.symbols.scope import Scope, Site
 from modelcheck.resolve.symbols.types import describe, fits
 from modelcheck.source import Span
 
@@ -423,8 +423,7 @@ def _mapped(
     if variable.owner.kind == "each":
         assert variable.owner.key is not None
         member = mapping.name.name
-        concrete.terms.reject_shadowing(member, mapping.name.span, scope)
-        scope = scope.bind(member, Bound(variable.owner.key, mapping.name.span))
+        scope = concrete.terms.declare(mapping.name, variable.owner.key, scope)
         concrete.terms.uses.add(mapping.name.span, scope.names[member])
     term = concrete.terms.term(mapping.value, scope, variable.type)
     if not fits(term.type, variable.type):

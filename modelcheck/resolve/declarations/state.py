@@ -47,7 +47,7 @@ from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.builtins import number_of_values
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import Module
-from modelcheck.resolve.symbols.scope import Bound, Scope, Site
+from modelcheck.resolve.symbols.scope import Scope, Site
 from modelcheck.resolve.symbols.types import WIDEST_BIT_SET, describe
 from modelcheck.source import Span
 
@@ -210,8 +210,7 @@ class StateBlock:
         site = Site(INITIAL.word, ghosts=variable.ghost, unnamed_member=unnamed, fresh="initial")
         scope = Scope(self.module, site)
         if member and variable.owner.key:
-            self.terms.reject_shadowing(member.name, member.span, scope)
-            scope = scope.bind(member.name, Bound(variable.owner.key, member.span))
+            scope = self.terms.declare(member, variable.owner.key, scope)
         with self.terms.watch(aside=True) as reads:
             value = self.initial(written, type_, scope)
         name = member.name if member else "<member>"

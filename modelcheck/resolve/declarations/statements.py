@@ -4,17 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from functools import partial
 from typing import Final, assert_never
 
 from attrs import Factory, evolve
 
 from modelcheck.diagnostics import Collector, Label, did_you_mean, pattern_for
-from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lazy_attrs import define
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
-from modelcheck.model.subtypes import agree
-from modelcheck.model.types import Bag, Map, Nothing, Seq, Set, Type, Union
+from modelcheck.model.types import Bag, Nothing, Seq, Set, Type
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.lose import Losing
@@ -26,11 +24,11 @@ from modelcheck.resolve.declarations.simultaneous import reject_double_writes, w
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import instead_of_method, parameter_types
 from modelcheck.resolve.expressions.constructors import number_of
-from modelcheck.resolve.expressions.context import bare, shortened
+from modelcheck.resolve.expressions.context import bare, between, shortened
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.intervals import changed, fits_64_bits, is_number, narrowed
 from modelcheck.resolve.symbols.names import EffectEntity, LetEntity
-from modelcheck.resolve.symbols.scope import Bound, Scope, Site
+from modelcheck.resolve.symbols.scope import Scope, Site
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
@@ -42,28 +40,18 @@ class BodyWrites:
     """A record of the writes and returned values found while elaborating a body.
 
     real     the first write of an ordinary variable
-    ghost    the first write of a ghost variable
     returns  the types of the returned values
     calls    the calls of operations of modules
-    result   in an operation of a module, its declared result type
+    result   in an operation, its declared result type
     own      in an action of a process, elaborates its jumps and the `let`s of its locals; it
              returns None for any other statement
     """
 
     real: Span | None = None
-    ghost: Span | None = None
     returns: list[Type] = Factory(list)
     calls: list[Span] = Factory(list)
     result: Type | None = None
     own: Callable[[tree.Statement, Scope], tuple[list[stmt.Statement], Scope] | None] | None = None
-
-
-@frozen
-class _Called:
-    """An effect or operation, elaborated for the types of some arguments, and what it writes."""
-
-    operation: Operation
-    written: BodyWrites
 
 
 @define(eq=False)
@@ -71,16 +59,16 @@ class Statements:
     """Elaborates the statements of actions, effects and operations.
 
     markers  elaborates `call`, `return` and `abandon`; None inside an operation of an object
-    result   inside an operation of an object, its declared result type
+    written  output: the writes and returned values of the body that is being elaborated
     reactions  the `on lose` blocks of all modules, each as an effect that takes the member
     """
 
     terms: Elaborator
     collector: Collector
     markers: Markers | None
-    result: Type | None = None
+    written: BodyWrites = Factory(BodyWrites)
     reactions: list[EffectEntity] = Factory(list)
-    _effects: dict[object, _Called] = Factory(dict)
+    _effects: dict[object, tuple[Operation, BodyWrites]] = Factory(dict)
     _open_effects: list[EffectEntity] = Factory(list)
 
     @contextmanager
@@ -94,34 +82,22 @@ class Statements:
             self._effects = effects
 
     def body(
-        self,
-        statements: Sequence[tree.Statement],
-        scope: Scope,
-        written: BodyWrites,
-        condition_ghost: Span | None = None,
+        self, statements: Sequence[tree.Statement], scope: Scope, written: BodyWrites
     ) -> tuple[stmt.Statement, ...]:
-        """Elaborate a list of statements in order; each sees the names bound by earlier ones.
-
-        written          output: the writes and returned values of the statements
-        condition_ghost  where an enclosing condition reads a ghost; then only ghosts may be written
-        """
-        elaborate = partial(self.statement, written=written, condition_ghost=condition_ghost)
-        return self.sequence(statements, scope, elaborate)[0]
+        """Elaborate a whole body, and record in `written` what it writes and returns."""
+        return evolve(self, written=written).sequence(statements, scope)[0]
 
     def sequence(
-        self,
-        statements: Sequence[tree.Statement],
-        scope: Scope,
-        elaborate: Callable[[tree.Statement, Scope], tuple[list[stmt.Statement], Scope]],
+        self, statements: Sequence[tree.Statement], scope: Scope
     ) -> tuple[tuple[stmt.Statement, ...], Scope]:
-        """Apply `elaborate` to each statement that the check keeps; also return the final scope."""
+        """Elaborate in order each statement that the check keeps; also return the final scope."""
         done: list[stmt.Statement] = []
         for statement in statements:
             if self.terms.leaves_out(statement, scope.module):
                 if isinstance(statement, tree.IfStatement):
                     self.terms.record_removed(statement, "skipped")
                 continue
-            more, after = elaborate(statement, scope)
+            more, after = self.statement(statement, scope)
             if statement.rule is None:
                 scope = after
             elif isinstance(statement, tree.When):
@@ -134,18 +110,14 @@ class Statements:
         return tuple(done), scope
 
     def statement(
-        self,
-        statement: tree.Statement,
-        scope: Scope,
-        written: BodyWrites,
-        condition_ghost: Span | None,
+        self, statement: tree.Statement, scope: Scope
     ) -> tuple[list[stmt.Statement], Scope]:
         """Elaborate one statement; return its model statements and the scope that follows it."""
         terms = self.terms
         span = statement.span
-        if isinstance(statement, tree.Jump) and condition_ghost is not None:
-            self._reject_ghost_condition("the next step depends", span, condition_ghost)
-        if written.own is not None and (made_here := written.own(statement, scope)):
+        if isinstance(statement, tree.Jump):
+            self._reject_under_ghost("the next step depends", span, scope)
+        if self.written.own is not None and (made_here := self.written.own(statement, scope)):
             return made_here
         match statement:
             case tree.Jump():
@@ -153,32 +125,33 @@ class Statements:
             case tree.When():
                 return self._guard(statement, scope)
             case tree.LocalLet() if call := _operation_call(statement.value, scope):
-                return self._let_result(statement, call, scope, written, condition_ghost)
+                return self._let_result(statement, call, scope)
             case tree.LocalLet(name):
                 with terms.watch() as reads:
                     site = _site(scope, "a `let`", ghosts=True)
                     bound = terms.let_value(statement, scope.at(site))
-                terms.reject_shadowing(name.name, name.span, scope)
-                ghost = reads.ghost is not None
-                inner = scope.bind(name.name, Bound(bound.type, name.span, ghost))
+                inner = terms.declare(name, bound.type, scope, reads.ghost is not None)
                 return [stmt.Bind(name.name, bound, span=span)], inner
             case tree.Update():
-                return self._update(statement, scope, written, condition_ghost), scope
+                return self._update(statement, scope), scope
             case tree.IfStatement():
-                return [self._if(statement, scope, written, condition_ghost)], scope
+                return [self._if(statement, scope)], scope
             case tree.For(binders, block):
                 with terms.watch() as reads:
                     made, inner = bind(
                         terms, binders, scope.at(_site(scope, "a `for`", ghosts=True))
                     )
-                ghost_place = condition_ghost or reads.ghost
-                inside = inner.at(evolve(scope.site, operations=False))
-                body = self.block(block, inside, written, ghost_place)
+                ghost = scope.site.under_ghost or reads.ghost
+                inside = inner.at(evolve(scope.site, operations=False, under_ghost=ghost))
+                body, _ = self.sequence(block, inside)
                 return [stmt.Repeat(made, body, span=span)], scope
             case tree.Lose():
-                return self._lose(statement, scope, written, condition_ghost), scope
+                losing = Losing(
+                    terms, self.collector, scope, self.reactions, self._note, self._call
+                )
+                return losing.elaborate(statement), scope
             case tree.EffectCall():
-                return self._invoke(statement, scope, written, condition_ghost)[0], scope
+                return self._invoke(statement, scope)[0], scope
             case tree.CallMarker() | tree.ReturnMarker() | tree.Abandon():
                 if self.markers is None:
                     self._reject_marker(statement)
@@ -186,10 +159,10 @@ class Statements:
                 result = scope.at(_site(scope, "a result", ghosts=True))
                 marker = self.markers.marker(statement, scope, result)
                 if isinstance(marker, stmt.ReturnOperation) and marker.value is not None:
-                    written.returns.append(marker.value.type)
+                    self.written.returns.append(marker.value.type)
                 return [marker], scope
             case tree.Returns(value):
-                return self._returns(value, span, scope, written, condition_ghost), scope
+                return self._returns(value, span, scope), scope
             case _:
                 assert_never(statement)
 
@@ -217,18 +190,10 @@ class Statements:
             help=("use `returns value` for the result; an operation cannot call other operations",),
         )
 
-    def _returns(
-        self,
-        value: tree.Term,
-        span: Span,
-        scope: Scope,
-        written: BodyWrites,
-        condition_ghost: Span | None,
-    ) -> list[stmt.Statement]:
-        if written.result is not None:
-            if condition_ghost is not None:
-                self._reject_ghost_condition("the result depends", span, condition_ghost)
-            result = self.terms.wanted(value, scope.at(_site(scope, "a result")), written.result)
+    def _returns(self, value: tree.Term, span: Span, scope: Scope) -> list[stmt.Statement]:
+        if (type_ := self.written.result) is not None:
+            self._reject_under_ghost("the result depends", span, scope)
+            result = self.terms.wanted(value, scope.at(_site(scope, "a result")), type_)
             return [stmt.ReturnOperation(result, None, span=span)]
         in_operation = bool(self._open_effects) and self._open_effects[-1].is_operation
         if self.markers is not None and not in_operation:
@@ -239,29 +204,14 @@ class Statements:
                 notes=("`returns` gives the result of an operation in an object or a module",),
                 help=("in an action, write `return value by caller`",),
             )
-        elif self.result is None:
+        else:
             self.collector.error(
                 "undeclared-result",
                 "the operation returns a value but has no result type",
                 span,
                 help=("add the result type to the signature: `operation read(): Value`",),
             )
-        else:
-            result = self.terms.wanted(value, scope, self.result)
-            written.returns.append(result.type)
-            return [stmt.ReturnOperation(result, None, span=span)]
         return []
-
-    def block(
-        self,
-        statements: Sequence[tree.Statement],
-        scope: Scope,
-        written: BodyWrites,
-        condition_ghost: Span | None,
-    ) -> tuple[stmt.Statement, ...]:
-        """Elaborate the body of an `if` or `for`, in which the parser allows no guards."""
-        assert not any(isinstance(each, tree.When) for each in statements)
-        return self.body(statements, scope, written, condition_ghost)
 
     # --- places ---------------------------------------------------------------------
 
@@ -296,23 +246,23 @@ class Statements:
             return None
         return evolve(place, span=term.span)
 
-    def _update(
-        self, update: tree.Update, scope: Scope, written: BodyWrites, condition_ghost: Span | None
-    ) -> list[stmt.Statement]:
+    def _update(self, update: tree.Update, scope: Scope) -> list[stmt.Statement]:
         terms = self.terms
-        place = self.place(update.place, scope)
+        with terms.watch() as reads:
+            place = self.place(update.place, scope)
         if place is None:
             terms.term(update.value, scope.at(_site(scope, "an update", ghosts=True)))
             return []
         validate_write(place.variable, update.place.span, scope.module, self.collector)
         if place.variable.for_proofs and terms.is_for_check:
             return []
-        self._note(place.variable, update.place.span, written, condition_ghost)
+        self._note(place.variable, update.place.span, scope)
         # Under a condition that reads a ghost, the whole update has been reported already.
-        ghosts = place.variable.ghost or condition_ghost is not None
+        ghosts = place.variable.ghost or scope.site.under_ghost is not None
         reading = scope.at(_site(scope, "an update of a non-ghost variable", ghosts=ghosts))
-        if not ghosts:
-            self._validate_ghost_index(update.place, scope)
+        if not ghosts and reads.ghost is not None:  # in an index or a key
+            what = f"the ghost variable `{shortened(reads.ghost)}` is read"
+            terms.ghost_read(reads.ghost, scope.at(_site(scope, "the target of an update")), what)
         span = update.span
         if update.operator == ":=":
             value = terms.wanted(update.value, reading, place.type)
@@ -320,26 +270,20 @@ class Statements:
         operator = update.operator
         type_ = place.type
         match type_:
-            case Set(element):
+            case Set(element) | Bag(element):
                 value = terms.term(update.value, reading, type_)
-                if not isinstance(value.type, Set | Nothing):
-                    one = terms.fit(value, element, update.value.span)
-                    value = core.SetOf((one,), type=Set(one.type), span=value.span)
-                elif not agree(value.type, type_):
+                if isinstance(value.type, (Set, Nothing, type(type_))):
                     value = terms.fit(value, type_, update.value.span)
-            case Bag(element):
-                value = terms.term(update.value, reading, type_)
-                if not isinstance(value.type, Set | Bag | Nothing):
-                    one = terms.fit(value, element, update.value.span)
-                    value = core.BagOf((one,), type=Bag(one.type), span=value.span)
                 else:
-                    value = terms.fit(value, type_, update.value.span)
+                    one = terms.fit(value, element, update.value.span)
+                    literal = core.SetOf if isinstance(type_, Set) else core.BagOf
+                    value = literal((one,), type=type(type_)(one.type), span=value.span)
             case Seq(element):
                 if operator == "-=":
                     self.collector.error(
                         "remove-from-sequence",
                         "cannot apply `-=` to a sequence",
-                        _operator(update),
+                        between(update.place.span, update.value.span),
                         help=(
                             "assign the remaining elements: `s := rest(s)` or `s := prefix(s, k)`",
                         ),
@@ -371,7 +315,7 @@ class Statements:
                 self.collector.error(
                     "compound-assignment-type",
                     f"cannot apply `{operator}` to {describe(type_)}",
-                    _operator(update),
+                    between(update.place.span, update.value.span),
                     notes=(
                         "`+=` and `-=` work on numbers, sets and bags; `+=` also appends to a "
                         "sequence",
@@ -382,30 +326,15 @@ class Statements:
                 return []
         return [stmt.Change(place, operator, value, span=span)]
 
-    def _validate_ghost_index(self, place: tree.Term, scope: Scope) -> None:
-        """Report an update of an ordinary variable whose index or key reads a ghost."""
-        with_ghost = scope.at(_site(scope, "the target of an update", ghosts=True))
-        with self.terms.watch() as reads:
-            self.terms.term(place, with_ghost)
-        if reads.ghost is not None:
-            place_site = scope.at(_site(scope, "the target of an update"))
-            self.terms.ghost_read(
-                reads.ghost, place_site, f"the ghost variable `{shortened(reads.ghost)}` is read"
-            )
-
-    def _note(
-        self, variable: Variable, span: Span, written: BodyWrites, condition_ghost: Span | None
-    ) -> None:
+    def _note(self, variable: Variable, span: Span, scope: Scope) -> None:
         """Record a write; report it if the variable is ordinary and a condition reads a ghost."""
-        if variable.ghost:
-            written.ghost = written.ghost or span
-            return
-        written.real = written.real or span
-        if condition_ghost is not None:
-            what = f"the update of `{variable.full_name}` depends"
-            self._reject_ghost_condition(what, span, condition_ghost)
+        if not variable.ghost:
+            self.written.real = self.written.real or span
+            self._reject_under_ghost(f"the update of `{variable.full_name}` depends", span, scope)
 
-    def _reject_ghost_condition(self, what: str, span: Span, ghost: Span) -> None:
+    def _reject_under_ghost(self, what: str, span: Span, scope: Scope) -> None:
+        if (ghost := scope.site.under_ghost) is None:
+            return
         self.collector.error(
             "ghost-condition",
             f"{what} on a ghost variable",
@@ -419,47 +348,31 @@ class Statements:
 
     # --- blocks ---------------------------------------------------------------------
 
-    def _if(
-        self, statement: tree.IfStatement, scope: Scope, written: BodyWrites, ghost: Span | None
-    ) -> stmt.Choice:
+    def _if(self, statement: tree.IfStatement, scope: Scope) -> stmt.Choice:
         (tested, block), *more = statement.branches
         terms = self.terms
         with terms.watch() as reads:
             condition = terms.condition(tested, scope.at(_site(scope, "an `if`", ghosts=True)))
-        ghost = ghost or reads.ghost
+        scope = scope.at(evolve(scope.site, under_ghost=scope.site.under_ghost or reads.ghost))
         inner = terms.after(condition, scope, tested.span)
         binds = tuple(stmt.Bind(name, value, span=tested.span) for name, value in condition.lets)
-        then = binds + self.block(block, inner, written, ghost)
+        then = binds + self.sequence(block, inner)[0]
         outer = scope.know(condition.when_false)
         otherwise: tuple[stmt.Statement, ...] = ()
         if more:
             rest = evolve(statement, branches=tuple(more))
-            otherwise = (self._if(rest, outer, written, ghost),)
+            otherwise = (self._if(rest, outer),)
         elif statement.otherwise is not None:
-            otherwise = self.block(statement.otherwise, outer, written, ghost)
+            otherwise, _ = self.sequence(statement.otherwise, outer)
         return stmt.Choice(condition.term, then, otherwise, span=statement.span)
-
-    def _lose(
-        self, lose: tree.Lose, scope: Scope, written: BodyWrites, ghost: Span | None
-    ) -> list[stmt.Statement]:
-        def call(reaction: EffectEntity, at: tree.EffectCall, inner: Scope) -> list[stmt.Statement]:
-            return self._call(reaction, at, inner, written, ghost)[0]
-
-        note = partial(self._note, written=written, condition_ghost=ghost)
-        return Losing(self.terms, self.collector, scope, self.reactions, note, call).elaborate(lose)
 
     # --- effects and operations -----------------------------------------------------
 
     def _let_result(
-        self,
-        let: tree.LocalLet,
-        call: tree.EffectCall,
-        scope: Scope,
-        written: BodyWrites,
-        condition_ghost: Span | None,
+        self, let: tree.LocalLet, call: tree.EffectCall, scope: Scope
     ) -> tuple[list[stmt.Statement], Scope]:
         """Elaborate `let x = operation(...)`; return its statements and the scope that has `x`."""
-        made, result = self._invoke(call, scope, written, condition_ghost)
+        made, result = self._invoke(call, scope)
         if result is None and made:
             self.collector.error(
                 "operation-without-result",
@@ -471,18 +384,12 @@ class Statements:
         if let.type is not None:
             declared = self.terms.types.of(let.type, scope.module)
             value = self.terms.checked(let, self.terms.fit(value, declared, call.span), declared)
-        name = let.name
-        self.terms.reject_shadowing(name.name, name.span, scope)
         # The result is computed from the same state as the updates, so it stands above them.
-        bind = stmt.Bind(name.name, value, span=call.span)
-        return [*made[:-1], bind, *made[-1:]], scope.bind(name.name, Bound(value.type, name.span))
+        bind = stmt.Bind(let.name.name, value, span=call.span)
+        return [*made[:-1], bind, *made[-1:]], self.terms.declare(let.name, value.type, scope)
 
     def _invoke(
-        self,
-        call: tree.EffectCall,
-        scope: Scope,
-        written: BodyWrites,
-        condition_ghost: Span | None,
+        self, call: tree.EffectCall, scope: Scope
     ) -> tuple[list[stmt.Statement], core.Term | None]:
         """Look up the effect or operation that a statement names, and elaborate the call."""
         name = call.effect.name
@@ -490,7 +397,7 @@ class Statements:
         self.terms.uses.add(call.effect.span, entity)
         if isinstance(entity, EffectEntity):
             validate_call(entity, call.effect, scope.module, self.collector)
-            return self._call(entity, call, scope, written, condition_ghost)
+            return self._call(entity, call, scope)
         for argument in call.arguments:
             self.terms.term(argument, scope)
         effects = [
@@ -516,12 +423,7 @@ class Statements:
         return [], None
 
     def _call(
-        self,
-        entity: EffectEntity,
-        call: tree.EffectCall,
-        scope: Scope,
-        written: BodyWrites,
-        condition_ghost: Span | None,
+        self, entity: EffectEntity, call: tree.EffectCall, scope: Scope
     ) -> tuple[list[stmt.Statement], core.Term | None]:
         """Return the guards of a call followed by its `Invoke`, and its result if it has one.
 
@@ -551,14 +453,12 @@ class Statements:
         called = self._effect(entity, types, tuple(ghosts), call.span)
         if called is None or not self._is_allowed(entity, call, scope):
             return [], None
-        operation, inside = called.operation, called.written
+        operation, inside = called
+        written = self.written
         if inside.real is not None or operation.guards:
             written.real = written.real or call.span
-            if condition_ghost is not None:
-                what = "updates" if inside.real else "guards"
-                what = f"the {what} of `{name}` depend"
-                self._reject_ghost_condition(what, call.span, condition_ghost)
-        written.ghost = written.ghost or inside.ghost
+            what = "updates" if inside.real else "guards"
+            self._reject_under_ghost(f"the {what} of `{name}` depend", call.span, scope)
         written.returns += inside.returns
         if entity.is_operation:
             written.calls.append(call.span)
@@ -602,7 +502,7 @@ class Statements:
 
     def _effect(
         self, entity: EffectEntity, types: tuple[Type, ...], ghosts: tuple[bool, ...], span: Span
-    ) -> _Called | None:
+    ) -> tuple[Operation, BodyWrites] | None:
         key = (entity, types, ghosts)
         if key in self._effects:
             return self._effects[key]
@@ -619,12 +519,9 @@ class Statements:
             return None
         site = Site(f"an {entity.kind}", operations=entity.is_operation, fresh="step")
         scope = Scope(entity.module, site)
-        names: list[str] = []
+        names = [each.name.name for each in declared.parameters]
         for parameter, type_, ghost in zip(declared.parameters, types, ghosts, strict=True):
-            name = parameter.name.name
-            self.terms.reject_shadowing(name, parameter.name.span, scope)
-            scope = scope.bind(name, Bound(type_, parameter.name.span, ghost))
-            names.append(name)
+            scope = self.terms.declare(parameter.name, type_, scope, ghost)
         written = BodyWrites()
         if isinstance(declared, tree.Operation) and declared.result is not None:
             if not validate_returns(declared, self.collector):
@@ -645,7 +542,7 @@ class Statements:
         operation = Operation(effect)
         if entity.is_operation:
             operation = split_operation(effect, written.result, declared.doc)
-        self._effects[key] = _Called(operation, written)
+        self._effects[key] = operation, written
         return self._effects[key]
 
     def effect_alone(self, entity: EffectEntity) -> tuple[stmt.Effect, ...]:
@@ -655,7 +552,7 @@ class Statements:
         """
         types = parameter_types(self.terms, entity.declaration.parameters, entity.module)
         called = self._effect(entity, types, tuple(False for _ in types), entity.span)
-        return () if called is None else (called.operation.updates,)
+        return () if called is None else (called[0].updates,)
 
 
 def _operation_call(value: tree.Term, scope: Scope) -> tree.EffectCall | None:
@@ -668,25 +565,20 @@ def _operation_call(value: tree.Term, scope: Scope) -> tree.EffectCall | None:
     return None
 
 
-def _operator(update: tree.Update) -> Span:
-    source = update.span.source
-    start = source.text.index(update.operator, update.place.span.end)
-    return Span(source, start, start + len(update.operator))
-
-
 def _as_place(value: core.Term) -> stmt.Place | None:
     """Convert an expression that reads a variable, or a part of one, to an update target."""
+    step: stmt.AtKey | stmt.AtField
     match value:
         case core.Read(variable, index):
             return stmt.Place(variable, index, (), type=value.type)
-        case core.Lookup(inner, key):
-            return _into(inner, stmt.AtKey(key), value.type)
-        case core.At(inner, key):
-            return _into(inner, stmt.AtKey(key), value.type)
+        case core.Lookup(inner, key) | core.At(inner, key):
+            step = stmt.AtKey(key)
         case core.Get(inner, name):
-            return _into(inner, stmt.AtField(name, type=value.type), value.type)
+            step = stmt.AtField(name, type=value.type)
         case _:
             return None
+    outer = _as_place(inner)
+    return outer and evolve(outer, path=(*outer.path, step), type=value.type)
 
 
 def _of_several_types(value: core.Term) -> Span | None:
@@ -698,13 +590,6 @@ def _of_several_types(value: core.Term) -> Span | None:
     if isinstance(value, core.If) and isinstance(value.condition, core.IsForm):
         return value.condition.subject.span
     return None
-
-
-def _into(inner: core.Term, step: stmt.AtKey | stmt.AtField, type_: Type) -> stmt.Place | None:
-    outer = _as_place(inner)
-    if outer is None or not isinstance(outer.type, Map | Seq | Union):
-        return None
-    return stmt.Place(outer.variable, outer.index, (*outer.path, step), type=type_)
 
 
 def _site(scope: Scope, word: str, ghosts: bool = False) -> Site:

@@ -277,12 +277,11 @@ class ElaborationContext(ABC):
         name = let.name
         with self.watch() as reads:
             elaborated = self.let_value(let, scope)
-        self.reject_shadowing(name.name, name.span, scope)
         # Where ghosts may not be read, the read has been reported already.
         ghost = reads.ghost is not None and scope.site.ghosts
-        bound = Bound(elaborated.type, name.span, ghost)
-        self.uses.add(name.span, bound)
-        return elaborated, scope.bind(name.name, bound)
+        scope = self.declare(name, elaborated.type, scope, ghost)
+        self.uses.add(name.span, scope.names[name.name])
+        return elaborated, scope
 
     def after(self, condition: Condition, scope: Scope, span: Span) -> Scope:
         """Extend a scope with the names and variant facts that hold when a condition is true."""
@@ -460,6 +459,13 @@ class ElaborationContext(ABC):
             help=("use smaller ranges for the variables and parameters in it",),
         )
         return self.wrong(span)
+
+    def declare(
+        self, name: tree.Identifier, type_: Type, scope: Scope, ghost: bool = False
+    ) -> Scope:
+        """Return the scope with one more local name; report a name that it already has."""
+        self.reject_shadowing(name.name, name.span, scope)
+        return scope.bind(name.name, Bound(type_, name.span, ghost))
 
     def reject_shadowing(
         self,

@@ -64,6 +64,7 @@ class Site:
     unnamed_member  in an initial value of `each K`, whose header does not name the member: `K`
     operations      whether a statement may call an operation of a module
     fresh           what makes the value of `fresh(T)`; None where it is not available
+    under_ghost     where an enclosing `if` or `for` reads a ghost; then only ghosts may be written
     """
 
     word: str
@@ -75,6 +76,7 @@ class Site:
     unnamed_member: str | None = None
     operations: bool = False
     fresh: Literal["step", "initial"] | None = None
+    under_ghost: Span | None = None
 
 
 @frozen

@@ -65,7 +65,7 @@ from modelcheck.resolve.symbols.builtins import literal
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.processes import LoweredProcess, ProcessEntity, StepNames
-from modelcheck.resolve.symbols.scope import Bound, Lets, Scope, Site, wrap
+from modelcheck.resolve.symbols.scope import Lets, Scope, Site, wrap
 from modelcheck.source import Span, one_line
 
 SINGLE: Final = "process"
@@ -110,9 +110,8 @@ def check_procedures(module: Module, statements: Statements) -> None:
             continue
         scope = Scope(module, Site("a guard"))
         types = parameter_types(terms, procedure.parameters, module)
-        for name, type_ in zip((each.name for each in procedure.parameters), types, strict=True):
-            terms.reject_shadowing(name.name, name.span, scope)
-            scope = scope.bind(name.name, Bound(type_, name.span))
+        for parameter, type_ in zip(procedure.parameters, types, strict=True):
+            scope = terms.declare(parameter.name, type_, scope)
         owner = Owner(procedure.name.name, "single")
         entity = ProcessEntity(alone, owner, {}, (), all_locals(alone.body))
         inferred = LocalTypes(entity, graph, module, statements)

@@ -8,7 +8,6 @@ without any bounds, which the search then infers as it does for a variable of ty
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from functools import partial
 from typing import Final, assert_never
 
 from attrs import Factory, evolve, field
@@ -171,9 +170,7 @@ class LocalTypes:
                 declared = dict(here.declared)
                 let = self._prepared(node.let, here.scope, declared)
                 with self.terms.watch(aside=True) as reads:
-                    self.values[node] = value = self.statements.terms.let_value(
-                        let, here.scope.at(BETWEEN)
-                    )
+                    self.values[node] = value = self.terms.let_value(let, here.scope.at(BETWEEN))
                 self._reject_state(reads)
                 bound = Bound(value.type, let.name.span, alias=let.name.name)
                 scope = self._rebound(here.scope, node.let.name, bound)
@@ -237,6 +234,7 @@ class LocalTypes:
             binders.append(made)
             declared.pop(binder.name.name, None)
         written = BodyWrites()
+        statements = evolve(self.statements, written=written)
         jumps = exits_of(action.body)
         kept = {each.name.name for each in tree.nodes(action.body) if isinstance(each, KeptLet)}
         after: dict[int, Locals] = {}
@@ -249,7 +247,7 @@ class LocalTypes:
             if not isinstance(line, KeptLet):
                 return None
             let = self._prepared(line, scope, declared)
-            made, inner = self.statements.statement(let, scope, written, None)
+            made, inner = statements.statement(let, scope)
             bound = evolve(inner.names[let.name.name], alias=let.name.name)
             return made, self._rebound(scope, line.name, bound)
 
@@ -257,8 +255,7 @@ class LocalTypes:
         *above, last = action.body
         binding = (each for each in above if isinstance(each, tree.When | tree.LocalLet))
         lines = action.body if updates else (*binding, last)
-        elaborate = partial(self.statements.statement, written=written, condition_ghost=None)
-        body, scope = self.statements.sequence(lines, scope.at(ACTION), elaborate)
+        body, scope = statements.sequence(lines, scope.at(ACTION))
         exits = [_leaving(after[n], kept | scope.names.keys()) for n in range(len(jumps))]
         return Step(tuple(binders), body, written, before, exits)
 
