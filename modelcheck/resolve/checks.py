@@ -17,6 +17,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import properties_of
 from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
 from modelcheck.resolve.settings import settings_of
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.source import Span
 
@@ -38,26 +39,17 @@ class CheckTable:
             if isinstance(each, tree.Check):
                 first = self.checks.setdefault(each.name.name, each)
                 if first is not each:
-                    self.collector.error(
+                    twice(
                         "duplicate-check",
-                        f"duplicate check `{each.name.name}`",
+                        each.name.name,
                         each.name.span,
-                        labels=(Label(first.name.span, "first declared here"),),
-                        help=("rename one of the checks",),
+                        first.name.span,
+                        self.collector,
                     )
             for name, kind, span in self._properties_of(each):
                 if name in self.properties:
-                    self.collector.error(
-                        "duplicate-property",
-                        f"duplicate property `{name}`",
-                        span,
-                        labels=(Label(self.properties[name][1], "first declared here"),),
-                        help=(
-                            "give the second instance its own name: `use T(...) as Name`"
-                            if isinstance(each, tree.Use)
-                            else "rename one, or merge them: the lines of a property are joined "
-                            "by `and`",
-                        ),
+                    twice(
+                        "duplicate-property", name, span, self.properties[name][1], self.collector
                     )
                     continue
                 self.properties[name] = kind, span
@@ -164,13 +156,7 @@ class CheckTable:
 
     def _reject_second(self, name: tree.Identifier, seen: dict[str, Span]) -> None:
         if name.name in seen:
-            self.collector.error(
-                "set-twice",
-                f"`{name.name}` is set twice",
-                name.span,
-                labels=(Label(seen[name.name], "first set here"),),
-                help=("remove one of the two settings",),
-            )
+            twice("set-twice", name.name, name.span, seen[name.name], self.collector)
         seen[name.name] = name.span
 
     def validate_setting(self, setting: tree.Setting, collector: Collector) -> bool:

@@ -12,6 +12,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
 from modelcheck.resolve.declarations.parts import properties_of
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.source import Span
 
 Named: TypeAlias = tree.Property | tree.Claim | tree.Refines | tree.Axiom
@@ -62,12 +63,8 @@ class ProofTable:
     def _add(self, proof: tree.Proof) -> None:
         first = self.proofs.setdefault(proof.name.name, proof)
         if first is not proof:
-            self.collector.error(
-                "duplicate-proof",
-                f"duplicate proof `{proof.name.name}`",
-                proof.name.span,
-                labels=(Label(first.name.span, "first declared here"),),
-                help=("rename one of the proofs",),
+            twice(
+                "duplicate-proof", proof.name.name, proof.name.span, first.name.span, self.collector
             )
 
     def _named_by(self, each: tree.AnyDeclaration) -> Iterator[tuple[str, Named]]:

@@ -12,7 +12,8 @@ from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
 from modelcheck.resolve.declarations.parts import Placed, parts_of
 from modelcheck.resolve.expressions.terms import Elaborator
-from modelcheck.resolve.symbols.names import Declarer, Module
+from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Scope, Site
 
 UNLESS = Site("the condition of an assumption", state=False)
@@ -34,8 +35,7 @@ def assumptions_in_force(
             continue
         name = declared.name
         if (other := first.setdefault((module, name.name), name)) is not name:
-            declarer = Declarer(module, terms.collector)
-            declarer.twice("duplicate-assumption", "assumption", name.name, name.span, other.span)
+            twice("duplicate-assumption", name.name, name.span, other.span, terms.collector)
         is_lifted = declared.unless is not None and is_true(
             _with_faults_as_booleans(declared.unless, module, actions), Scope(module, UNLESS), terms
         )

@@ -24,6 +24,7 @@ from modelcheck.resolve.declarations.properties import (
 )
 from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import (
     Declarer,
     GroupEntity,
@@ -234,9 +235,7 @@ class Part:
             )
         for name in (variable.name for group in own for variable in group.variables):
             if (other := module.lower.get(name.name)) and not isinstance(other, GroupEntity):
-                Declarer(module, collector).twice(
-                    "duplicate-name", "name", name.name, other.span, name.span
-                )
+                twice("duplicate-name", name.name, other.span, name.span, collector)
         if own[1:]:
             collector.raise_if_errors()
 

@@ -32,6 +32,7 @@ from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import function, parameter_types
 from modelcheck.resolve.expressions.constructors import number_of
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.intervals import constant
 from modelcheck.resolve.symbols.names import (
     BoundType,
@@ -142,13 +143,8 @@ class Properties:
         names: dict[str, Bound] = {}
         for each in written:
             if each.name in names:
-                self.collector.error(
-                    "repeated-binding",
-                    f"`{each.name}` is bound twice",
-                    each.span,
-                    label="bound again here",
-                    labels=(Label(names[each.name].span, "first bound here"),),
-                    help=("rename the second one, and compare the two with `==`",),
+                twice(
+                    "repeated-binding", each.name, each.span, names[each.name].span, self.collector
                 )
             elif each.name != "_":
                 names[each.name] = Bound(NOTHING, each.span)
@@ -401,13 +397,7 @@ def bind_parameters(
     known = [each.name.name for each in parameters]
     for binding in bindings:
         if (last := given[binding.name.name]) is not binding:
-            collector.error(
-                "set-twice",
-                f"`{binding.name.name}` is set twice",
-                last.name.span,
-                labels=(Label(binding.name.span, "first set here"),),
-                help=("remove one of the two arguments",),
-            )
+            twice("set-twice", last.name.name, last.name.span, binding.name.span, collector)
         elif binding.name.name not in known:
             collector.error(
                 "unknown-argument",

@@ -30,6 +30,7 @@ from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.constructors import universe
 from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import (
     BoundValue,
     Module,
@@ -340,6 +341,7 @@ def _variables(
     for mapping in declared.mappings:
         if mapping.field is None:
             continue
+        span = mapping.name.span.to(mapping.field.span)
         variable = _mapped_variable(mapping, abstract.module)
         if variable is None:
             names = [as_mapped(v, mapping.name.name) for v in wanted]
@@ -348,20 +350,14 @@ def _variables(
             collector.error(
                 "unknown-abstract-variable",
                 f"`{declared.protocol.name}` has no variable `{written}`",
-                mapping.name.span.to(mapping.field.span),
+                span,
                 help=(did_you_mean(written, names) or f"its variables are {listing(names[:8])}",),
             )
             continue
         if variable in found:
-            collector.error(
-                "mapped-twice",
-                f"`{as_mapped(variable)}` is mapped twice",
-                mapping.name.span.to(mapping.field.span),
-                labels=(Label(first[variable], "first mapped here"),),
-                help=("remove one of the two mappings",),
-            )
+            twice("mapped-twice", as_mapped(variable), span, first[variable], collector)
             continue
-        first[variable] = mapping.name.span.to(mapping.field.span)
+        first[variable] = span
         concrete.terms.uses.add(mapping.field.span, variable)
         if variable.owner.kind != "each":
             concrete.terms.uses.add(mapping.name.span, variable.owner.span)

@@ -45,6 +45,7 @@ from modelcheck.resolve.expressions.fresh import reject_restored_value
 from modelcheck.resolve.expressions.mismatch import help_for_initial_entry
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.builtins import number_of_values
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Scope, Site
@@ -81,14 +82,7 @@ class StateBlock:
         for group in state.groups:
             name = group.name
             if name.name in seen:
-                self.collector.error(
-                    "duplicate-group",
-                    f"the group `{name.name}` is declared twice",
-                    name.span,
-                    label="declared again here",
-                    labels=(Label(seen[name.name], "first declared here"),),
-                    help=("merge the two declarations into one group",),
-                )
+                twice("duplicate-group", name.name, name.span, seen[name.name], self.collector)
                 continue
             seen[name.name] = name.span
             owner = self.owner(group)
@@ -143,14 +137,7 @@ class StateBlock:
         for each in variables:
             name = each.name
             if name.name in seen:
-                self.collector.error(
-                    "duplicate-variable",
-                    f"duplicate variable `{name.name}` in `{owner.name}`",
-                    name.span,
-                    label="declared again here",
-                    labels=(Label(seen[name.name], "first declared here"),),
-                    help=("rename one of them",),
-                )
+                twice("duplicate-variable", name.name, name.span, seen[name.name], self.collector)
                 continue
             seen[name.name] = name.span
             if each.private and not instance:

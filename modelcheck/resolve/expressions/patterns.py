@@ -10,7 +10,7 @@ from typing import assert_never
 
 from attrs import Factory, evolve
 
-from modelcheck.diagnostics import Label, did_you_mean, listing
+from modelcheck.diagnostics import did_you_mean, listing
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
@@ -21,6 +21,7 @@ from modelcheck.resolve.expressions.constructors import number_of, signature
 from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.expressions.fresh import reject_inspection
 from modelcheck.resolve.symbols.builtins import literal, size_interval
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
 from modelcheck.resolve.symbols.scope import PRESENT, Condition, Scope
@@ -116,14 +117,7 @@ class _Matcher:
     def bind(self, name: str, subject: core.Term, span: Span) -> None:
         """Bind a pattern variable to the matched value; report a name that is bound twice."""
         if name in self.places:
-            self.e.collector.error(
-                "repeated-binding",
-                f"the pattern binds `{name}` twice",
-                span,
-                label="bound again here",
-                labels=(Label(self.places[name], "first bound here"),),
-                help=("rename the second one, and then compare the two with `==`",),
-            )
+            twice("repeated-binding", name, span, self.places[name], self.e.collector)
         else:
             self.lets[name] = subject
             self.places[name] = span

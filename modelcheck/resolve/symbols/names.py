@@ -15,7 +15,7 @@ from typing import TypeAlias
 
 from attrs import Factory, evolve, field
 
-from modelcheck.diagnostics import Collector, Label
+from modelcheck.diagnostics import Collector
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Initial
 from modelcheck.model.terms import Term
@@ -24,6 +24,7 @@ from modelcheck.model.variables import Owner
 from modelcheck.model.variables import Variable as CoreVariable
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.processes import LoweredProcess, ProcessEntity
 from modelcheck.source import Source, Span
 
@@ -376,7 +377,7 @@ class Declarer:
         """Enter an action or fault into the symbol table, and report a duplicate name."""
         old = self.module.actions.get(d.name.name)
         if old is not None:
-            self.twice("duplicate-action", "action", d.name.name, d.name.span, old.name.span)
+            twice("duplicate-action", d.name.name, d.name.span, old.name.span, self.collector)
             return
         self.module.actions[d.name.name] = d
 
@@ -388,7 +389,7 @@ class Declarer:
                 self.module.upper[entity.name] = evolve(first, others=(*first.others, union))
                 return
         if old is not None:
-            self.twice("duplicate-name", "name", entity.name, entity.span, old.span)
+            twice("duplicate-name", entity.name, entity.span, old.span, self.collector)
             return
         self.module.upper[entity.name] = entity
 
@@ -399,7 +400,7 @@ class Declarer:
             return
         old = self.module.lower.get(entity.name)
         if old is not None:
-            self.twice("duplicate-name", "name", entity.name, entity.span, old.span)
+            twice("duplicate-name", entity.name, entity.span, old.span, self.collector)
             return
         self.module.lower[entity.name] = entity
 
@@ -410,23 +411,6 @@ class Declarer:
             f"`{name}` is the name of a built-in function",
             span,
             help=("choose another name for it",),
-        )
-
-    def twice(self, id: str, what: str, name: str, span: Span, first: Span) -> None:
-        """Report a name that is declared twice, under the diagnostic `id`."""
-        help_ = {
-            "duplicate-action": "rename one, or merge them into one action with a parameter",
-            "duplicate-assumption": "remove one; to join two conditions, write `unless A and B`",
-            "duplicate-name": "rename one of the two; types, variants, parameters and sorts "
-            "share one namespace, and groups, `let`s and effects share another",
-        }[id]
-        self.collector.error(
-            id,
-            f"the {what} `{name}` is declared twice",
-            span,
-            label="declared again here",
-            labels=(Label(first, "first declared here"),),
-            help=(help_,),
         )
 
 

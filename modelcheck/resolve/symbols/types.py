@@ -42,6 +42,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.parse import tree
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import (
     BoundType,
@@ -378,13 +379,7 @@ class TypeTable:
         for each in form.fields:
             name = each.name.name
             if name in seen:
-                self.collector.error(
-                    "duplicate-field",
-                    f"duplicate field `{name}` in `{form.name.name}`",
-                    each.name.span,
-                    labels=(Label(seen[name], "first declared here"),),
-                    help=("rename one of the fields",),
-                )
+                twice("duplicate-field", name, each.name.span, seen[name], self.collector)
                 continue
             seen[name] = each.name.span
             fields.append(

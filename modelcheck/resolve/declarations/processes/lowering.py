@@ -23,6 +23,7 @@ from modelcheck.resolve.expressions.calls import reject_parameter_kind
 from modelcheck.resolve.expressions.constructors import number_of
 from modelcheck.resolve.expressions.context import bare
 from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import Declarer, EffectEntity, Module
 from modelcheck.source import Span, one_line
 
@@ -71,17 +72,15 @@ def _validate_names(
     collector: Collector,
 ) -> None:
     """Report the clashes of a declaration's name, of its actions' names, and odd parameters."""
-    declarer = Declarer(module, collector)
     name = declaration.name
     first = next(each.name for each in written if each.name == name)
     if first is not name:
-        what = "process" if isinstance(declaration, tree.Process) else "name"
-        declarer.twice("duplicate-name", what, name.name, name.span, first.span)
+        twice("duplicate-name", name.name, name.span, first.span, collector)
     elif isinstance(declaration, tree.Procedure):
         if other := module.lower.get(name.name):
-            declarer.twice("duplicate-name", "name", name.name, name.span, other.span)
+            twice("duplicate-name", name.name, name.span, other.span, collector)
         elif name.name in BUILTINS:
-            declarer.reject_builtin(name.name, name.span)
+            Declarer(module, collector).reject_builtin(name.name, name.span)
         for each in declaration.parameters:
             if not isinstance(each, tree.ValueParameter):
                 reject_parameter_kind(each, collector)
@@ -89,7 +88,7 @@ def _validate_names(
     for action in (e.name for e in statements_in(declaration.body) if isinstance(e, tree.Action)):
         if actions.setdefault(action.name, action.span) is not action.span:
             earlier = actions[action.name]
-            declarer.twice("duplicate-action", "action", action.name, action.span, earlier)
+            twice("duplicate-action", action.name, action.span, earlier, collector)
         elif action.name == END:
             collector.error(
                 "keyword-as-name",
