@@ -1244,6 +1244,11 @@ class Refines(Declaration):
     bindings: tuple[Binding, ...] = ()
     condition: Term | None = None
 
+    @property
+    def name(self) -> Identifier:
+        """The name of the property, which is that of the abstract side."""
+        return self.protocol
+
 
 @frozen
 class TypeBinding(Node):

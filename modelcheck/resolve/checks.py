@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable
 from functools import cached_property
-from typing import Literal, TypeAlias, assert_never
+from typing import assert_never
 
 from attrs import field
 
@@ -14,15 +14,12 @@ from modelcheck.model import model as core
 from modelcheck.model.scenario import scenario_name
 from modelcheck.model.settings import LINES, WITH, Settings, is_rule
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import properties_of
+from modelcheck.resolve.declarations.parts import Named, properties_of
 from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
 from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.source import Span
-
-Kind: TypeAlias = Literal["safety", "reachable", "liveness", "refines"]
-"""The category of a property, which determines the verdicts that a check may expect of it."""
 
 
 @define(eq=False)
@@ -32,7 +29,7 @@ class CheckTable:
     module: Module
     collector: Collector
     checks: dict[str, tree.Check] = field(factory=dict)
-    properties: dict[str, tuple[Kind, Span]] = field(factory=dict)
+    properties: dict[str, tuple[Named, Span]] = field(factory=dict)
 
     def __attrs_post_init__(self) -> None:
         for each in self.declarations:
@@ -46,39 +43,23 @@ class CheckTable:
                         first.name.span,
                         self.collector,
                     )
-            for name, kind, span in self._properties_of(each):
+            for name, declared in properties_of(each, self.module):
+                span = declared.name.span
+                if isinstance(each, tree.Use):
+                    if isinstance(declared, tree.Invariant) and declared.lemma:
+                        continue  # it exists only in proofs
+                    span = (each.alias or each.template).span
                 if name in self.properties:
                     twice(
                         "duplicate-property", name, span, self.properties[name][1], self.collector
                     )
-                    continue
-                self.properties[name] = kind, span
+                else:
+                    self.properties[name] = declared, span
 
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
         """The top-level declarations of the file."""
         return () if self.module.file is None else self.module.file.declarations
-
-    def _properties_of(self, each: tree.AnyDeclaration) -> Iterable[tuple[str, Kind, Span]]:
-        match each:
-            case tree.Invariant() | tree.Step() | tree.AlwaysPossible():
-                yield each.name.name, "safety", each.name.span
-            case tree.Reachable():
-                yield each.name.name, "reachable", each.name.span
-            case tree.Liveness():
-                yield each.name.name, "liveness", each.name.span
-            case tree.Refines():
-                yield each.protocol.name, "refines", each.protocol.span
-            case tree.Linearizable() | tree.SequentiallyConsistent():
-                yield each.name.name, "safety", each.name.span
-            case tree.Use():
-                for name, declared in properties_of(each, self.module):
-                    if isinstance(declared, tree.Invariant) and declared.lemma:
-                        continue  # it exists only in proofs
-                    for _, kind, _ in self._properties_of(declared):
-                        yield name, kind, (each.alias or each.template).span
-            case _:
-                pass
 
     # --- validation -----------------------------------------------------------------
 
@@ -89,8 +70,13 @@ class CheckTable:
         for check in self.checks.values():
             self._like(check, circles)
             self.validate_settings(check.settings)
-            self._faults(check.faults or ())
-            self._expectations(check)
+            seen: dict[str, Span] = {}
+            for budget in check.faults or ():
+                self._reject_second(budget.fault, seen)
+                self.validate_fault_name(budget.fault, self.collector)
+            for each in check.expectations:
+                if isinstance(each, tree.ExpectProperty):
+                    self._expected_property(each)
         for check in () if self.collector.errors else self.checks.values():
             self.validate_left_out(check, self.settings(check), self.collector)
 
@@ -100,17 +86,12 @@ class CheckTable:
             name = check.like.name
             if name not in self.checks:
                 others = [each for each in self.checks if each != check.name.name]
+                advice = "the file has no other check; remove `like` and set the values here"
                 self.collector.error(
                     "unknown-like",
                     f"unknown check `{name}`",
                     check.like.span,
-                    help=(
-                        hint(
-                            name,
-                            others,
-                            "the file has no other check; remove `like` and set the values here",
-                        ),
-                    ),
+                    help=(hint(name, others, advice),),
                 )
                 return
             if name in circles:
@@ -211,7 +192,7 @@ class CheckTable:
         for each in self.declarations:
             if not isinstance(each, tree.Refines | tree.Use) or each.condition is None:
                 continue
-            for name, _, _ in self._properties_of(each):
+            for name, _ in properties_of(each, self.module):
                 if name in expected and name not in present:
                     collector.error(
                         "cannot-leave-out",
@@ -259,17 +240,6 @@ class CheckTable:
         )
         return False
 
-    def _faults(self, budgets: Iterable[tree.Budget]) -> None:
-        seen: dict[str, Span] = {}
-        for each in budgets:
-            self._reject_second(each.fault, seen)
-            self.validate_fault_name(each.fault, self.collector)
-
-    def _expectations(self, check: tree.Check) -> None:
-        for each in check.expectations:
-            if isinstance(each, tree.ExpectProperty):
-                self._expected_property(each)
-
     def _reject_unknown_property(self, name: str, span: Span, collector: Collector) -> None:
         advice = hint(name, self.properties, "the file declares no properties")
         collector.error("unknown-property", f"unknown property `{name}`", span, help=(advice,))
@@ -280,9 +250,10 @@ class CheckTable:
             written = expected.path[0].span.to(expected.path[-1].span)
             self._reject_unknown_property(expected.name, written, self.collector)
             return
-        kind, span = found
+        declared, span = found
         verdict = expected.verdict
-        if kind in ("safety", "reachable") and verdict in ("blocks", "livelocks"):
+        is_safety = not isinstance(declared, tree.Liveness | tree.Refines)
+        if is_safety and verdict in ("blocks", "livelocks"):
             self.collector.error(
                 "safety-blocks",
                 f"`{expected.name}` is not a liveness property, so it cannot block or livelock",
@@ -290,7 +261,11 @@ class CheckTable:
                 labels=(Label(span, "declared here"),),
                 help=("write `fails` instead",),
             )
-        if kind == "reachable" and verdict == "fails" and expected.steps is not None:
+        if (
+            isinstance(declared, tree.Reachable)
+            and verdict == "fails"
+            and expected.steps is not None
+        ):
             self.collector.error(
                 "unreachable-steps",
                 f"a step count cannot be expected for `{expected.name}`",

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import TypeAlias
 
 from attrs import field
 
@@ -11,11 +10,9 @@ from modelcheck.diagnostics import Collector, Label, did_you_mean
 from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
-from modelcheck.resolve.declarations.parts import properties_of
+from modelcheck.resolve.declarations.parts import Named, properties_of
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.source import Span
-
-Named: TypeAlias = tree.Property | tree.Claim | tree.Refines | tree.Axiom
 
 _KINDS: dict[type, str] = {
     tree.Invariant: "an invariant",
@@ -41,7 +38,7 @@ class ProofTable:
     collector: Collector
     proofs: dict[str, tree.Proof] = field(factory=dict)
     named: dict[str, Named] = field(factory=dict)
-    axioms: dict[str, Named] = field(factory=dict)
+    axioms: dict[str, tree.Axiom] = field(factory=dict)
     added_axioms: tuple[tree.Axiom, ...] = ()
     is_default: bool = False
 
@@ -53,7 +50,7 @@ class ProofTable:
                 case tree.Axiom():
                     self.axioms.setdefault(each.name.name, each)
                 case _:
-                    self.named.update(self._named_by(each))
+                    self.named.update(properties_of(each, self.checks.module))
 
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
@@ -66,25 +63,6 @@ class ProofTable:
             twice(
                 "duplicate-proof", proof.name.name, proof.name.span, first.name.span, self.collector
             )
-
-    def _named_by(self, each: tree.AnyDeclaration) -> Iterator[tuple[str, Named]]:
-        match each:
-            case tree.Refines():
-                yield each.protocol.name, each
-            case tree.Use():
-                yield from properties_of(each, self.checks.module)
-            case (
-                tree.Invariant()
-                | tree.Step()
-                | tree.Reachable()
-                | tree.AlwaysPossible()
-                | tree.Liveness()
-                | tree.Linearizable()
-                | tree.SequentiallyConsistent()
-            ):
-                yield each.name.name, each
-            case _:
-                pass
 
     # --- validation -----------------------------------------------------------------
 
@@ -126,7 +104,7 @@ class ProofTable:
             name = ".".join(part.name for part in path)
             span = path[0].span.to(path[-1].span)
             goals[name] = span
-            declared = self._find(name, span, self.named)
+            declared = self._find(name, span)
             provable = tree.Invariant | tree.Step if goal.rank is None else tree.Liveness
             if declared is not None and not isinstance(declared, provable):
                 self._reject_goal(name, declared, span, ranked=goal.rank is not None)
@@ -155,7 +133,7 @@ class ProofTable:
             "not-provable",
             f"`{name}` is {_KINDS[type(declared)]} and cannot be proved by {method}",
             span,
-            labels=(Label(_declared_at(declared), "declared here"),),
+            labels=(Label(declared.name.span, "declared here"),),
             notes=("a ranking function proves only liveness properties" if ranked else note,),
             help=(advice,),
         )
@@ -174,14 +152,14 @@ class ProofTable:
                 help=("remove it from `using`",),
             )
             return
-        declared = self._find(used.name, used.span, {**self.named, **self.axioms})
-        if declared is None or isinstance(declared, tree.Invariant | tree.Axiom):
+        declared = None if used.name in self.axioms else self._find(used.name, used.span)
+        if declared is None or isinstance(declared, tree.Invariant):
             return
         self.collector.error(
             "not-a-lemma",
             f"`{used.name}` is {_KINDS[type(declared)]} and cannot be used as a lemma",
             used.span,
-            labels=(Label(_declared_at(declared), "declared here"),),
+            labels=(Label(declared.name.span, "declared here"),),
             notes=(
                 "a lemma is a condition on a single state, which the proof assumes before each "
                 "step",
@@ -189,9 +167,9 @@ class ProofTable:
             help=("use a `lemma` or an `invariant`",),
         )
 
-    def _find(self, name: str, span: Span, among: dict[str, Named]) -> Named | None:
-        if name in among:
-            return among[name]
+    def _find(self, name: str, span: Span) -> Named | None:
+        if name in self.named:
+            return self.named[name]
         self.collector.error(
             "unknown-goal",
             f"unknown property or lemma `{name}`",
@@ -266,7 +244,3 @@ class ProofTable:
         for goal in goals:
             yield from (".".join(part.name for part in path) for path in goal.names)
             yield from (each.name for each in self.lemmas(goal))
-
-
-def _declared_at(declared: Named) -> Span:
-    return declared.protocol.span if isinstance(declared, tree.Refines) else declared.name.span

@@ -39,6 +39,9 @@ MOST_INSTANCES: Final = 100
 Placed: TypeAlias = tuple[tree.AnyDeclaration, Module]
 """A declaration, and the symbol table in which its names are resolved."""
 
+Named: TypeAlias = tree.Property | tree.Claim | tree.Refines
+"""A declaration of a property, which checks and proofs can name."""
+
 
 @frozen(eq=False)
 class Part:
@@ -263,18 +266,18 @@ def parts_of(module: Module) -> list[Part]:
     return [each for part in parts if part for each in part.family()]
 
 
-def properties_of(use: tree.Use, module: Module) -> Iterator[tuple[str, tree.Property]]:
-    """Yield the properties that a `use` adds to a protocol, each with its qualified name."""
-    if part := part_of(use, module):
+def properties_of(declared: tree.AnyDeclaration, module: Module) -> Iterator[tuple[str, Named]]:
+    """Yield the properties that a declaration adds to a protocol, each with its qualified name."""
+    if isinstance(declared, Named):
+        yield declared.name.name, declared
+    elif part := part_of(declared, module):
         for each in part.family():
-            for declared in each.declarations():
-                if isinstance(declared, tree.Property):
-                    yield declared.name.name, declared
-                elif isinstance(declared, tree.Use):
-                    yield from properties_of(declared, each.template.module)
-    elif isinstance(template := module.find_upper(use.template.name), TemplateEntity):
-        for declared in template.declaration.properties:
-            yield f"{(use.alias or use.template).name}.{declared.name.name}", declared
+            for member in each.declarations():
+                yield from properties_of(member, each.template.module)
+    elif isinstance(declared, tree.Use):
+        prefix = (declared.alias or declared.template).name
+        if isinstance(template := module.find_upper(declared.template.name), TemplateEntity):
+            yield from ((f"{prefix}.{e.name.name}", e) for e in template.declaration.properties)
 
 
 def declare_parts(module: Module, collector: Collector) -> None:

@@ -34,7 +34,7 @@ from modelcheck.resolve.declarations.linearizable import Objects
 from modelcheck.resolve.declarations.lose import reaction_of
 from modelcheck.resolve.declarations.markers import Markers
 from modelcheck.resolve.declarations.operations import with_guards_first
-from modelcheck.resolve.declarations.parts import Placed, part_alone, part_of, parts_of
+from modelcheck.resolve.declarations.parts import Named, Placed, part_alone, part_of, parts_of
 from modelcheck.resolve.declarations.processes.decisive_reads import DecisiveReads
 from modelcheck.resolve.declarations.processes.expansion import (
     Expansion,
@@ -292,10 +292,10 @@ class Protocol:
             self.terms, self.collector, arguments, self.returns, self.lines, self._views
         )
         for each, module in placed:
-            if isinstance(each, tree.Property | tree.Claim) and each.name.name in self.left_out:
+            if isinstance(each, Named) and each.name.name in self.left_out:
                 continue
             match each:
-                case tree.Refines(name) if name.name in self.left_out or self._lacks(each):
+                case tree.Refines() if self._lacks(each):
                     pass
                 case tree.Invariant(lemma=True) if module.instance and self.terms.is_for_check:
                     pass  # the lemmas of a module exist only in proofs
@@ -304,18 +304,12 @@ class Protocol:
                     | tree.Reachable()
                     | tree.AlwaysPossible()
                     | tree.Liveness()
+                    | tree.Refines()
                 ) if self.safety_only:
                     self.skipped.append(each.name.name)
-                case tree.Refines() if self.safety_only:
-                    self.skipped.append(each.protocol.name)
-                case (
-                    tree.Invariant()
-                    | tree.Step()
-                    | tree.Reachable()
-                    | tree.AlwaysPossible()
-                    | tree.Liveness()
-                ) if self.formulas and self._wants(each.name.name):
-                    self.properties.append(properties.property(each, module))
+                case _ if isinstance(each, tree.Property):
+                    if self.formulas and self._wants(each.name.name):
+                        self.properties.append(properties.property(each, module))
                 case tree.Use():
                     added = properties.use(each, module, self._wants)
                     self.properties += (e for e in added if not self._is_only_for_proofs(e))
@@ -324,14 +318,11 @@ class Protocol:
                         add_view(self._views, self.terms, each, module, module.instance)
                 case tree.Axiom():
                     self.add_axiom(each)
-                case tree.Refines():
-                    if self.refine is not None:
-                        refinement = self.refine(self, each)
-                        if refinement is not None:
-                            self.properties.append(refinement)
+                case tree.Refines() if self.refine is not None:
+                    if (refinement := self.refine(self, each)) is not None:
+                        self.properties.append(refinement)
                 case tree.Linearizable() | tree.SequentiallyConsistent() if self.only is None:
-                    claim = self.objects.bind(each, self.module)
-                    if claim is not None:
+                    if (claim := self.objects.bind(each, self.module)) is not None:
                         self.properties.append(claim)
 
     def _lacks(self, declared: tree.Refines) -> bool:
