@@ -42,7 +42,7 @@ from modelcheck.resolve.symbols.names import (
 )
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.uses import UNWANTED, Uses
-from modelcheck.source import NotAModelFile, Source, Span
+from modelcheck.source import NotAModelFile, Source, Span, one_line
 
 Parsed: TypeAlias = tuple[Source, tree.File]
 Read: TypeAlias = Callable[[str, str], Parsed | None]
@@ -237,52 +237,50 @@ def open_elaborator(collector: Collector, uses: Uses = UNWANTED) -> Elaborator:
     return elaborator
 
 
-_ONLY_IN_PROTOCOL: tuple[tuple[type, str], ...] = (
-    (tree.State, "a `state` block"),
-    (tree.Init, "an `init` block"),
-    (tree.Action, "an action"),
-    (tree.Process, "a process"),
-    (tree.Procedure, "a procedure"),
-    (tree.FairGroup, "fairness"),
-    (tree.Invariant, "an invariant"),
-    (tree.Step, "a `step` property"),
-    (tree.Reachable, "a `reachable` property"),
-    (tree.AlwaysPossible, "an `always possible` property"),
-    (tree.Liveness, "a liveness property"),
-    (tree.Check, "a check"),
-    (tree.StopsWhen, "`stops when`"),
-    (tree.Constraint, "a constraint"),
-    (tree.Refines, "`refines`"),
-    (tree.Linearizable, "`linearizable`"),
-    (tree.SequentiallyConsistent, "`sequentially consistent`"),
-    (tree.Use, "`use`"),
-    (tree.Proof, "a proof"),
-    (tree.Axiom, "an axiom"),
-    (tree.Assumption, "an assumption outside a template"),
+_IN_LIBRARY = (
+    tree.Import,
+    tree.Parameter,
+    tree.RuleAxis,
+    tree.Sort,
+    tree.Alias,
+    tree.Union,
+    tree.Let,
+    tree.Effect,
+    tree.Object,
+    tree.Template,
+    tree.DeferredTemplate,
 )
+_ONLY_ONCE: dict[type, str] = {
+    tree.State: "`state` block",
+    tree.StopsWhen: "`stops when`",
+    tree.Constraint: "constraint",
+}
 
 
 def _validate_shape(file: tree.File, collector: Collector) -> None:
     """Report repeated blocks, a protocol without state, and declarations a library may not have."""
-    if file.protocol is None:
-        _validate_library(file, collector)
-    once: dict[type, tree.AnyDeclaration] = {}
-    for each in file.declarations:
-        if isinstance(each, tree.State | tree.StopsWhen | tree.Constraint):
-            first = once.setdefault(type(each), each)
-            if first is not each:
-                what = {
-                    tree.State: "`state` block",
-                    tree.StopsWhen: "`stops when`",
-                    tree.Constraint: "constraint",
-                }[type(each)]
-                collector.error(
-                    "duplicate-block",
-                    f"duplicate {what}",
-                    _first_line(each.span),
-                    labels=(Label(_first_line(first.span), "first declared here"),),
-                    help=("merge the two into one",),
-                )
+    misplaced = [each for each in file.declarations if not isinstance(each, _IN_LIBRARY)]
+    if file.protocol is None and misplaced:
+        collector.error(
+            "not-in-library",
+            "this declaration is not allowed in a library",
+            one_line(misplaced[0].span),
+            notes=(
+                "a file without a `protocol` line is a library of types, `let`s, effects, "
+                "templates and objects",
+            ),
+            help=("start the file with `protocol Name`",),
+        )
+    for kind, what in _ONLY_ONCE.items():
+        spans = [one_line(each.span) for each in file.declarations if type(each) is kind]
+        for span in spans[1:]:
+            collector.error(
+                "duplicate-block",
+                f"duplicate {what}",
+                span,
+                labels=(Label(spans[0], "first declared here"),),
+                help=("merge the two into one",),
+            )
     if file.protocol is not None and not any(
         isinstance(d, tree.State | tree.Process) or _names_part(d) for d in file.declarations
     ):
@@ -301,31 +299,9 @@ def _names_part(declared: tree.AnyDeclaration) -> bool:
     )
 
 
-def _validate_library(file: tree.File, collector: Collector) -> None:
-    """Report the first declaration in a library that only a protocol may have."""
-    for each in file.declarations:
-        for kind, words in _ONLY_IN_PROTOCOL:
-            if isinstance(each, kind):
-                collector.error(
-                    "not-in-library",
-                    f"{words} is not allowed in a library",
-                    _first_line(each.span),
-                    notes=(
-                        "a file without a `protocol` line is a library of types, `let`s, "
-                        "effects, templates and objects",
-                    ),
-                    help=("start the file with `protocol Name`",),
-                )
-                return
-
-
 def _stem(path: str) -> str:
     """The name of a file, without its folder and `.model`."""
     return path.rpartition("/")[2].removesuffix(".model")
-
-
-def _first_line(span: Span) -> Span:
-    return Span(span.source, span.start, span.start + len(span.text.split("\n", 1)[0].rstrip()))
 
 
 @define(eq=False)
