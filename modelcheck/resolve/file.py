@@ -24,7 +24,7 @@ from modelcheck.resolve.declarations.processes.lowering import lower_processes
 from modelcheck.resolve.declarations.proof_ghosts import validate_proof_ghosts
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
-from modelcheck.resolve.declarations.refinement import refine_open
+from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.declarations.unused import warn_of_unused
 from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
@@ -195,9 +195,7 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
 
 def _elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol:
     terms = open_elaborator(collector, uses)
-    protocol = Protocol(
-        module, terms, collector, refine=lambda p, declared: refine_open(p, declared)
-    )
+    protocol = Protocol(module, terms, collector, refine=refine)
     protocol.elaborate()
     checks = [each for each in protocol.declarations if isinstance(each, tree.Check)]
     protocol.restrict(line for check in checks for line in check.restrictions)

@@ -5,36 +5,34 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 
-from attrs import evolve, field
+from attrs import evolve
 
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnostics import Collector, Diagnostic, SpecError
-from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import MODERATE, SIZES, Inferred
 from modelcheck.model.effort import charged_to
-from modelcheck.model.model import Action, Check, Model, Property
+from modelcheck.model.model import Action, Check, Model
 from modelcheck.model.settings import Settings, Undone
-from modelcheck.model.terms import Let, Number, Term, Truth
-from modelcheck.model.types import Bag, Nothing, Range, Seq, Set, Sort
-from modelcheck.model.values import show
+from modelcheck.model.terms import Number, Term, Truth
+from modelcheck.model.types import Bag, Range, Seq, Set, Sort
+from modelcheck.model.values import cardinality
 from modelcheck.parse import tree
 from modelcheck.resolve.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.baselines import undone_settings
-from modelcheck.resolve.checks import changed
+from modelcheck.resolve.checks import CheckTable, changed
 from modelcheck.resolve.declarations.protocol import Budgets, Protocol
 from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.declarations.views import SHOWN
-from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.inferred_ranges import with_inferred_ranges
 from modelcheck.resolve.instantiate import SETTING, Closing
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.mixed_faults import lifted_rules
-from modelcheck.resolve.scenarios import scenarios_of
+from modelcheck.resolve.scenarios import members_in, scenarios_of
 from modelcheck.resolve.settings import excludes_other_faults, settings_of
 from modelcheck.resolve.sizes import growth_of, sizes_of
-from modelcheck.resolve.symbols.names import Module
-from modelcheck.resolve.symbols.scope import Bound, Scope
+from modelcheck.resolve.symbols.scope import Bound, Scope, wrap
 
 
 @frozen
@@ -128,14 +126,7 @@ def model_with(
     Inferred bounds get their default sizes, which no search will raise.
     """
     declared = tree.Check(name, None, tuple(settings), None, (), span=name.span)
-    capacities: dict[Inferred, int] = {}
-    while True:
-        closing = _closing(file, declared, Overrides(), capacities)
-        try:
-            return _built(file, declared, Overrides(), closing).model
-        except SpecError as error:
-            if not enlarge_for_constant(error.diagnostics[0], capacities):
-                raise
+    return evolve(instantiate(file, declared, capacities={}).model, inferred=())
 
 
 def sizes_and_budgets(file: ResolvedFile, name: str) -> tuple[dict[str, int], Budgets]:
@@ -147,13 +138,13 @@ def sizes_and_budgets(file: ResolvedFile, name: str) -> tuple[dict[str, int], Bu
     declared = file.table.checks[name]
     closing = _closing(file, declared, Overrides(), {})
     closing.everything()
-    budgets, _ = _Instance(file, declared, None, closing).budgets()
+    budgets, _ = _budgets(file.table, declared, None, closing)
     closing.collector.raise_if_errors()
     sizes = {key: each.size or 0 for key, each in closing.sorts.items() if isinstance(each, Sort)}
     for entity, term in closing.values.items():
         if isinstance(term, Number | Truth) and file.module.upper.get(entity.name) is entity:
             sizes[entity.name] = int(term.value)
-    return sizes, budgets or {}
+    return sizes, budgets
 
 
 def _closing(
@@ -176,9 +167,54 @@ def _built(
     file: ResolvedFile, declared: tree.Check, overrides: Overrides, closing: Closing
 ) -> Check:
     """Build a check with the given sizes of inferred bounds. Raises SpecError."""
-    made = _Instance(file, declared, overrides.faults, closing).check(overrides)
-    closing.collector.raise_if_errors()
-    return evolve(made, model=evolve(made.model, shows_private=overrides.private))
+    table, collector, interpreted = file.table, closing.collector, overrides.interpreted
+    closing.everything()
+    collector.raise_if_errors()
+    budgets, written_budgets = _budgets(table, declared, overrides.faults, closing)
+    collector.raise_if_errors()
+    closing.lift_rules(lifted_rules(table.rules, None if interpreted else budgets))
+    restrictions = table.restrictions(declared)
+    settings = settings_of(
+        closing.settings.values(), written_budgets, restrictions, table.omittable
+    )
+    protocol = Protocol(
+        file.module,
+        closing.terms,
+        collector,
+        budgets,
+        refine,
+        left_out=settings.left_out,
+        safety_only=interpreted,
+        changed=dict(overrides.changed),
+    )
+    protocol.elaborate()
+    protocol.restrict(restrictions)
+    collector.raise_if_errors()
+    validate_axioms(protocol.axioms, collector)
+    present = {*protocol.skipped, *(each.name for each in protocol.properties)}
+    table.validate_conditions(declared, present, collector)
+    if not interpreted:
+        validate_choices(protocol.properties, collector)
+    collector.raise_if_errors()
+    model = evolve(
+        protocol.model(settings),
+        shown=tuple((text, _shown(term, protocol)) for text, term in overrides.shown),
+        shows_private=overrides.private,
+        scenarios=() if interpreted else scenarios_of(declared, protocol),
+    )
+    if any(each.for_proofs for each in model.variables):
+        actions = () if interpreted else _actions_with_proof_updates(closing, model, budgets)
+        model = evolve(model, actions_with_proof_updates=actions)
+    collector.raise_if_errors()
+    return Check(
+        declared.name.name,
+        model,
+        table.expectations(declared),
+        removed=tuple(closing.terms.removed.values()),
+        skipped=tuple(protocol.skipped),
+        doc=declared.doc,
+        span=declared.name.span,
+    )
 
 
 def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:
@@ -191,161 +227,74 @@ def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> 
     return bool(larger)
 
 
-@define(eq=False)
-class _Instance:
-    """Builds the `Check` and its model for one `check` block.
+def _actions_with_proof_updates(
+    first: Closing, model: Model, budgets: Budgets
+) -> tuple[Action, ...]:
+    """Elaborate the actions again, keeping their updates of `proof` variables.
+
+    An error in these updates must not make the check fail, so the result is () then.
+    """
+    module, errors = first.module, Collector()
+    closing = Closing(module, first.declared, first.settings, errors)
+    closing.terms.without[module] = first.terms.without[module]
+    # No search enlarges the capacities of `proof` variables, so they get large ones at once.
+    names = {(each.owner.name, each.name) for each in model.variables if each.for_proofs}
+    closing.terms.types.capacities = {
+        each: MODERATE[each.kind] if (each.owner, each.name) in names else size
+        for each, size in (first.terms.types.capacities or {}).items()
+    }
+    try:
+        closing.everything()
+        protocol = Protocol(module, closing.terms, errors, budgets, formulas=False)
+        protocol.elaborate()
+        errors.raise_if_errors()
+        return protocol.model(Settings()).actions
+    except SpecError:
+        return ()
+
+
+def _shown(term: tree.Term, protocol: Protocol) -> Term:
+    """Elaborate an expression to show in traces; it may name sort members as traces do."""
+    members = {n: e for n, e in members_in(term, protocol) if e.value < cardinality(e.type)}
+    scope = Scope(protocol.module, SHOWN)
+    for name, member in members.items():
+        scope = scope.bind(name, Bound(member.type, term.span))
+    return wrap(tuple(members.items()), protocol.terms.term(term, scope))
+
+
+def _budgets(
+    table: CheckTable, declared: tree.Check, over: tuple[tree.Budget, ...] | None, closing: Closing
+) -> tuple[Budgets, list[tree.Budget] | None]:
+    """Return the fault budgets that replace the file's, evaluated and as written.
 
     over  fault budgets that replace those of the check
     """
+    own = table.faults(declared)
+    if own is None and over is None:
+        return {}, None
+    if excludes_other_faults(over):
+        own = over
+        over = None
+    only = excludes_other_faults(own)
+    replaced = {each.fault.name: each for each in over or ()}
+    written = [*(b for b in own or () if b.fault.name not in replaced), *replaced.values()]
+    faults = (name for name, action in table.module.actions.items() if action.fault)
+    budgets: dict[str, int | None] = dict.fromkeys(faults if only else (), 0)
+    for each in written:
+        if table.validate_fault_name(each.fault, closing.collector):
+            budgets[each.fault.name] = None if each.bound is None else _budget(each.bound, closing)
+    return budgets, [evolve(budget, only=only) for budget in written]
 
-    file: ResolvedFile
-    declared: tree.Check
-    over: tuple[tree.Budget, ...] | None
-    closing: Closing
-    collector: Collector = field(init=False)
-    terms: Elaborator = field(init=False)
 
-    def __attrs_post_init__(self) -> None:
-        self.collector = self.closing.collector
-        self.terms = self.closing.terms
-
-    @property
-    def module(self) -> Module:
-        """The symbol table of the file."""
-        return self.file.module
-
-    def check(self, overrides: Overrides) -> Check:
-        """Elaborate the protocol and build the check."""
-        self.closing.everything()
-        self.collector.raise_if_errors()
-        budgets, written_budgets = self.budgets()
-        self.collector.raise_if_errors()
-        interpreted = self.terms.types.interpreted
-        asked_for = None if interpreted else budgets or {}
-        self.closing.lift_rules(lifted_rules(self.file.table.rules, asked_for))
-        restrictions = self.file.table.restrictions(self.declared)
-        settings = settings_of(
-            self.closing.settings.values(), written_budgets, restrictions, self.file.table.omittable
+def _budget(written: tree.Term, closing: Closing) -> int:
+    """Evaluate a fault budget. The result has no meaning if an error is reported."""
+    term = closing.terms.number(written, Scope(closing.module, SETTING))
+    bound = closing.constant_value(term) or 0
+    if bound < 0:
+        closing.collector.error(
+            "negative-budget",
+            f"a fault budget must not be negative, but is {bound}",
+            written.span,
+            help=("write a number that is 0 or more, or `any`",),
         )
-        protocol = Protocol(
-            self.module,
-            self.terms,
-            self.collector,
-            budgets,
-            self.refine,
-            left_out=settings.left_out,
-            safety_only=interpreted,
-            changed=dict(overrides.changed),
-        )
-        protocol.elaborate()
-        protocol.restrict(restrictions)
-        self.collector.raise_if_errors()
-        validate_axioms(protocol.axioms, self.collector)
-        present = {*protocol.skipped, *(each.name for each in protocol.properties)}
-        self.file.table.validate_conditions(self.declared, present, self.collector)
-        if not interpreted:
-            validate_choices(protocol.properties, self.collector)
-        self.collector.raise_if_errors()
-        model = protocol.model(settings)
-        shown = tuple((text, self.shown(term, model)) for text, term in overrides.shown)
-        model = evolve(model, shown=shown)
-        if not interpreted:
-            model = evolve(model, scenarios=scenarios_of(self.declared, protocol))
-        if any(each.for_proofs for each in model.variables):
-            actions = () if interpreted else self.actions_with_proof_updates(model, budgets)
-            model = evolve(model, actions_with_proof_updates=actions)
-        return Check(
-            self.declared.name.name,
-            model,
-            self.file.table.expectations(self.declared),
-            removed=tuple(self.terms.removed.values()),
-            skipped=tuple(protocol.skipped),
-            doc=self.declared.doc,
-            span=self.declared.name.span,
-        )
-
-    def actions_with_proof_updates(
-        self, model: Model, budgets: Budgets | None
-    ) -> tuple[Action, ...]:
-        """Elaborate the actions again, keeping their updates of `proof` variables.
-
-        An error in these updates must not make the check fail, so the result is () then.
-        """
-        errors = Collector()
-        closing = Closing(self.module, self.declared, self.closing.settings, errors)
-        closing.terms.without[self.module] = self.terms.without[self.module]
-        # No search enlarges the capacities of `proof` variables, so they get large ones at once.
-        names = {(each.owner.name, each.name) for each in model.variables if each.for_proofs}
-        closing.terms.types.capacities = {
-            each: MODERATE[each.kind] if (each.owner, each.name) in names else size
-            for each, size in (self.terms.types.capacities or {}).items()
-        }
-        try:
-            closing.everything()
-            protocol = Protocol(self.module, closing.terms, errors, budgets, formulas=False)
-            protocol.elaborate()
-            errors.raise_if_errors()
-            return protocol.model(Settings()).actions
-        except SpecError:
-            return ()
-
-    def shown(self, term: tree.Term, model: Model) -> Term:
-        """Elaborate an expression to show in traces; it may name sort members as traces do."""
-        used = {each.name for each in tree.nodes(term) if isinstance(each, tree.Name)}
-        members = {
-            name: Number(number, type=sort)
-            for sort in (owner.key for owner in model.owners if isinstance(owner.key, Sort))
-            for number in range(sort.size or 0)
-            if (name := show(sort, number)) in used
-        }
-        scope = Scope(self.module, SHOWN)
-        for name, member in members.items():
-            scope = scope.bind(name, Bound(member.type, term.span))
-        made = self.terms.term(term, scope)
-        for name, member in members.items():
-            made = Let(name, member, made, type=made.type)
-        return made
-
-    def refine(self, concrete: Protocol, declared: tree.Refines) -> Property | None:
-        """Elaborate a `refines` declaration with the settings of this check."""
-        return refine(concrete, declared, self.closing.constant_value)
-
-    # --- faults ---------------------------------------------------------------------
-
-    def budgets(self) -> tuple[Budgets | None, list[tree.Budget] | None]:
-        """Return the fault budgets that replace the file's, evaluated and as written."""
-        own = self.file.table.faults(self.declared)
-        over = self.over
-        if own is None and over is None:
-            return None, None
-        if excludes_other_faults(over):
-            own = over
-            over = None
-        only = excludes_other_faults(own)
-        replaced = {each.fault.name: each for each in over or ()}
-        written = [*(b for b in own or () if b.fault.name not in replaced), *replaced.values()]
-        faults = (name for name, action in self.module.actions.items() if action.fault)
-        budgets: dict[str, int | None] = dict.fromkeys(faults if only else (), 0)
-        for each in written:
-            self._budget(each, budgets)
-        return budgets, [evolve(budget, only=only) for budget in written]
-
-    def _budget(self, budget: tree.Budget, budgets: dict[str, int | None]) -> None:
-        if not self.file.table.validate_fault_name(budget.fault, self.collector):
-            return
-        if budget.bound is None:
-            budgets[budget.fault.name] = None
-            return
-        term = self.terms.number(budget.bound, Scope(self.module, SETTING))
-        bound = None if isinstance(term.type, Nothing) else self.closing.constant_value(term)
-        if bound is None:
-            return
-        if bound < 0:
-            self.collector.error(
-                "negative-budget",
-                f"a fault budget must not be negative, but is {bound}",
-                budget.bound.span,
-                help=("write a number that is 0 or more, or `any`",),
-            )
-            return
-        budgets[budget.fault.name] = bound
+    return bound

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from attrs import evolve, field
+from attrs import evolve
 
 from modelcheck.diagnostics import Collector, Label, SpecError
 from modelcheck.lazy_attrs import define
@@ -106,25 +106,24 @@ class _Proving:
     declared: tree.Proof
     closing: Closing
     finite: bool
-    collector: Collector = field(init=False)
-
-    def __attrs_post_init__(self) -> None:
-        self.collector = self.closing.collector
 
     def proof(self) -> Proof:
         """Elaborate the protocol and the goals, and build the `Proof`. Raises SpecError."""
         protocol = Protocol(
-            self.module, self.closing.terms, self.collector, only=self.table.wanted(self.declared)
+            self.module,
+            self.closing.terms,
+            self.closing.collector,
+            only=self.table.wanted(self.declared),
         )
         self.closing.everything()
-        self.collector.raise_if_errors()
+        self.closing.collector.raise_if_errors()
         protocol.elaborate()
         for axiom in self.table.added_axioms:
             protocol.add_axiom(axiom)
-        self.collector.raise_if_errors()
+        self.closing.collector.raise_if_errors()
         model = self._model(protocol)
         arguments = tuple(self._argument(each, model, protocol) for each in self.declared.goals)
-        self.collector.raise_if_errors()
+        self.closing.collector.raise_if_errors()
         general = tuple(each.name for each in self.declared.generalised)
         numbers = tuple(
             term
@@ -164,7 +163,9 @@ class _Proving:
             if isinstance(entity, LetEntity) and entity.module is self.module and name not in used:
                 types = parameter_types(self.closing.terms, entity.parameters, entity.module)
                 made = function(self.closing.terms, entity, types, entity.span)
-                if self.collector.errors:  # what a proof cannot express is no hint, and no error
+                if (
+                    self.closing.collector.errors
+                ):  # what a proof cannot express is no hint, and no error
                     return
                 if made is not None and dependencies(made[0].body) <= available:
                     yield evolve(made[0], name=name)
@@ -203,7 +204,7 @@ class _Proving:
             if isinstance(entity, LetEntity) and entity.span in used:
                 types = parameter_types(self.closing.terms, entity.parameters, entity.module)
                 made = function(self.closing.terms, entity, types, entity.span)
-                if made is not None and not self.collector.errors:
+                if made is not None and not self.closing.collector.errors:
                     found.append(evolve(made[0], name=name))
         return tuple(found)
 
@@ -218,9 +219,9 @@ class _Proving:
         model = protocol.model(Settings(self.closing.sizes) | written)
         if not self.finite:
             return model
-        reading = validate_axioms(protocol.axioms, self.collector)
-        validate_choices(protocol.properties, self.collector, _MOST_CHOICES)
-        self.collector.raise_if_errors()
+        reading = validate_axioms(protocol.axioms, self.closing.collector)
+        validate_choices(protocol.properties, self.closing.collector, _MOST_CHOICES)
+        self.closing.collector.raise_if_errors()
         return evolve(model, init=(*model.init, *reading))
 
     def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
@@ -247,7 +248,7 @@ class _Proving:
     def _reject_lemma(self, lemma: Invariant, goal: Invariant, used: tree.Identifier) -> None:
         """Report a lemma that is identical to a goal, and therefore adds nothing to the proof."""
         assert goal.span is not None
-        self.collector.error(
+        self.closing.collector.error(
             "lemma-is-goal",
             f"the lemma `{lemma.name}` is the same as the goal `{goal.name}`",
             used.span,

@@ -46,7 +46,7 @@ def terms_in(scenario: Scenario) -> Iterator[core.Term]:
 
 def _line(line: tree.ScenarioStep | tree.Then | tree.Cannot, protocol: Protocol) -> ScenarioLine:
     scope = Scope(protocol.module, SCENARIO)
-    members = dict(_members(line, protocol))
+    members = dict(members_in(line, protocol))
     for name, member in members.items():
         assert isinstance(member.type, Sort) and member.span is not None
         if member.type.size is not None and member.value >= member.type.size:
@@ -62,7 +62,7 @@ def _line(line: tree.ScenarioStep | tree.Then | tree.Cannot, protocol: Protocol)
     return kind(step.action.name, arguments, span=step.span)
 
 
-def _members(line: tree.Node, protocol: Protocol) -> Iterator[tuple[str, core.Number]]:
+def members_in(line: tree.Node, protocol: Protocol) -> Iterator[tuple[str, core.Number]]:
     """Yield the names in a line that denote members of sorts, as traces write them, with values.
 
     The size of the sort is not considered. A name that the file declares keeps its meaning.

@@ -46,16 +46,7 @@ from modelcheck.source import Span
 MAPPING = Site("a mapping", ghosts=True)
 
 
-def refine_open(concrete: Protocol, declared: tree.Refines) -> Property | None:
-    """Elaborate a `refines` declaration with the parameters unset, to report its errors."""
-    return refine(concrete, declared, lambda term: None)
-
-
-def refine(
-    concrete: Protocol,
-    declared: tree.Refines,
-    constant_value: Callable[[core.Term], int | None],
-) -> Property | None:
+def refine(concrete: Protocol, declared: tree.Refines) -> Property | None:
     """Build the refinement property, named after the abstract side; None after an error."""
     name = declared.protocol.name
     collector = concrete.collector
@@ -63,7 +54,7 @@ def refine(
     if target is None:
         return None
     before = len(collector.errors)
-    elaborate = partial(_abstract, concrete, declared, target, constant_value)
+    elaborate = partial(_abstract, concrete, declared, target)
     abstract = elaborate(collector, None)
     # With the types as they are written, a variable or domain without a bound has been rejected.
     is_searched = concrete.terms.is_for_check and len(collector.errors) == before
@@ -149,7 +140,6 @@ def _abstract(
     concrete: Protocol,
     declared: tree.Refines,
     target: Module | TemplateEntity,
-    constant_value: Callable[[core.Term], int | None],
     collector: Collector,
     sizes: Sizes | None,
 ) -> Protocol:
@@ -159,7 +149,7 @@ def _abstract(
     """
     terms = concrete.terms
     elaborator = Elaborator(
-        collector, terms.closed, terms.sort, terms.parameter_term, constant_value
+        collector, terms.closed, terms.sort, terms.parameter_term, terms.constant_value
     )
     if sizes is not None:
         elaborator.types.capacities = {}
@@ -218,12 +208,12 @@ def _abstract_protocol(
 
     def sort(entity: SortEntity) -> Type:
         if entity.name not in sorts:
-            sorts[entity.name] = _sort(entity, given, concrete, declared)
+            sorts[entity.name] = _sort(entity, given.get(entity.name), concrete, declared)
         return sorts[entity.name]
 
     def parameter(entity: ParameterEntity, span: Span) -> core.Term:
         if entity not in values:
-            value = _parameter(entity, given, concrete, declared, elaborator)
+            value = _parameter(entity, given.get(entity.name), concrete, declared, elaborator)
             values[entity] = hygienic(value, entity.name)
         return evolve(values[entity], span=span)
 
@@ -236,17 +226,12 @@ def _abstract_protocol(
         terms.uses.add(None if place is None else place.span, module.upper[name])
     for each in given.values():
         if each.name.name not in known:
+            advice = "to map a variable, write `group.variable = expression`"
             collector.error(
                 "unknown-mapping",
                 f"`{module.protocol}` has no sort or parameter `{each.name.name}`",
                 each.name.span,
-                help=(
-                    hint(
-                        each.name.name,
-                        known,
-                        "to map a variable, write `group.variable = expression`",
-                    ),
-                ),
+                help=(hint(each.name.name, known, advice),),
             )
     abstract = Protocol(module, elaborator, collector)
     abstract.elaborate()
@@ -254,23 +239,13 @@ def _abstract_protocol(
 
 
 def _sort(
-    entity: SortEntity,
-    given: dict[str, tree.Binding],
-    concrete: Protocol,
-    declared: tree.Refines,
+    entity: SortEntity, mapping: tree.Binding | None, concrete: Protocol, declared: tree.Refines
 ) -> Type:
-    mapping = given.get(entity.name)
     terms = concrete.terms
     module = concrete.module
     if mapping is None:
         if module.find_upper(entity.name) is None:
-            concrete.collector.error(
-                "unmapped-name",
-                f"missing mapping for `{entity.name}` of the abstract protocol",
-                declared.protocol.span,
-                labels=(Label(entity.span, "declared here"),),
-                help=(f"add `{entity.name} = ...` after `with`",),
-            )
+            _reject_unmapped(entity, concrete, declared)
             return NOTHING
         return terms.types.named(entity.name, declared.protocol.span, module)
     value = mapping.value
@@ -291,7 +266,7 @@ def _sort(
 
 def _parameter(
     entity: ParameterEntity,
-    given: dict[str, tree.Binding],
+    mapping: tree.Binding | None,
     concrete: Protocol,
     declared: tree.Refines,
     abstract: Elaborator,
@@ -299,7 +274,6 @@ def _parameter(
     type_ = abstract.types.of(entity.type, entity.module)
     terms = concrete.terms
     module = concrete.module
-    mapping = given.get(entity.name)
     if mapping is not None:
         if isinstance(mapping.value, tree.BasicType):
             concrete.collector.error(
@@ -318,14 +292,20 @@ def _parameter(
         return terms.fit(own.term, type_, at)
     if entity.default is not None:
         return abstract.wanted(entity.default, Scope(entity.module, CLOSED), type_)
+    _reject_unmapped(entity, concrete, declared)
+    return abstract.wrong(at)
+
+
+def _reject_unmapped(
+    entity: SortEntity | ParameterEntity, concrete: Protocol, declared: tree.Refines
+) -> None:
     concrete.collector.error(
         "unmapped-name",
         f"missing mapping for `{entity.name}` of the abstract protocol",
-        at,
+        declared.protocol.span,
         labels=(Label(entity.span, "declared here"),),
         help=(f"add `{entity.name} = ...` after `with`",),
     )
-    return abstract.wrong(at)
 
 
 def _variables(
