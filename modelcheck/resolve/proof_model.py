@@ -21,7 +21,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
-from modelcheck.resolve.expressions.calls import function, parameter_types
+from modelcheck.resolve.expressions.calls import function_alone
 from modelcheck.resolve.instance import enlarge_for_constant
 from modelcheck.resolve.instantiate import Closing
 from modelcheck.resolve.misused_modules import one_for_each_use
@@ -161,14 +161,13 @@ class _Proving:
         available = {*proof.general, *(each.name for each in proof.model.variables)}
         for name, entity in self.module.lower.items():
             if isinstance(entity, LetEntity) and entity.module is self.module and name not in used:
-                types = parameter_types(self.closing.terms, entity.parameters, entity.module)
-                made = function(self.closing.terms, entity, types, entity.span)
+                made = function_alone(self.closing.terms, entity)
                 if (
                     self.closing.collector.errors
                 ):  # what a proof cannot express is no hint, and no error
                     return
-                if made is not None and dependencies(made[0].body) <= available:
-                    yield evolve(made[0], name=name)
+                if made is not None and dependencies(made.body) <= available:
+                    yield evolve(made, name=name)
 
     def _module_lemmas(self, model: Model) -> tuple[Argument, ...]:
         lemmas = {each.name: each for each in model.properties if isinstance(each, Invariant)}
@@ -202,10 +201,9 @@ class _Proving:
         found: list[Function] = []
         for name, entity in self.module.lower.items():
             if isinstance(entity, LetEntity) and entity.span in used:
-                types = parameter_types(self.closing.terms, entity.parameters, entity.module)
-                made = function(self.closing.terms, entity, types, entity.span)
+                made = function_alone(self.closing.terms, entity)
                 if made is not None and not self.closing.collector.errors:
-                    found.append(evolve(made[0], name=name))
+                    found.append(evolve(made, name=name))
         return tuple(found)
 
     def _is_truth(self, name: str) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from attrs import Factory
 
-from modelcheck.diagnostics import Collector, did_you_mean, listing
+from modelcheck.diagnostics import did_you_mean, listing
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import (
     Claim,
@@ -43,7 +43,6 @@ class Objects:
     """Elaborates sequential objects and the consistency claims that refer to them."""
 
     terms: Elaborator
-    collector: Collector
     _instances: dict[tree.Claim, _Instance | None] = Factory(dict)
 
     def bind(self, claim: tree.Claim, module: Module) -> Claim | None:
@@ -55,14 +54,8 @@ class Objects:
         if instance is None:
             return None
         made = self._body(instance.entity, instance.module)
-        name = claim.name.name
-        doc = claim.doc
-        span = claim.name.span
-        match claim:
-            case tree.Linearizable():
-                return Linearizable(name, made, doc=doc, span=span)
-            case tree.SequentiallyConsistent():
-                return SequentiallyConsistent(name, made, doc=doc, span=span)
+        kind = Linearizable if isinstance(claim, tree.Linearizable) else SequentiallyConsistent
+        return kind(claim.name.name, made, doc=claim.doc, span=claim.name.span)
 
     def operations(self, claim: tree.Claim, module: Module) -> dict[str, Signature]:
         """Return the parameter and result types of each operation of a claim's object, by name."""
@@ -87,7 +80,7 @@ class Objects:
         entity = module.find_upper(claim.object.name)
         if not isinstance(entity, ObjectEntity):
             objects = module.names_of(ObjectEntity)
-            self.collector.error(
+            self.terms.collector.error(
                 "unknown-object-type",
                 f"unknown object `{claim.object.name}`",
                 claim.object.span,
@@ -110,7 +103,6 @@ class Objects:
             module,
             claim.object.span,
             self.terms,
-            self.collector,
             ARGUMENT,
         )
         return _Instance(entity, instance)
@@ -124,7 +116,7 @@ class Objects:
     def _body(self, entity: ObjectEntity, instance: Module) -> SequentialObject:
         owner = Owner(entity.name, "single", span=entity.span)
         instance.owners.append(owner)
-        state = StateBlock(self.terms, self.collector, instance)
+        state = StateBlock(self.terms, instance)
         state.variables(entity.declaration.variables, owner)
         state.begin()
         instance.object_variables.update({each.name: each for each in instance.variables})
@@ -146,10 +138,10 @@ class Objects:
         result: Type | None = None
         if operation.result is not None:
             result = self.terms.types.of(operation.result, instance)
-        statements = Statements(self.terms, self.collector, None)
+        statements = Statements(self.terms, None)
         body = statements.body(operation.body, scope, BodyWrites(result=result))
         if result is not None and not any(isinstance(each, ReturnOperation) for each in walk(body)):
-            self.collector.error(
+            self.terms.collector.error(
                 "operation-without-result",
                 f"`{operation.name.name}` has a result type but no `returns`",
                 operation.name.span,

@@ -57,7 +57,6 @@ class Losing:
     """
 
     terms: Elaborator
-    collector: Collector
     scope: Scope
     reactions: Sequence[EffectEntity]
     note_write: Callable[[Variable, Span, Scope], None]
@@ -88,7 +87,7 @@ class Losing:
         if made or reactions:
             return made
         if not owners:
-            self.collector.error(
+            self.terms.collector.error(
                 "invalid-lose-target",
                 f"cannot apply `lose` to {describe(member.type)}",
                 owner.span,
@@ -185,7 +184,7 @@ class Losing:
         self.note_write(volatile[0], lose.span, self.scope)
         losing = list(dict.fromkeys(v.owner for v in volatile))
         if member is not None and not all_of_one_type(losing):
-            ambiguous_member(self.collector, "`lose`", losing, lose.owner.span)
+            ambiguous_member(self.terms.collector, "`lose`", losing, lose.owner.span)
         restarts = [
             each.restart(member, lose.span)
             for each in module.processes
@@ -206,7 +205,7 @@ class Losing:
                 "to reset the variables of the protocol and of other modules too, write `lose all "
                 f"{shortened(lose.owner.span)}`"
             )
-        self.collector.error(
+        self.terms.collector.error(
             "nothing-to-lose",
             f"`{name}` has no volatile variables{' in this module' if within else ''}",
             lose.owner.span,

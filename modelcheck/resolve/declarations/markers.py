@@ -7,7 +7,7 @@ from typing import TypeAlias
 
 from attrs import Factory, evolve
 
-from modelcheck.diagnostics import Collector, Label, hint, listing, near
+from modelcheck.diagnostics import Label, hint, listing, near
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
@@ -36,7 +36,6 @@ class Markers:
     """
 
     terms: Elaborator
-    collector: Collector
     objects: dict[str, tree.Claim] = Factory(dict)
     operations: Callable[[tree.Claim, Module], dict[str, Signature]] = lambda *_: {}
     reads_result: bool = False
@@ -64,7 +63,7 @@ class Markers:
         types: tuple[Type, ...] = ()
         if name not in self.objects:
             close = near(name, self.objects)
-            self.collector.error(
+            self.terms.collector.error(
                 "unknown-object",
                 f"unknown object `{name}`",
                 call.object.span,
@@ -98,14 +97,14 @@ class Markers:
         # A caller is identified by its type and value. Options and collections are rejected because
         # equal values of these can have different types.
         if isinstance(who.type, Option):
-            self.collector.error(
+            self.terms.collector.error(
                 "optional-not-unwrapped",
                 f"expected a caller, found {describe(who.type)}",
                 written.span,
                 help=("unwrap the optional value first: `is some(x)` binds `x` to it",),
             )
         elif isinstance(who.type, Set | Bag | Seq | Map):
-            self.collector.error(
+            self.terms.collector.error(
                 "type-mismatch",
                 f"expected a caller, found {describe(who.type)}",
                 written.span,
@@ -115,7 +114,7 @@ class Markers:
             return who
         owners = [o for o in scope.module.owners if o.key is not None and is_number(o.key)]
         if not all_of_one_type(owners):
-            ambiguous_member(self.collector, "`by`", owners, written.span)
+            ambiguous_member(self.terms.collector, "`by`", owners, written.span)
         key = owners[0].key if owners else who.type
         declared = key.declared if key is not None and is_number(key) else None
         return evolve(who, type=evolve(who.type, declared=declared))
@@ -136,7 +135,7 @@ class Markers:
         # Which operation returns is known only at run time. A `T` may stand for a `T?`.
         items = [each.item for each in types if isinstance(each, Option)]
         if types and not any(agree(result.type, each) for each in (*types, *items)):
-            self.collector.error(
+            self.terms.collector.error(
                 "type-mismatch",
                 f"no operation returns {describe(result.type)}",
                 value.span,
@@ -153,7 +152,7 @@ class Markers:
         name = call.operation.name
         declared = operations.get(name)
         if declared is None:
-            self.collector.error(
+            self.terms.collector.error(
                 "unknown-operation",
                 f"`{entity.name}` has no operation `{name}`",
                 call.operation.span,
@@ -161,7 +160,7 @@ class Markers:
                 help=(hint(name, operations),),
             )
         elif len(declared.parameters) != len(call.arguments):
-            self.collector.error(
+            self.terms.collector.error(
                 "operation-arguments",
                 f"`{name}` takes {number_of(len(declared.parameters), 'argument')}, "
                 f"not {len(call.arguments)}",

@@ -177,7 +177,7 @@ class Part:
             what = self.template.name
             given = self.use.bindings
             at = self.use.template.span
-            bind_parameters(what, head, given, made, user, at, terms, terms.collector, CLOSED)
+            bind_parameters(what, head, given, made, user, at, terms, CLOSED)
         declare_single_forms(made)
         rules = (rule.partition(".") for rule in terms.without.get(user, ()))
         terms.without[made] = tuple(rule for part, _, rule in rules if part == self.alias.name)

@@ -29,7 +29,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.messages import messages_of
 from modelcheck.resolve.declarations.views import add_view
 from modelcheck.resolve.expressions.binders import bind
-from modelcheck.resolve.expressions.calls import function, parameter_types
+from modelcheck.resolve.expressions.calls import function_alone
 from modelcheck.resolve.expressions.constructors import number_of
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.duplicates import twice
@@ -65,7 +65,6 @@ class Properties:
     """
 
     terms: Elaborator
-    collector: Collector
     arguments: Mapping[str, tuple[tuple[str, Type], ...]]
     returns: Mapping[str, Sequence[Type]]
     lines: Lines = Factory(dict)
@@ -123,7 +122,7 @@ class Properties:
         with self.terms.watch() as reads:
             parts, _ = self.terms.conjunction(declared.body, scope.at(step_site))
         if differ and reads.result is not None:
-            self.collector.error(
+            self.terms.collector.error(
                 "type-mismatch",
                 "`result` has more than one possible type here",
                 reads.result,
@@ -144,12 +143,16 @@ class Properties:
         for each in written:
             if each.name in names:
                 twice(
-                    "repeated-binding", each.name, each.span, names[each.name].span, self.collector
+                    "repeated-binding",
+                    each.name,
+                    each.span,
+                    names[each.name].span,
+                    self.terms.collector,
                 )
             elif each.name != "_":
                 names[each.name] = Bound(NOTHING, each.span)
         if action not in self.arguments:
-            self.collector.error(
+            self.terms.collector.error(
                 "unknown-action",
                 f"unknown action or fault `{action}`",
                 event.action.span,
@@ -160,7 +163,7 @@ class Properties:
         if event.names is None:
             return Event(action, tuple(None for _ in arguments)), {}
         if len(event.names) != len(arguments):
-            self.collector.error(
+            self.terms.collector.error(
                 "event-arguments",
                 f"`{action}` takes {number_of(len(arguments), 'argument')}, not {len(event.names)}",
                 event.span,
@@ -191,7 +194,7 @@ class Properties:
             same = same and type_ is not None
             joined[name] = evolve(bound, type=type_ or NOTHING)
         if not same:
-            self.collector.error(
+            self.terms.collector.error(
                 "event-names",
                 "the actions after `on` bind different names",
                 event.span,
@@ -217,7 +220,7 @@ class Properties:
                 with self.terms.watch() as reads:
                     made, inner = bind(self.terms, binders, scope)
                 if reads.state is not None:
-                    self.collector.error(
+                    self.terms.collector.error(
                         "temporal-domain",
                         "the `forall` of a liveness property cannot range over the state",
                         reads.state,
@@ -264,7 +267,6 @@ class Properties:
             module,
             use.template.span,
             self.terms,
-            self.collector,
         )
         prefix = (use.alias or use.template).name + "."
         add_view(self.views, self.terms, entity.declaration, instance, prefix[:-1])
@@ -289,7 +291,7 @@ class Properties:
                 if isinstance(template := entity.module.find_upper(refined), TemplateEntity):
                     file = PurePath(template.module.source.path).name
                     help_ = f"use the module that it refines: `{refined}`, of `{file}`"
-        self.collector.error(
+        self.terms.collector.error(
             "unknown-template", headline, name.span, subject=name.name, help=(help_,)
         )
 
@@ -325,9 +327,9 @@ def open_parameters(
             header = _header(instance, parameters[:position])
             # The default is bound in a copy of the table, which is then thrown away.
             trial = evolve(instance, upper=dict(instance.upper), lower={})
-            _bind_one(each, default, trial, header, terms, terms.collector, ARGUMENT)
+            _bind_one(each, default, trial, header, terms, ARGUMENT)
             if isinstance(let := trial.lower.get(each.name.name), LetEntity):
-                function(terms, let, parameter_types(terms, let.parameters, instance), let.span)
+                function_alone(terms, let)
         _open_one(each, instance, terms)
 
 
@@ -381,7 +383,6 @@ def bind_parameters(
     user: Module,
     at: Span,
     terms: Elaborator,
-    collector: Collector,
     site: Site = ARGUMENT,
 ) -> None:
     """Bind the parameters of a template or object to their arguments in the table `instance`.
@@ -393,6 +394,7 @@ def bind_parameters(
     user  the symbol table in which the arguments are resolved
     at    where a missing argument is reported
     """
+    collector = terms.collector
     given = {each.name.name: each for each in bindings}
     known = [each.name.name for each in parameters]
     for binding in bindings:
@@ -414,10 +416,10 @@ def bind_parameters(
         name = parameter.name.name
         if found := given.get(name):
             terms.uses.add(found.name.span, parameter.name.span)
-            _bind_one(parameter, found, instance, user, terms, collector, site)
+            _bind_one(parameter, found, instance, user, terms, site)
         elif default := default_argument(parameter):
             header = _header(instance, parameters[:position])
-            _bind_one(parameter, default, instance, header, terms, collector, site)
+            _bind_one(parameter, default, instance, header, terms, site)
         else:
             collector.error(
                 "missing-argument",
@@ -435,61 +437,45 @@ def _bind_one(
     instance: Module,
     user: Module,
     terms: Elaborator,
-    collector: Collector,
     site: Site,
 ) -> None:
-    name = parameter.name.name
-    span = binding.span
-    match parameter:
-        case tree.TypeParameter():
-            instance.upper[name] = BoundType(
-                name, _bound_type(binding, user, terms, collector), span
-            )
-        case tree.UpperParameter(_, type_ref):
-            scope = Scope(user, site)
-            type_ = terms.types.of(type_ref, instance)
-            if isinstance(binding.value, tree.BasicType):
-                _kind(collector, binding, parameter, "a type")
-                _open_one(parameter, instance, terms)
-                return
-            value = terms.wanted(binding.value, scope, type_)
+    name, span = parameter.name.name, binding.span
+    match parameter, binding:
+        case tree.TypeParameter(), _:
+            instance.upper[name] = BoundType(name, _bound_type(binding, user, terms), span)
+        case tree.UpperParameter(_, ref), _ if not isinstance(binding.value, tree.BasicType):
+            type_ = terms.types.of(ref, instance)
+            value = terms.wanted(binding.value, Scope(user, site), type_)
             # The finite instances of a proof try any small value for a number that is open.
             if not terms.for_proof:
-                _validate_range(name, parameter.span, type_, value, span, collector)
+                _validate_range(name, parameter.span, type_, value, span, terms.collector)
             instance.upper[name] = BoundValue(name, hygienic(value, name), span)
-        case tree.ValueParameter(_, type_ref):
-            if not isinstance(binding, tree.ValueBinding) or binding.parameters is not None:
-                given = "a function" if _functional(binding) else "a type"
-                _kind(collector, binding, parameter, given)
-                _open_one(parameter, instance, terms)
-                return
-            instance.lower[name] = LetEntity(
-                name, user, (), type_ref, binding.value, span, signature=instance
-            )
-        case tree.FunctionParameter():
-            if (
-                not isinstance(binding, tree.ValueBinding)
-                or binding.parameters is None
-                or len(binding.parameters) != len(parameter.parameters)
-            ):
-                given = (
-                    "a function with different parameters" if _functional(binding) else "a value"
-                )
-                _kind(collector, binding, parameter, given)
-                _open_one(parameter, instance, terms)
-                return
-            instance.lower[name] = LetEntity(
-                name,
-                user,
-                parameter.parameters,
-                parameter.type,
-                binding.value,
-                span,
-                renamed=binding.parameters,
-                signature=instance,
-            )
+        case tree.ValueParameter(_, ref), tree.ValueBinding(_, None, body):
+            instance.lower[name] = LetEntity(name, user, (), ref, body, span, signature=instance)
+        case tree.FunctionParameter(_, own, ref), tree.ValueBinding(_, names, body) if (
+            names is not None and len(names) == len(own)
+        ):
+            instance.lower[name] = LetEntity(name, user, own, ref, body, span, names, instance)
         case _:
-            assert_never(parameter)
+            _reject_kind(parameter, binding, terms.collector)
+            _open_one(parameter, instance, terms)
+
+
+def _reject_kind(
+    parameter: tree.HeadParameter, binding: tree.Binding, collector: Collector
+) -> None:
+    is_function = isinstance(binding, tree.ValueBinding) and binding.parameters is not None
+    wanted, given = "a value", "a function" if is_function else "a type"
+    if isinstance(parameter, tree.FunctionParameter):
+        wanted = "a function"
+        given = "a function with different parameters" if is_function else "a value"
+    collector.error(
+        "argument-kind",
+        f"expected {wanted} for `{binding.name.name}`, found {given}",
+        binding.span,
+        labels=(Label(parameter.span, "declared here"),),
+        help=(f"write `{_head(parameter)} = ...`, with an expression after `=`",),
+    )
 
 
 def validate_values(instance: Module, terms: Elaborator) -> None:
@@ -497,9 +483,9 @@ def validate_values(instance: Module, terms: Elaborator) -> None:
     for name, let in instance.lower.items():
         if not isinstance(let, LetEntity) or let.signature is not instance or let.parameters:
             continue
-        if let.result and (made := function(terms, let, (), let.span)):
+        if let.result and (made := function_alone(terms, let)):
             type_ = terms.types.of(let.result, instance)
-            _validate_range(name, let.result.span, type_, made[0].body, let.span, terms.collector)
+            _validate_range(name, let.result.span, type_, made.body, let.span, terms.collector)
 
 
 def _validate_range(
@@ -524,26 +510,7 @@ def _head(parameter: tree.HeadParameter) -> str:
     return f"{parameter.name.name}({', '.join(p.name.name for p in parameter.parameters)})"
 
 
-def _functional(binding: tree.Binding) -> bool:
-    return isinstance(binding, tree.ValueBinding) and binding.parameters is not None
-
-
-def _kind(
-    collector: Collector, binding: tree.Binding, parameter: tree.HeadParameter, given: str
-) -> None:
-    wanted = "a function" if isinstance(parameter, tree.FunctionParameter) else "a value"
-    collector.error(
-        "argument-kind",
-        f"expected {wanted} for `{binding.name.name}`, found {given}",
-        binding.span,
-        labels=(Label(parameter.span, "declared here"),),
-        help=(f"write `{_head(parameter)} = ...`, with an expression after `=`",),
-    )
-
-
-def _bound_type(
-    binding: tree.Binding, user: Module, terms: Elaborator, collector: Collector
-) -> Type:
+def _bound_type(binding: tree.Binding, user: Module, terms: Elaborator) -> Type:
     value = binding.value
     if isinstance(value, tree.BasicType):
         return BOOL if value.name == "bool" else INT
@@ -554,7 +521,7 @@ def _bound_type(
         advice = (
             "a tuple is not a type: declare a record, `type Pair(a: A, b: B)`, and use its name"
         )
-    collector.error(
+    terms.collector.error(
         "not-a-type-argument",
         f"expected a type for `{binding.name.name}`, found an expression",
         value.span,

@@ -49,7 +49,7 @@ from modelcheck.resolve.declarations.state import StateBlock, shared_names
 from modelcheck.resolve.declarations.statements import ACTION, BodyWrites, Statements
 from modelcheck.resolve.declarations.views import add_view
 from modelcheck.resolve.expressions.binders import bind
-from modelcheck.resolve.expressions.calls import function, parameter_types
+from modelcheck.resolve.expressions.calls import function_alone
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.intervals import is_number
@@ -132,11 +132,9 @@ class Protocol:
         claims = {
             each.name.name: each for each in self.declarations if isinstance(each, tree.Claim)
         }
-        self.objects = Objects(self.terms, self.collector)
-        markers = Markers(
-            self.terms, self.collector, claims, self.objects.operations, self._reads_result()
-        )
-        self.statements = Statements(self.terms, self.collector, markers)
+        self.objects = Objects(self.terms)
+        markers = Markers(self.terms, claims, self.objects.operations, self._reads_result())
+        self.statements = Statements(self.terms, markers)
 
     @property
     def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
@@ -211,7 +209,7 @@ class Protocol:
         shared = shared_names(states, self.terms)
         blocks = list[StateBlock]()
         for state, module in states:
-            blocks.append(StateBlock(self.terms, self.collector, module, shared))
+            blocks.append(StateBlock(self.terms, module, shared))
             with self.collector.inside(module.instance):
                 blocks[-1].groups(state)
         for each, module in placed:
@@ -284,13 +282,12 @@ class Protocol:
             for each in self._processes.values():
                 each.add_decisive_reads(reads)
 
+    def _properties(self) -> Properties:
+        arguments = {a.name: tuple((b.name, b.type) for b in a.binders) for a in self.actions}
+        return Properties(self.terms, arguments, self.returns, self.lines, self._views)
+
     def _elaborate_properties(self, placed: Sequence[Placed]) -> None:
-        arguments = {
-            action.name: tuple((b.name, b.type) for b in action.binders) for action in self.actions
-        }
-        properties = Properties(
-            self.terms, self.collector, arguments, self.returns, self.lines, self._views
-        )
+        properties = self._properties()
         for each, module in placed:
             if isinstance(each, Named) and each.name.name in self.left_out:
                 continue
@@ -346,32 +343,25 @@ class Protocol:
 
     def unused(self) -> None:
         """Type-check each declaration that could be unused: types, `let`s, templates and so on."""
-        arguments = {a.name: tuple((b.name, b.type) for b in a.binders) for a in self.actions}
-        properties = Properties(self.terms, self.collector, arguments, self.returns)
         check_procedures(self.module, self.statements)
         for entity in [*self.module.upper.values(), *self.module.lower.values()]:
+            if getattr(entity, "module", None) is not self.module:
+                continue  # it is imported, or has nothing to check
             match entity:
-                case TypeEntity() if entity.module is self.module:
+                case TypeEntity():
                     self.terms.types.declared(entity, entity.span)
-                case ParameterEntity() if entity.module is self.module:
+                case ParameterEntity():
                     self.terms.parameter_term(entity, entity.span)
-                case LetEntity() if entity.module is self.module:
-                    types = parameter_types(self.terms, entity.parameters, entity.module)
-                    made = function(self.terms, entity, types, entity.span)
-                    if made is not None:
-                        self.alone.append(made[0])
-                case EffectEntity() if entity.module is self.module:
+                case LetEntity() if made := function_alone(self.terms, entity):
+                    self.alone.append(made)
+                case EffectEntity():
                     self.alone += self.statements.effect_alone(entity)
-                case TemplateEntity() if (
-                    entity.module is self.module and entity.declaration.members
-                ):
+                case TemplateEntity() if entity.declaration.members:
                     self._part_alone(entity)
-                case TemplateEntity() if entity.module is self.module:
-                    properties.template_alone(entity)
-                case ObjectEntity() if entity.module is self.module:
+                case TemplateEntity():
+                    self._properties().template_alone(entity)
+                case ObjectEntity():
                     self.objects.alone(entity)
-                case _:
-                    pass
 
     def _part_alone(self, entity: TemplateEntity) -> None:
         """Type-check a module template as if it were a whole protocol."""

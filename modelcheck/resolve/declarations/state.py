@@ -67,7 +67,6 @@ class StateBlock:
     """
 
     terms: Elaborator
-    collector: Collector
     module: Module
     shared: Container[tuple[str, str]] = ()
     _waiting: list[tuple[tree.Variable, Variable, tree.Identifier | None]] = Factory(list)
@@ -82,7 +81,9 @@ class StateBlock:
         for group in state.groups:
             name = group.name
             if name.name in seen:
-                twice("duplicate-group", name.name, name.span, seen[name.name], self.collector)
+                twice(
+                    "duplicate-group", name.name, name.span, seen[name.name], self.terms.collector
+                )
                 continue
             seen[name.name] = name.span
             owner = self.owner(group)
@@ -99,7 +100,7 @@ class StateBlock:
             and not any(isinstance(each, Set | Bag | Seq | Map) for each in types_in(key))
         )
         if not indexable or (self.terms.closed and self.terms.types.is_endless(key)):
-            self.collector.error(
+            self.terms.collector.error(
                 "each-key",
                 f"`each` cannot range over {describe(key)}",
                 name.span,
@@ -137,11 +138,17 @@ class StateBlock:
         for each in variables:
             name = each.name
             if name.name in seen:
-                twice("duplicate-variable", name.name, name.span, seen[name.name], self.collector)
+                twice(
+                    "duplicate-variable",
+                    name.name,
+                    name.span,
+                    seen[name.name],
+                    self.terms.collector,
+                )
                 continue
             seen[name.name] = name.span
             if each.private and not instance:
-                reject_private_outside_module(each, self.collector)
+                reject_private_outside_module(each, self.terms.collector)
             type_ = self.terms.types.of(each.type, self.module)
             is_shared = (owner.name, name.name) in self.shared
             called = f"{instance}.{name.name}" if is_shared else name.name
@@ -182,7 +189,7 @@ class StateBlock:
                     init.append(line)
             self.module.initial[variable.position] = first
             if variable.volatile:
-                reject_restored_value(self.collector, declared.initial, variable.type)
+                reject_restored_value(self.terms.collector, declared.initial, variable.type)
 
     def _equation(
         self, declared: tree.Variable, variable: Variable, member: tree.Identifier | None
@@ -205,7 +212,7 @@ class StateBlock:
             return None
         later = [each for each in variables_read(value) if each.position >= variable.position]
         if later or variable.volatile:
-            self.collector.error(
+            self.terms.collector.error(
                 "dependent-initial",
                 f"the initial value of `{variable.name}` "
                 + (
@@ -234,7 +241,7 @@ class StateBlock:
         if declared.choice is not None:
             choice = self._choice(declared.choice, type_, declared, scope.at(CHOICE))
             if declared.modifier == "volatile":
-                self.collector.error(
+                self.terms.collector.error(
                     "volatile-choice",
                     f"the volatile variable `{declared.name.name}` has several initial values",
                     declared.choice.span,
@@ -250,7 +257,7 @@ class StateBlock:
             initial = self.initial(declared.initial, type_, scope)
             self._validate_initial(initial, type_, declared)
         else:
-            self.collector.error(
+            self.terms.collector.error(
                 "no-initial-value",
                 f"`{declared.name.name}` has no initial value",
                 declared.name.span,
@@ -289,7 +296,7 @@ class StateBlock:
             return fits if chosen is None else core.And((fits, chosen), span=declared.span)
         assert declared.initial is not None
         if variable.volatile:
-            self.collector.error(
+            self.terms.collector.error(
                 "for-any-initial-value",
                 f"the initial value of `{variable.name}` depends on `{read}`, which has no fixed "
                 "value in this proof",
@@ -312,7 +319,7 @@ class StateBlock:
             values = core.Collect(some, (binder,), type=Set(some.type), span=written.span)
             choice = core.Values(values, span=written.span)
         elif not agree(of, type_):
-            self.collector.error(
+            self.terms.collector.error(
                 "choice-type",
                 f"expected {describe(type_)} as the initial value, found {describe(of)}",
                 written.span,
@@ -350,7 +357,7 @@ class StateBlock:
         if self.terms.for_proof and not has_bounds:
             return  # the solver stores no states
         if not has_bounds and self.terms.types.is_endless(type_):
-            self.collector.error(
+            self.terms.collector.error(
                 "not-finite",
                 f"`{owner.name}.{declared.name.name}` has infinitely many values",
                 declared.type.span,
@@ -371,7 +378,7 @@ class StateBlock:
             self._validate_width(type_, declared.type.span, copies)
 
     def _too_many_keys(self, count: int, span: Span) -> None:
-        self.collector.error(
+        self.terms.collector.error(
             "too-many-keys",
             f"too many keys in a map or group: {big(count)}",
             span,
@@ -386,7 +393,7 @@ class StateBlock:
                 count = cardinality(element) if is_finite(element) else 0
                 if bound is None and count > WIDEST_BIT_SET and not self.terms.types.interpreted:
                     shown = f"{count:,}" if count < 10**15 else f"2^{count.bit_length() - 1}"
-                    self.collector.error(
+                    self.terms.collector.error(
                         "set-needs-capacity",
                         f"a set over {shown} possible values needs a capacity",
                         span,
@@ -418,9 +425,9 @@ class StateBlock:
 
     def _validate_initial(self, initial: core.Term, type_: Type, declared: tree.Variable) -> None:
         assert declared.initial is not None
-        if self.collector.errors or not self.terms.settled(initial):
+        if self.terms.collector.errors or not self.terms.settled(initial):
             return
-        value = evaluate(initial, self.collector, declared.initial.span)
+        value = evaluate(initial, self.terms.collector, declared.initial.span)
         if value is not None:
             self._validate_initial_value(value, type_, declared, declared.initial.span)
 
@@ -432,7 +439,7 @@ class StateBlock:
         key = variable.owner.key
         whole = variable.type if key is None else Map(key, variable.type)
         if self.terms.closed and is_finite(whole) and cardinality(whole) == 0:
-            self.collector.error(
+            self.terms.collector.error(
                 "initial-range",
                 f"`{variable.name}` cannot have an initial value: its type is empty",
                 span,
@@ -444,10 +451,10 @@ class StateBlock:
 
     def _validate_choice(self, choice: core.Domain, type_: Type, declared: tree.Variable) -> None:
         assert declared.choice is not None
-        if self.collector.errors or not self.terms.settled(choice):
+        if self.terms.collector.errors or not self.terms.settled(choice):
             return
         of = domain_values(choice, Evaluators().of)
-        for value in sorted(_evaluated(of, self.collector, declared.choice.span) or ()):
+        for value in sorted(_evaluated(of, self.terms.collector, declared.choice.span) or ()):
             if not self._validate_initial_value(value, type_, declared, declared.choice.span):
                 return
 
@@ -457,7 +464,7 @@ class StateBlock:
         """Return true if an initial value fits the variable's type; otherwise report an error."""
         outside = misfit(type_, value)
         if outside is not None:
-            self.collector.error(
+            self.terms.collector.error(
                 "initial-range",
                 f"`{declared.name.name}` is initialised to {shown_misfit(*outside)}",
                 span,

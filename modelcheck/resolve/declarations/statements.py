@@ -8,7 +8,7 @@ from typing import Final, assert_never
 
 from attrs import Factory, evolve
 
-from modelcheck.diagnostics import Collector, Label, did_you_mean, pattern_for
+from modelcheck.diagnostics import Label, did_you_mean, pattern_for
 from modelcheck.lazy_attrs import define
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
@@ -64,7 +64,6 @@ class Statements:
     """
 
     terms: Elaborator
-    collector: Collector
     markers: Markers | None
     written: BodyWrites = Factory(BodyWrites)
     reactions: list[EffectEntity] = Factory(list)
@@ -104,9 +103,9 @@ class Statements:
                 # A check may remove a named rule, so it binds no names: keep only the guard.
                 more = more[:1]
             done += more
-        reject_double_writes(done, self.collector)
+        reject_double_writes(done, self.terms.collector)
         if not self.terms.closed:
-            warn_of_old_values(done, self.collector)
+            warn_of_old_values(done, self.terms.collector)
         return tuple(done), scope
 
     def statement(
@@ -146,9 +145,7 @@ class Statements:
                 body, _ = self.sequence(block, inside)
                 return [stmt.Repeat(made, body, span=span)], scope
             case tree.Lose():
-                losing = Losing(
-                    terms, self.collector, scope, self.reactions, self._note, self._call
-                )
+                losing = Losing(terms, scope, self.reactions, self._note, self._call)
                 return losing.elaborate(statement), scope
             case tree.EffectCall():
                 return self._invoke(statement, scope)[0], scope
@@ -182,7 +179,7 @@ class Statements:
 
     def _reject_marker(self, statement: tree.Statement) -> None:
         word = statement.span.text.split()[0]
-        self.collector.error(
+        self.terms.collector.error(
             "marker-in-operation",
             f"`{word}` is not allowed in an operation",
             Span(statement.span.source, statement.span.start, statement.span.start + len(word)),
@@ -197,7 +194,7 @@ class Statements:
             return [stmt.ReturnOperation(result, None, span=span)]
         in_operation = bool(self._open_effects) and self._open_effects[-1].is_operation
         if self.markers is not None and not in_operation:
-            self.collector.error(
+            self.terms.collector.error(
                 "returns-outside-operation",
                 "`returns` is not allowed in an action",
                 Span(span.source, span.start, span.start + len("returns")),
@@ -205,7 +202,7 @@ class Statements:
                 help=("in an action, write `return value by caller`",),
             )
         else:
-            self.collector.error(
+            self.terms.collector.error(
                 "undeclared-result",
                 "the operation returns a value but has no result type",
                 span,
@@ -223,7 +220,7 @@ class Statements:
             return None
         union = _of_several_types(value)
         if union is not None:
-            self.collector.error(
+            self.terms.collector.error(
                 "field-types-differ",
                 f"cannot assign to `{' '.join(term.span.text.split())}`: it is optional in only "
                 "some variants",
@@ -233,7 +230,7 @@ class Statements:
             return None
         place = _as_place(value)
         if place is None:
-            self.collector.error(
+            self.terms.collector.error(
                 "not-assignable",
                 f"cannot assign to `{' '.join(term.span.text.split())}`: it is not a state "
                 "variable",
@@ -253,7 +250,7 @@ class Statements:
         if place is None:
             terms.term(update.value, scope.at(_site(scope, "an update", ghosts=True)))
             return []
-        validate_write(place.variable, update.place.span, scope.module, self.collector)
+        validate_write(place.variable, update.place.span, scope.module, self.terms.collector)
         if place.variable.for_proofs and terms.is_for_check:
             return []
         self._note(place.variable, update.place.span, scope)
@@ -280,7 +277,7 @@ class Statements:
                     value = literal((one,), type=type(type_)(one.type), span=value.span)
             case Seq(element):
                 if operator == "-=":
-                    self.collector.error(
+                    self.terms.collector.error(
                         "remove-from-sequence",
                         "cannot apply `-=` to a sequence",
                         between(update.place.span, update.value.span),
@@ -291,7 +288,7 @@ class Statements:
                     return []
                 value = terms.term(update.value, reading, element)
                 if isinstance(value.type, Seq) and not isinstance(element, Seq):
-                    self.collector.error(
+                    self.terms.collector.error(
                         "append-sequence",
                         "`+=` appends one element, but this is a sequence",
                         update.value.span,
@@ -302,7 +299,7 @@ class Statements:
             case _ if is_number(type_):
                 value = terms.number(update.value, reading)
                 if not (terms.types.interpreted or fits_64_bits(changed(type_, value.type))):
-                    self.collector.error(
+                    self.terms.collector.error(
                         "number-too-large",
                         "the sum of these changes may overflow 64 bits",
                         update.value.span,
@@ -312,7 +309,7 @@ class Statements:
                         help=("add or subtract smaller numbers; up to 2^30 is always accepted",),
                     )
             case _:
-                self.collector.error(
+                self.terms.collector.error(
                     "compound-assignment-type",
                     f"cannot apply `{operator}` to {describe(type_)}",
                     between(update.place.span, update.value.span),
@@ -335,7 +332,7 @@ class Statements:
     def _reject_under_ghost(self, what: str, span: Span, scope: Scope) -> None:
         if (ghost := scope.site.under_ghost) is None:
             return
-        self.collector.error(
+        self.terms.collector.error(
             "ghost-condition",
             f"{what} on a ghost variable",
             span,
@@ -374,7 +371,7 @@ class Statements:
         """Elaborate `let x = operation(...)`; return its statements and the scope that has `x`."""
         made, result = self._invoke(call, scope)
         if result is None and made:
-            self.collector.error(
+            self.terms.collector.error(
                 "operation-without-result",
                 f"`{call.effect.name}` does not return a value",
                 call.span,
@@ -396,7 +393,7 @@ class Statements:
         entity = scope.module.find_lower(name)
         self.terms.uses.add(call.effect.span, entity)
         if isinstance(entity, EffectEntity):
-            validate_call(entity, call.effect, scope.module, self.collector)
+            validate_call(entity, call.effect, scope.module, self.terms.collector)
             return self._call(entity, call, scope)
         for argument in call.arguments:
             self.terms.term(argument, scope)
@@ -405,7 +402,7 @@ class Statements:
             for each in scope.module.lower_names()
             if isinstance(scope.module.find_lower(each), EffectEntity)
         ]
-        self.collector.error(
+        self.terms.collector.error(
             "unknown-effect",
             f"unknown effect `{name}`",
             call.effect.span,
@@ -432,7 +429,7 @@ class Statements:
         name = entity.name if entity in self.reactions else call.effect.name
         parameters = entity.declaration.parameters
         if len(parameters) != len(call.arguments):
-            self.collector.error(
+            self.terms.collector.error(
                 "effect-arguments",
                 f"`{name}` takes {number_of(len(parameters), 'argument')}, "
                 f"not {len(call.arguments)}",
@@ -468,7 +465,7 @@ class Statements:
         """Return true if the effect or operation may be called here; otherwise report an error."""
         name = call.effect.name
         if self.markers is None:
-            self.collector.error(
+            self.terms.collector.error(
                 "state-in-object",
                 f"an operation cannot use the {entity.kind} `{name}`, which changes the protocol's "
                 "state",
@@ -480,7 +477,7 @@ class Statements:
             return False
         if entity.is_operation and not scope.site.operations:
             in_effect = bool(self._open_effects) and not self._open_effects[-1].is_operation
-            self.collector.error(
+            self.terms.collector.error(
                 "misplaced-operation",
                 f"the operation `{name}` cannot be called in "
                 + ("an effect or in `on lose`" if in_effect else "a `for` block"),
@@ -509,7 +506,7 @@ class Statements:
         declared = entity.declaration
         if entity in self._open_effects:
             what = "`on lose`" if entity in self.reactions else f"the {entity.kind} `{entity.name}`"
-            self.collector.error(
+            self.terms.collector.error(
                 "recursive-effect",
                 f"{what} is recursive",
                 span,
@@ -524,7 +521,7 @@ class Statements:
             scope = self.terms.declare(parameter.name, type_, scope, ghost)
         written = BodyWrites()
         if isinstance(declared, tree.Operation) and declared.result is not None:
-            if not validate_returns(declared, self.collector):
+            if not validate_returns(declared, self.terms.collector):
                 return None
             written.result = self.terms.types.of(declared.result, entity.module)
         self._open_effects.append(entity)

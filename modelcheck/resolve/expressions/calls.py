@@ -315,6 +315,13 @@ def reject_parameter_kind(parameter: tree.HeadParameter, collector: Collector) -
     )
 
 
+def function_alone(e: ElaborationContext, entity: LetEntity) -> core.Function | None:
+    """Elaborate a `let` for its declared parameter types; None after an error."""
+    types = parameter_types(e, entity.parameters, entity.signature or entity.module)
+    made = function(e, entity, types, entity.span)
+    return None if made is None else made[0]
+
+
 def function(
     e: ElaborationContext, entity: LetEntity, types: tuple[Type, ...], span: Span
 ) -> tuple[core.Function, Reads] | None:

@@ -143,7 +143,7 @@ def _owner(declared: tree.Process, module: Module, terms: Elaborator) -> Owner:
         key = declared.member.domain.span
         group = tree.Group("each", tree.Identifier(key.text, span=key), (), span=key)
     known = (each for each in module.owners if each.name == group.name.name)
-    return next(known, None) or StateBlock(terms, terms.collector, module).owner(group)
+    return next(known, None) or StateBlock(terms, module).owner(group)
 
 
 @define(eq=False)
