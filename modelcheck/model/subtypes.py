@@ -120,35 +120,19 @@ def agree(left: Type, right: Type) -> bool:
     """Return true if values of the two types may be compared, ignoring their bounds."""
     if left is right or isinstance(left, Nothing) or isinstance(right, Nothing):
         return True
-    if isinstance(left, Int | Range) and isinstance(right, Int | Range):
-        return True
-    match left:
-        case Bool():
-            return isinstance(right, Bool)
-        case Sort(name):
-            return isinstance(right, Sort) and right.name == name
-        case Union(_, forms):
-            return (
-                isinstance(right, Union)
-                and len(right.forms) == len(forms)
-                and all(_forms_agree(a, b) for a, b in zip(forms, right.forms, strict=True))
-            )
-        case Option(item):
-            return isinstance(right, Option) and agree(item, right.item)
-        case Set(element):
-            return isinstance(right, Set) and agree(element, right.element)
-        case Bag(element):
-            return isinstance(right, Bag) and agree(element, right.element)
-        case Seq(element):
-            return isinstance(right, Seq) and agree(element, right.element)
-        case Map(key, value):
-            if not isinstance(right, Map) or _equal_only_for_some_sizes(key, right.key):
-                return False
-            return keys_agree(key, right.key) and agree(value, right.value)
-        case Int() | Range():
-            return False
+    match left, right:
+        case (Int() | Range(), Int() | Range()) | (Bool(), Bool()):
+            return True
+        case Sort(name), Sort(other):
+            return name == other
+        case Union(_, forms), Union(_, others):
+            return len(forms) == len(others) and all(map(_forms_agree, forms, others))
+        case (Option(a), Option(b)) | (Set(a), Set(b)) | (Bag(a), Bag(b)) | (Seq(a), Seq(b)):
+            return agree(a, b)
+        case Map(key, a), Map(other_key, b) if not _equal_only_for_some_sizes(key, other_key):
+            return keys_agree(key, other_key) and agree(a, b)
         case _:
-            assert_never(left)
+            return False
 
 
 def keys_agree(left: Type, right: Type) -> bool:

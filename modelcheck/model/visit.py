@@ -87,6 +87,11 @@ def bound_names(node: object) -> tuple[str, ...]:
             return ()
 
 
+def names_read(part: object) -> set[str]:
+    """Return the local names that a model node reads, whether or not it binds them itself."""
+    return {each.name for each in walk(part, called=False) if isinstance(each, Name)}
+
+
 def free_names(term: Term) -> list[Name]:
     """Return the occurrences of the local names that an expression reads and does not bind."""
     nodes = list(walk(term, called=False))

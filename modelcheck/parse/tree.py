@@ -1560,6 +1560,10 @@ AnyDeclaration: TypeAlias = (
 )
 
 
+BindsName: TypeAlias = Binder | LocalLet | LetTerm | Fold | ValueParameter
+"""The nodes whose `name` is a new local name."""
+
+
 @frozen
 class File(Node):
     """The syntax tree of a file: its protocol name (None in a library) and its declarations."""
@@ -1588,6 +1592,13 @@ def nodes(part: Node | tuple[object, ...]) -> Iterator[Node]:
 def messages(part: Node | tuple[object, ...]) -> tuple[Message, ...]:
     """Return the messages of all properties in one or more syntax trees."""
     return tuple(one for each in nodes(part) if isinstance(each, Formula) for one in each.messages)
+
+
+def names_bound_in(part: Node | tuple[object, ...]) -> set[str]:
+    """Return the names that binders, parameters, `let`s and patterns introduce in syntax trees."""
+    found = list(nodes(part))
+    patterns = {each.name for each in found if isinstance(each, BindPattern)}
+    return patterns | {each.name.name for each in found if isinstance(each, BindsName)}
 
 
 def children(node: Node) -> Iterator[Node]:

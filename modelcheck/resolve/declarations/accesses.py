@@ -17,7 +17,7 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.types import Bag, Range, Set
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import conjuncts, walk
+from modelcheck.model.visit import conjuncts, names_read, walk
 from modelcheck.resolve.symbols.intervals import is_number
 
 
@@ -270,8 +270,7 @@ def _lines_using(name: str, block: Sequence[stmt.Statement]) -> list[stmt.Statem
     names = {name}
     found = []
     for line in block:
-        nodes = walk(line, called=False)
-        if any(isinstance(each, core.Name) and each.name in names for each in nodes):
+        if names & names_read(line):
             found.append(line)
             if isinstance(line, stmt.Bind):
                 names.add(line.name)

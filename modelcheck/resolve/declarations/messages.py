@@ -41,7 +41,7 @@ def messages_of(
     for message in declared.messages:
         covered = declared.body[: message.after]
         mentioned = {each.name for each in tree.nodes(message) if isinstance(each, tree.Name)}
-        needed = (mentioned - _bound_in(message)) & _bound_in(covered)
+        needed = (mentioned - tree.names_bound_in(message)) & tree.names_bound_in(covered)
         aside = e.for_message()
         ways = list(_ways(aside, declared, range(start, message.after), scope, needed))
         complete = [(line, way) for line, way in ways if needed <= way[1].names.keys()]
@@ -51,14 +51,6 @@ def messages_of(
                 made.append(Message(line, applies, text_of(aside, message.text, inner, user)))
         start = message.after
     return tuple(made)
-
-
-def _bound_in(part: tree.Node | tuple[tree.Node, ...]) -> set[str]:
-    """Return the names that binders, `let`s and patterns introduce anywhere in a tree."""
-    binding = tree.Binder | tree.LocalLet | tree.LetTerm | tree.Fold
-    nodes = list(tree.nodes(part))
-    names = {each.name.name for each in nodes if isinstance(each, binding)}
-    return names | {each.name for each in nodes if isinstance(each, tree.BindPattern)}
 
 
 def _ways(
@@ -104,7 +96,9 @@ def _having(
             yield core.And((first, second)), inner
 
     # Splitting a condition changes which witness is found first, so do it only to reach a name.
-    has_more = bool(needed - scope.names.keys()) and not needed.isdisjoint(_bound_in(term))
+    has_more = bool(needed - scope.names.keys()) and not needed.isdisjoint(
+        tree.names_bound_in(term)
+    )
     match term := bare(term):
         case tree.Quantified(word, binders, body) if word == _WITH_WITNESS[value]:
             made, bound = bind(e, binders, scope)

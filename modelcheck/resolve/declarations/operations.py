@@ -24,7 +24,7 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import join
 from modelcheck.model.types import BOOL, NOTHING, Nothing, Type
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import names_read
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.intervals import narrowed
 from modelcheck.resolve.symbols.scope import wrap
@@ -73,7 +73,7 @@ def split_operation(whole: stmt.Effect, result: Type | None, doc: str | None) ->
 
     def function(body: core.Term, type_: Type) -> core.Function:
         # An argument that only the updates need is not checked against its type before the guards.
-        read = _names_in(body)
+        read = names_read(body)
         parameters = tuple(each for each in whole.parameters if each[0] in read)
         made = core.Function(whole.name, parameters, type_, body, doc=doc, span=whole.span)
         return evolve(made, module=whole.module)
@@ -182,16 +182,12 @@ def _is_returns(statement: stmt.Statement) -> bool:
 
 def with_lets(above: Block, term: core.Term) -> core.Term:
     """Wrap an expression in those `let`s of the statements above it that it depends on."""
-    needed = _names_in(term)
+    needed = names_read(term)
     for each in reversed(above):
         if isinstance(each, stmt.Bind) and each.name in needed:
             term = wrap(((each.name, each.value),), term)
-            needed |= _names_in(each.value)
+            needed |= names_read(each.value)
     return term
-
-
-def _names_in(term: core.Term) -> set[str]:
-    return {each.name for each in walk(term, called=False) if isinstance(each, core.Name)}
 
 
 def validate_returns(operation: tree.Operation, collector: Collector) -> bool:

@@ -22,7 +22,6 @@ from modelcheck.model.types import (
     BOOL,
     INT,
     Bag,
-    Form,
     Int,
     Map,
     Nothing,
@@ -41,6 +40,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.privacy import reject_private_outside_module
 from modelcheck.resolve.expressions.binders import domain_of
 from modelcheck.resolve.expressions.constructors import big
+from modelcheck.resolve.expressions.context import checked_as, is_literal
 from modelcheck.resolve.expressions.fresh import reject_restored_value
 from modelcheck.resolve.expressions.mismatch import help_for_initial_entry
 from modelcheck.resolve.expressions.terms import Elaborator
@@ -414,14 +414,8 @@ class StateBlock:
             case Bag(element) | Seq(element):
                 self._validate_width(element, span, copies)
             case Union(_, forms):
-                for form in forms:
-                    self._validate_form(form, span, copies)
-            case _:
-                pass
-
-    def _validate_form(self, form: Form, span: Span, copies: int) -> None:
-        for each in form.fields:
-            self._validate_width(each.type, span, copies)
+                for each in (field for form in forms for field in form.fields):
+                    self._validate_width(each.type, span, copies)
 
     def _validate_initial(self, initial: core.Term, type_: Type, declared: tree.Variable) -> None:
         assert declared.initial is not None
@@ -498,11 +492,7 @@ def _group_name(group: tree.Group, key: Type, module: Module) -> str:
 
 def _checked(variable: Variable, value: core.Term, span: Span) -> core.Term:
     """Wrap an expression so that it raises a runtime error if it does not fit the variable."""
-    # The argument of a function is checked against the type of its parameter.
-    type_ = variable.type
-    argument = core.Name(variable.name, type=type_)
-    identity = core.Function(variable.owner.name, ((variable.name, type_),), type_, argument)
-    return core.Call(identity, (value,), type=type_, span=span)
+    return checked_as(variable.owner.name, variable.name, variable.type, value, span)
 
 
 def _all_fit(variable: Variable, choice: core.Domain, span: Span) -> core.Term:
@@ -527,10 +517,8 @@ def _is_no_map(term: tree.Term) -> bool:
             return _is_no_map(inner)
         case tree.If(_, then, otherwise):
             return _is_no_map(then) or _is_no_map(otherwise)
-        case tree.SetLiteral() | tree.SeqLiteral() | tree.NoneLiteral() | tree.Comprehension():
-            return True
         case _:
-            return False
+            return is_literal(term)
 
 
 def _belongs_inside(map_: Map, whole: Map) -> bool:

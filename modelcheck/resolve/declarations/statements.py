@@ -397,11 +397,7 @@ class Statements:
             return self._call(entity, call, scope)
         for argument in call.arguments:
             self.terms.term(argument, scope)
-        effects = [
-            each
-            for each in scope.module.lower_names()
-            if isinstance(scope.module.find_lower(each), EffectEntity)
-        ]
+        effects = scope.module.lower_names(EffectEntity)
         self.terms.collector.error(
             "unknown-effect",
             f"unknown effect `{name}`",

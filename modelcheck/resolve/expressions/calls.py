@@ -98,11 +98,7 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
             notes=(TEMPORAL_FORMS,),
         )
         return e.wrong(term.span)
-    functions = [
-        each
-        for each in scope.module.lower_names()
-        if isinstance(scope.module.find_lower(each), LetEntity | OpaqueFunction)
-    ]
+    functions = scope.module.lower_names(LetEntity, OpaqueFunction)
     e.collector.error(
         "unknown-function",
         f"unknown function `{name}`",

@@ -267,10 +267,7 @@ class ElaborationContext(ABC):
     ) -> core.Term:
         """Wrap the value of a `let` so that it is a runtime error if it is outside its type."""
         type_ = intervals.narrowed(declared, value.type)
-        # The argument of a function is checked against the type of its parameter.
-        name = let.name.span.text
-        identity = core.Function("let", ((name, type_),), type_, core.Name(name, type=type_))
-        return core.Call(identity, (value,), type=type_, span=let.value.span)
+        return checked_as("let", let.name.span.text, type_, value, let.value.span)
 
     def local(self, let: tree.LocalLet | tree.LetTerm, scope: Scope) -> tuple[core.Term, Scope]:
         """Elaborate the value of a local `let`; return it and the scope that has its name."""
@@ -539,13 +536,17 @@ class ElaborationContext(ABC):
             )
 
 
+def checked_as(owner: str, name: str, type_: Type, value: core.Term, span: Span) -> core.Term:
+    """Wrap an expression so that a value outside `type_` is a runtime error about `name`."""
+    # The argument of a function is checked against the type of its parameter.
+    identity = core.Function(owner, ((name, type_),), type_, core.Name(name, type=type_))
+    return core.Call(identity, (value,), type=type_, span=span)
+
+
 def is_literal(term: tree.Term) -> bool:
     """Return true for a collection literal, set comprehension or `none`: context types these."""
-    match bare(term):
-        case tree.SetLiteral() | tree.SeqLiteral() | tree.NoneLiteral() | tree.Comprehension():
-            return True
-        case _:
-            return False
+    kinds = tree.SetLiteral | tree.SeqLiteral | tree.NoneLiteral | tree.Comprehension
+    return isinstance(bare(term), kinds)
 
 
 def is_shared_form(term: tree.Term, module: Module) -> bool:

@@ -8,7 +8,7 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Label, listing, near, pattern_for
+from modelcheck.diagnostics import Label, did_you_mean, listing, near, pattern_for
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import join
 from modelcheck.model.types import (
@@ -512,21 +512,16 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
         [f.name for form in type_.forms for f in form.fields] if isinstance(type_, Union) else []
     )
     names += [v.name for v in member_variables(scope.module, type_, None) if not v.is_process]
-    close = near(name, names)
-    if close:
-        help_ = f"did you mean {listing(close, 'or')}?"
-    elif names:
-        help_ = f"it has {listing(list(dict.fromkeys(names))[:8])}"
-    else:
-        help_ = (
-            "only records and variants have fields, and only groups and their members have "
-            "variables"
-        )
+    advice = (
+        "only records and variants have fields, and only groups and their members have variables"
+    )
+    if names:
+        advice = did_you_mean(name, names) or f"it has {listing(list(dict.fromkeys(names))[:8])}"
     e.collector.error(
         "unknown-field",
         f"{describe(type_)} has no field or variable `{name}`",
         term.field.span,
-        help=(help_,),
+        help=(advice,),
     )
 
 

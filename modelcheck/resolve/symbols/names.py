@@ -248,21 +248,11 @@ class Module:
 
     def find_upper(self, name: str) -> UpperEntity | None:
         """Look up an upper-case name in this table and its parents; None if it is undeclared."""
-        module: Module | None = self
-        while module is not None:
-            if name in module.upper:
-                return module.upper[name]
-            module = module.parent
-        return None
+        return self.upper.get(name) or (self.parent.find_upper(name) if self.parent else None)
 
     def find_lower(self, name: str) -> LowerEntity | None:
         """Look up a declared lower-case name in this table and its parents; None if undeclared."""
-        module: Module | None = self
-        while module is not None:
-            if name in module.lower:
-                return module.lower[name]
-            module = module.parent
-        return None
+        return self.lower.get(name) or (self.parent.find_lower(name) if self.parent else None)
 
     def is_unlisted(self, name: str) -> bool:
         """Return true if a name comes from an import without a list, so that it may be hidden."""
@@ -279,10 +269,10 @@ class Module:
         """Return the visible upper-case names whose entities are of one of these classes."""
         return [each for each in self.upper_names() if isinstance(self.find_upper(each), kinds)]
 
-    def lower_names(self) -> list[str]:
-        """Return the lower-case names of this symbol table, then those of its parents."""
-        own = list(self.lower)
-        return own + ([] if self.parent is None else self.parent.lower_names())
+    def lower_names(self, *kinds: type) -> list[str]:
+        """Return the lower-case names of this table, then of its parents; only `kinds` if given."""
+        names = [*self.lower, *(self.parent.lower_names() if self.parent else ())]
+        return [each for each in names if not kinds or isinstance(self.find_lower(each), kinds)]
 
     @property
     def protocol(self) -> str | None:
@@ -322,7 +312,9 @@ class Declarer:
                 for name in d.names:
                     self.upper(SortEntity(name.name, name.span))
             case tree.Alias():
-                self.alias(d)
+                # `type T = A` declares the form A unless A is a type, which is known when all
+                # names are: see `declare_single_forms`.
+                self.upper(TypeEntity(d.name.name, module, d, d.name.span))
             case tree.Union():
                 self.union(d)
             case tree.Template() | tree.DeferredTemplate():
@@ -343,10 +335,6 @@ class Declarer:
             case _:
                 pass
 
-    def alias(self, d: tree.Alias) -> None:
-        """Enter a type alias, `type T = ...`, into the symbol table."""
-        entity = TypeEntity(d.name.name, self.module, d, d.name.span)
-        self.upper(entity)
         # `type T = A` declares the form A unless A is a type, which is known when all names are:
         # see `declare_single_forms`.
 

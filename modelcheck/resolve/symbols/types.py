@@ -13,7 +13,7 @@ from typing import TypeAlias, assert_never
 from attrs import Factory, evolve, field
 
 from modelcheck.analysis.members import types_in
-from modelcheck.diagnostics import Collector, Label, listing, near
+from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import AMPLE, Inferred
 from modelcheck.model.size_conditions import SizeCondition
@@ -74,6 +74,13 @@ MOST_PARTS = 20_000
 """The limit on the variants and fields of a type, which nesting can multiply exponentially."""
 
 
+_COLLECTIONS: dict[type, type[Set | Bag | Seq]] = {
+    tree.SetType: Set,
+    tree.BagType: Bag,
+    tree.SeqType: Seq,
+}
+
+
 @define(eq=False)
 class TypeTable:
     """Resolves type syntax to model types, and caches each declared type.
@@ -129,16 +136,9 @@ class TypeTable:
                 assert_never(ref)
 
     def _collection(self, ref: tree.SetType | tree.BagType | tree.SeqType, module: Module) -> Type:
-        is_set = isinstance(ref, tree.SetType)
-        kind: type[Set | Bag | Seq]
-        if is_set:
-            kind = Set
-        elif isinstance(ref, tree.BagType):
-            kind = Bag
-        else:
-            kind = Seq
+        kind = _COLLECTIONS[type(ref)]
         made = kind(self.of(ref.element, module), self.bound(ref.bound, module))
-        if ref.bound is None and not is_set:
+        if ref.bound is None and kind is not Set:
             self._without_up_to[id(made)] = made
         elif ref.bound is not None and made.bound is None and self.general:
             capacity = self.bound_term(ref.bound, module)
@@ -265,11 +265,12 @@ class TypeTable:
             case TypeEntity():
                 return self.declared(entity, span)
             case None:
+                known = module.names_of(TypeEntity, SortEntity, BoundType)
                 self.collector.error(
                     "unknown-type",
                     f"unknown type `{name}`",
                     span,
-                    help=_near_types(name, module),
+                    help=(hint(name, known, "declare it: `type T = 0..3` or `sort T`"),),
                     subject=name,
                 )
                 return NOTHING
@@ -389,16 +390,6 @@ class TypeTable:
         made = Form(form.name.name, tuple(fields))
         self.uses.declare(made, form.name.span)
         return made
-
-
-def _near_types(name: str, module: Module) -> tuple[str, ...]:
-    candidates = module.names_of(TypeEntity, SortEntity, BoundType)
-    close = near(name, candidates)
-    if close:
-        return (f"did you mean {listing(close, 'or')}?",)
-    if candidates:
-        return (f"the declared types include {listing(candidates[:6])}",)
-    return ("declare it: `type T = 0..3` or `sort T`",)
 
 
 def fits(type_: Type, wanted: Type) -> bool:

@@ -13,7 +13,7 @@ from attrs import Factory
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
-from modelcheck.model.visit import walk
+from modelcheck.model.visit import names_read, walk
 from modelcheck.source import Span
 
 
@@ -36,7 +36,7 @@ class DecisiveReads:
         """Record all reads in a model node, and return the names that it reads."""
         reads = (each for each in walk(part) if isinstance(each, core.Name | core.Read))
         self.spans.update(each.span for each in reads if each.span is not None)
-        return {each.name for each in walk(part, called=False) if isinstance(each, core.Name)}
+        return names_read(part)
 
     def add_block(self, block: Sequence[stmt.Statement]) -> _Slice:
         """Record the decisive reads of a block."""

@@ -12,7 +12,7 @@ next control point. The statements between actions become functions that this up
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Final, assert_never
 
@@ -29,7 +29,7 @@ from modelcheck.model.model import Initial
 from modelcheck.model.subtypes import agree, covers, join
 from modelcheck.model.types import END, Bag, Field, Form, Nothing, Seq, Set, Type, Union
 from modelcheck.model.variables import Owner, Variable
-from modelcheck.model.visit import bound_names, read_in, walk
+from modelcheck.model.visit import bound_names, names_read, read_in, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.processes.decisive_reads import DecisiveReads
 from modelcheck.resolve.declarations.processes.exits import chosen, replaced
@@ -514,7 +514,7 @@ def _only_if(is_here: core.Term, stored: Lets, binder: core.Binder) -> core.Bind
     """
 
     def with_locals(term: core.Term) -> core.Term:
-        read = {each.name for each in walk(term, called=False) if isinstance(each, core.Name)}
+        read = names_read(term)
         return wrap(tuple(each for each in stored if each[0] in read), term)
 
     def or_else(term: core.Term, default: core.Term) -> core.Term:
@@ -524,13 +524,8 @@ def _only_if(is_here: core.Term, stored: Lets, binder: core.Binder) -> core.Bind
     def or_empty(term: core.Term) -> core.Term:
         if with_locals(term) is term and not errors_of(term):
             return term
-        match term.type:
-            case Bag():
-                return or_else(term, core.BagOf((), type=term.type))
-            case Seq():
-                return or_else(term, core.SeqOf((), type=term.type))
-            case _:
-                return or_else(term, core.SetOf((), type=term.type))
+        empty: dict[type, Callable[..., core.Term]] = {Bag: core.BagOf, Seq: core.SeqOf}
+        return or_else(term, empty.get(type(term.type), core.SetOf)((), type=term.type))
 
     domain = binder.domain
     match domain:

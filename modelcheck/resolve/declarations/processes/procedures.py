@@ -31,8 +31,6 @@ MOST_CALLS: Final = 200
 DEEPEST_CALLS: Final = 8
 """How deeply calls may nest. Later stages recurse over the blocks of all the copies."""
 
-_BINDERS: Final = (tree.Binder, tree.LocalLet, tree.LetTerm, tree.Fold, tree.ValueParameter)
-
 
 @frozen
 class Path:
@@ -121,7 +119,7 @@ class Inliner:
         )
         parameters = tuple(parameter.name for parameter, _ in passed)
         own = {*(each.name for each in parameters), *dict(bound_in(procedure.body))}
-        needed = sorted((own | _names_bound_in(procedure.body)).intersection(callers))
+        needed = sorted((own | tree.names_bound_in(procedure.body)).intersection(callers))
         hidden = {name: self.fresh(path.plain[-2], name) for name in needed}
         arguments = {let.name.name: each.name for let, each in zip(values, parameters, strict=True)}
         result = result_name(procedure.name.name) if procedure.result else None
@@ -151,9 +149,9 @@ class Inliner:
         member = self.process.member
         if member is not None:
             own = member.name.name
-            if own in _names_bound_in(procedure):
+            if own in tree.names_bound_in(procedure):
                 names[own] = self.fresh(procedure.name.name, own)
-            rebound = _names_bound_in(procedure.body)
+            rebound = tree.names_bound_in(procedure.body)
             for parameter, argument in zip(procedure.parameters, call.arguments, strict=True):
                 if _gets_member(parameter, argument, member) and parameter.name.name not in rebound:
                     names[parameter.name.name] = own
@@ -201,13 +199,6 @@ def _gets_member(parameter: tree.HeadParameter, argument: tree.Term, member: tre
     return False
 
 
-def _names_bound_in(part: tree.Node | tree.ProcessBlock) -> set[str]:
-    """Return all names that are bound in a tree, also by quantifiers and in inner blocks."""
-    nodes = list(tree.nodes(part))
-    patterns = {each.name for each in nodes if isinstance(each, tree.BindPattern)}
-    return patterns | {each.name.name for each in nodes if isinstance(each, _BINDERS)}
-
-
 def _renamed(node: Any, names: Mapping[str, str]) -> tree.Node:
     """Replace the names that a node itself binds or reads."""
 
@@ -217,7 +208,7 @@ def _renamed(node: Any, names: Mapping[str, str]) -> tree.Node:
     changes: dict[str, object] = {}
     if isinstance(node, tree.Name | tree.BindPattern) and node.name in names:
         changes["name"] = names[node.name]
-    elif isinstance(node, _BINDERS):
+    elif isinstance(node, tree.BindsName):
         changes["name"] = new(node.name)
     elif isinstance(node, tree.Fairness) and node.per:
         changes["per"] = tuple(map(new, node.per))
