@@ -80,7 +80,7 @@ class Objects:
         entity = module.find_upper(claim.object.name)
         if not isinstance(entity, ObjectEntity):
             objects = module.names_of(ObjectEntity)
-            self.terms.collector.error(
+            self.terms.error(
                 "unknown-object-type",
                 f"unknown object `{claim.object.name}`",
                 claim.object.span,
@@ -141,7 +141,7 @@ class Objects:
         statements = Statements(self.terms, None)
         body = statements.body(operation.body, scope, BodyWrites(result=result))
         if result is not None and not any(isinstance(each, ReturnOperation) for each in walk(body)):
-            self.terms.collector.error(
+            self.terms.error(
                 "operation-without-result",
                 f"`{operation.name.name}` has a result type but no `returns`",
                 operation.name.span,

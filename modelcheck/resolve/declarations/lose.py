@@ -87,7 +87,7 @@ class Losing:
         if made or reactions:
             return made
         if not owners:
-            self.terms.collector.error(
+            self.terms.error(
                 "invalid-lose-target",
                 f"cannot apply `lose` to {describe(member.type)}",
                 owner.span,
@@ -205,7 +205,7 @@ class Losing:
                 "to reset the variables of the protocol and of other modules too, write `lose all "
                 f"{shortened(lose.owner.span)}`"
             )
-        self.terms.collector.error(
+        self.terms.error(
             "nothing-to-lose",
             f"`{name}` has no volatile variables{' in this module' if within else ''}",
             lose.owner.span,

@@ -63,7 +63,7 @@ class Markers:
         types: tuple[Type, ...] = ()
         if name not in self.objects:
             close = near(name, self.objects)
-            self.terms.collector.error(
+            self.terms.error(
                 "unknown-object",
                 f"unknown object `{name}`",
                 call.object.span,
@@ -97,14 +97,14 @@ class Markers:
         # A caller is identified by its type and value. Options and collections are rejected because
         # equal values of these can have different types.
         if isinstance(who.type, Option):
-            self.terms.collector.error(
+            self.terms.error(
                 "optional-not-unwrapped",
                 f"expected a caller, found {describe(who.type)}",
                 written.span,
                 help=("unwrap the optional value first: `is some(x)` binds `x` to it",),
             )
         elif isinstance(who.type, Set | Bag | Seq | Map):
-            self.terms.collector.error(
+            self.terms.error(
                 "type-mismatch",
                 f"expected a caller, found {describe(who.type)}",
                 written.span,
@@ -135,7 +135,7 @@ class Markers:
         # Which operation returns is known only at run time. A `T` may stand for a `T?`.
         items = [each.item for each in types if isinstance(each, Option)]
         if types and not any(agree(result.type, each) for each in (*types, *items)):
-            self.terms.collector.error(
+            self.terms.error(
                 "type-mismatch",
                 f"no operation returns {describe(result.type)}",
                 value.span,
@@ -152,7 +152,7 @@ class Markers:
         name = call.operation.name
         declared = operations.get(name)
         if declared is None:
-            self.terms.collector.error(
+            self.terms.error(
                 "unknown-operation",
                 f"`{entity.name}` has no operation `{name}`",
                 call.operation.span,
@@ -160,7 +160,7 @@ class Markers:
                 help=(hint(name, operations),),
             )
         elif len(declared.parameters) != len(call.arguments):
-            self.terms.collector.error(
+            self.terms.error(
                 "operation-arguments",
                 f"`{name}` takes {number_of(len(declared.parameters), 'argument')}, "
                 f"not {len(call.arguments)}",

@@ -122,7 +122,7 @@ class Properties:
         with self.terms.watch() as reads:
             parts, _ = self.terms.conjunction(declared.body, scope.at(step_site))
         if differ and reads.result is not None:
-            self.terms.collector.error(
+            self.terms.error(
                 "type-mismatch",
                 "`result` has more than one possible type here",
                 reads.result,
@@ -152,7 +152,7 @@ class Properties:
             elif each.name != "_":
                 names[each.name] = Bound(NOTHING, each.span)
         if action not in self.arguments:
-            self.terms.collector.error(
+            self.terms.error(
                 "unknown-action",
                 f"unknown action or fault `{action}`",
                 event.action.span,
@@ -163,7 +163,7 @@ class Properties:
         if event.names is None:
             return Event(action, tuple(None for _ in arguments)), {}
         if len(event.names) != len(arguments):
-            self.terms.collector.error(
+            self.terms.error(
                 "event-arguments",
                 f"`{action}` takes {number_of(len(arguments), 'argument')}, not {len(event.names)}",
                 event.span,
@@ -194,7 +194,7 @@ class Properties:
             same = same and type_ is not None
             joined[name] = evolve(bound, type=type_ or NOTHING)
         if not same:
-            self.terms.collector.error(
+            self.terms.error(
                 "event-names",
                 "the actions after `on` bind different names",
                 event.span,
@@ -220,7 +220,7 @@ class Properties:
                 with self.terms.watch() as reads:
                     made, inner = bind(self.terms, binders, scope)
                 if reads.state is not None:
-                    self.terms.collector.error(
+                    self.terms.error(
                         "temporal-domain",
                         "the `forall` of a liveness property cannot range over the state",
                         reads.state,
@@ -291,9 +291,7 @@ class Properties:
                 if isinstance(template := entity.module.find_upper(refined), TemplateEntity):
                     file = PurePath(template.module.source.path).name
                     help_ = f"use the module that it refines: `{refined}`, of `{file}`"
-        self.terms.collector.error(
-            "unknown-template", headline, name.span, subject=name.name, help=(help_,)
-        )
+        self.terms.error("unknown-template", headline, name.span, subject=name.name, help=(help_,))
 
     def template_alone(self, entity: TemplateEntity) -> None:
         """Type-check a template with opaque parameters, so that unused ones are checked too."""
@@ -521,7 +519,7 @@ def _bound_type(binding: tree.Binding, user: Module, terms: Elaborator) -> Type:
         advice = (
             "a tuple is not a type: declare a record, `type Pair(a: A, b: B)`, and use its name"
         )
-    terms.collector.error(
+    terms.error(
         "not-a-type-argument",
         f"expected a type for `{binding.name.name}`, found an expression",
         value.span,

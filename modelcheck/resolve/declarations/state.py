@@ -100,7 +100,7 @@ class StateBlock:
             and not any(isinstance(each, Set | Bag | Seq | Map) for each in types_in(key))
         )
         if not indexable or (self.terms.closed and self.terms.types.is_endless(key)):
-            self.terms.collector.error(
+            self.terms.error(
                 "each-key",
                 f"`each` cannot range over {describe(key)}",
                 name.span,
@@ -212,7 +212,7 @@ class StateBlock:
             return None
         later = [each for each in variables_read(value) if each.position >= variable.position]
         if later or variable.volatile:
-            self.terms.collector.error(
+            self.terms.error(
                 "dependent-initial",
                 f"the initial value of `{variable.name}` "
                 + (
@@ -241,7 +241,7 @@ class StateBlock:
         if declared.choice is not None:
             choice = self._choice(declared.choice, type_, declared, scope.at(CHOICE))
             if declared.modifier == "volatile":
-                self.terms.collector.error(
+                self.terms.error(
                     "volatile-choice",
                     f"the volatile variable `{declared.name.name}` has several initial values",
                     declared.choice.span,
@@ -257,7 +257,7 @@ class StateBlock:
             initial = self.initial(declared.initial, type_, scope)
             self._validate_initial(initial, type_, declared)
         else:
-            self.terms.collector.error(
+            self.terms.error(
                 "no-initial-value",
                 f"`{declared.name.name}` has no initial value",
                 declared.name.span,
@@ -296,7 +296,7 @@ class StateBlock:
             return fits if chosen is None else core.And((fits, chosen), span=declared.span)
         assert declared.initial is not None
         if variable.volatile:
-            self.terms.collector.error(
+            self.terms.error(
                 "for-any-initial-value",
                 f"the initial value of `{variable.name}` depends on `{read}`, which has no fixed "
                 "value in this proof",
@@ -319,7 +319,7 @@ class StateBlock:
             values = core.Collect(some, (binder,), type=Set(some.type), span=written.span)
             choice = core.Values(values, span=written.span)
         elif not agree(of, type_):
-            self.terms.collector.error(
+            self.terms.error(
                 "choice-type",
                 f"expected {describe(type_)} as the initial value, found {describe(of)}",
                 written.span,
@@ -357,7 +357,7 @@ class StateBlock:
         if self.terms.for_proof and not has_bounds:
             return  # the solver stores no states
         if not has_bounds and self.terms.types.is_endless(type_):
-            self.terms.collector.error(
+            self.terms.error(
                 "not-finite",
                 f"`{owner.name}.{declared.name.name}` has infinitely many values",
                 declared.type.span,
@@ -378,7 +378,7 @@ class StateBlock:
             self._validate_width(type_, declared.type.span, copies)
 
     def _too_many_keys(self, count: int, span: Span) -> None:
-        self.terms.collector.error(
+        self.terms.error(
             "too-many-keys",
             f"too many keys in a map or group: {big(count)}",
             span,
@@ -393,7 +393,7 @@ class StateBlock:
                 count = cardinality(element) if is_finite(element) else 0
                 if bound is None and count > WIDEST_BIT_SET and not self.terms.types.interpreted:
                     shown = f"{count:,}" if count < 10**15 else f"2^{count.bit_length() - 1}"
-                    self.terms.collector.error(
+                    self.terms.error(
                         "set-needs-capacity",
                         f"a set over {shown} possible values needs a capacity",
                         span,
@@ -433,7 +433,7 @@ class StateBlock:
         key = variable.owner.key
         whole = variable.type if key is None else Map(key, variable.type)
         if self.terms.closed and is_finite(whole) and cardinality(whole) == 0:
-            self.terms.collector.error(
+            self.terms.error(
                 "initial-range",
                 f"`{variable.name}` cannot have an initial value: its type is empty",
                 span,
@@ -458,7 +458,7 @@ class StateBlock:
         """Return true if an initial value fits the variable's type; otherwise report an error."""
         outside = misfit(type_, value)
         if outside is not None:
-            self.terms.collector.error(
+            self.terms.error(
                 "initial-range",
                 f"`{declared.name.name}` is initialised to {shown_misfit(*outside)}",
                 span,

@@ -179,7 +179,7 @@ class Statements:
 
     def _reject_marker(self, statement: tree.Statement) -> None:
         word = statement.span.text.split()[0]
-        self.terms.collector.error(
+        self.terms.error(
             "marker-in-operation",
             f"`{word}` is not allowed in an operation",
             Span(statement.span.source, statement.span.start, statement.span.start + len(word)),
@@ -194,7 +194,7 @@ class Statements:
             return [stmt.ReturnOperation(result, None, span=span)]
         in_operation = bool(self._open_effects) and self._open_effects[-1].is_operation
         if self.markers is not None and not in_operation:
-            self.terms.collector.error(
+            self.terms.error(
                 "returns-outside-operation",
                 "`returns` is not allowed in an action",
                 Span(span.source, span.start, span.start + len("returns")),
@@ -202,7 +202,7 @@ class Statements:
                 help=("in an action, write `return value by caller`",),
             )
         else:
-            self.terms.collector.error(
+            self.terms.error(
                 "undeclared-result",
                 "the operation returns a value but has no result type",
                 span,
@@ -220,7 +220,7 @@ class Statements:
             return None
         union = _of_several_types(value)
         if union is not None:
-            self.terms.collector.error(
+            self.terms.error(
                 "field-types-differ",
                 f"cannot assign to `{' '.join(term.span.text.split())}`: it is optional in only "
                 "some variants",
@@ -230,7 +230,7 @@ class Statements:
             return None
         place = _as_place(value)
         if place is None:
-            self.terms.collector.error(
+            self.terms.error(
                 "not-assignable",
                 f"cannot assign to `{' '.join(term.span.text.split())}`: it is not a state "
                 "variable",
@@ -277,7 +277,7 @@ class Statements:
                     value = literal((one,), type=type(type_)(one.type), span=value.span)
             case Seq(element):
                 if operator == "-=":
-                    self.terms.collector.error(
+                    self.terms.error(
                         "remove-from-sequence",
                         "cannot apply `-=` to a sequence",
                         between(update.place.span, update.value.span),
@@ -288,7 +288,7 @@ class Statements:
                     return []
                 value = terms.term(update.value, reading, element)
                 if isinstance(value.type, Seq) and not isinstance(element, Seq):
-                    self.terms.collector.error(
+                    self.terms.error(
                         "append-sequence",
                         "`+=` appends one element, but this is a sequence",
                         update.value.span,
@@ -299,7 +299,7 @@ class Statements:
             case _ if is_number(type_):
                 value = terms.number(update.value, reading)
                 if not (terms.types.interpreted or fits_64_bits(changed(type_, value.type))):
-                    self.terms.collector.error(
+                    self.terms.error(
                         "number-too-large",
                         "the sum of these changes may overflow 64 bits",
                         update.value.span,
@@ -309,7 +309,7 @@ class Statements:
                         help=("add or subtract smaller numbers; up to 2^30 is always accepted",),
                     )
             case _:
-                self.terms.collector.error(
+                self.terms.error(
                     "compound-assignment-type",
                     f"cannot apply `{operator}` to {describe(type_)}",
                     between(update.place.span, update.value.span),
@@ -332,7 +332,7 @@ class Statements:
     def _reject_under_ghost(self, what: str, span: Span, scope: Scope) -> None:
         if (ghost := scope.site.under_ghost) is None:
             return
-        self.terms.collector.error(
+        self.terms.error(
             "ghost-condition",
             f"{what} on a ghost variable",
             span,
@@ -371,7 +371,7 @@ class Statements:
         """Elaborate `let x = operation(...)`; return its statements and the scope that has `x`."""
         made, result = self._invoke(call, scope)
         if result is None and made:
-            self.terms.collector.error(
+            self.terms.error(
                 "operation-without-result",
                 f"`{call.effect.name}` does not return a value",
                 call.span,
@@ -398,7 +398,7 @@ class Statements:
         for argument in call.arguments:
             self.terms.term(argument, scope)
         effects = scope.module.lower_names(EffectEntity)
-        self.terms.collector.error(
+        self.terms.error(
             "unknown-effect",
             f"unknown effect `{name}`",
             call.effect.span,
@@ -425,7 +425,7 @@ class Statements:
         name = entity.name if entity in self.reactions else call.effect.name
         parameters = entity.declaration.parameters
         if len(parameters) != len(call.arguments):
-            self.terms.collector.error(
+            self.terms.error(
                 "effect-arguments",
                 f"`{name}` takes {number_of(len(parameters), 'argument')}, "
                 f"not {len(call.arguments)}",
@@ -461,7 +461,7 @@ class Statements:
         """Return true if the effect or operation may be called here; otherwise report an error."""
         name = call.effect.name
         if self.markers is None:
-            self.terms.collector.error(
+            self.terms.error(
                 "state-in-object",
                 f"an operation cannot use the {entity.kind} `{name}`, which changes the protocol's "
                 "state",
@@ -473,7 +473,7 @@ class Statements:
             return False
         if entity.is_operation and not scope.site.operations:
             in_effect = bool(self._open_effects) and not self._open_effects[-1].is_operation
-            self.terms.collector.error(
+            self.terms.error(
                 "misplaced-operation",
                 f"the operation `{name}` cannot be called in "
                 + ("an effect or in `on lose`" if in_effect else "a `for` block"),
@@ -502,7 +502,7 @@ class Statements:
         declared = entity.declaration
         if entity in self._open_effects:
             what = "`on lose`" if entity in self.reactions else f"the {entity.kind} `{entity.name}`"
-            self.terms.collector.error(
+            self.terms.error(
                 "recursive-effect",
                 f"{what} is recursive",
                 span,

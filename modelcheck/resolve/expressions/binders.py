@@ -77,7 +77,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             collection = e.plain(term, scope)
             type_ = collection.type
             if not isinstance(type_, Set | Bag | Seq | Nothing):
-                e.collector.error(
+                e.error(
                     "not-a-domain",
                     f"cannot iterate over {describe(type_)}",
                     term.span,
@@ -109,7 +109,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
         case tree.InBool():
             return core.Values(universe(e, BOOL, domain.span), span=domain.span), BOOL
         case tree.InInt():
-            e.collector.error(
+            e.error(
                 "integers-as-domain",
                 "cannot iterate over all integers",
                 domain.span,
@@ -148,7 +148,7 @@ def _subsets(
     most = _most_elements(whole)
     count = values if most is None else min(values, most)
     if count > LARGEST_SUBSET_BASE:
-        e.collector.error(
+        e.error(
             "too-many-subsets",
             f"too many subsets: the set has up to {big(count)} elements",
             domain.of.span,
@@ -211,13 +211,12 @@ def quantified(e: ElaborationContext, term: tree.Quantified, scope: Scope) -> co
         case "the":
             body = e.condition(term.body, inner).term
             if len(binders) != 1:
-                e.collector.error(
+                return e.error(
                     "the-with-several-names",
                     "`the` can bind only one name",
                     term.binders[1].span,
                     help=("bind one name, and use `exists` in the body for the others",),
                 )
-                return e.wrong(span)
             return core.The(binders[0], body, type=binders[0].type, span=span)
         case _:
             assert_never(term.quantifier)

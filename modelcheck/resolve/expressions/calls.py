@@ -51,10 +51,9 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
         case OpaqueFunction():
             return _apply_opaque(e, entity, term, scope)
         case EffectEntity() if entity.is_operation:
-            reject_operation_in_expression(e, name, term.span, entity)
-            return e.wrong(term.span)
+            return reject_operation_in_expression(e, name, term.span, entity)
         case EffectEntity():
-            e.collector.error(
+            return e.error(
                 "effect-as-value",
                 f"the effect `{name}` does not return a value",
                 term.span,
@@ -64,16 +63,14 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
                     "with `let`",
                 ),
             )
-            return e.wrong(term.span)
         case Bound() | GroupEntity() | BoundValue():
-            e.collector.error(
+            return e.error(
                 "not-a-function",
                 f"`{name}` is not a function",
                 term.function.span,
                 labels=(Label(entity.span, "declared here"),),
                 help=("index a sequence or map with square brackets: `s[i]`, `m[k]`",),
             )
-            return e.wrong(term.span)
         case None:
             if name in BUILTINS:
                 return _apply_builtin(e, name, term, scope)
@@ -87,19 +84,17 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     for argument in term.arguments:
         e.term(argument, scope)
     if name == "some":
-        _some_as_function(e, term)
-        return e.wrong(term.span)
+        return _some_as_function(e, term)
     if name in TEMPORAL_WORDS:
         # In an expression, `always (p)` is parsed as the call of a function.
-        e.collector.error(
+        return e.error(
             "unsupported-temporal",
             f"`{name}` is not supported inside an expression",
             term.function.span,
             notes=(TEMPORAL_FORMS,),
         )
-        return e.wrong(term.span)
     functions = scope.module.lower_names(LetEntity, OpaqueFunction)
-    e.collector.error(
+    return e.error(
         "unknown-function",
         f"unknown function `{name}`",
         term.function.span,
@@ -110,14 +105,13 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
             or f"declare it with `let {name}(...) = ...`",
         ),
     )
-    return e.wrong(term.span)
 
 
 def reject_operation_in_expression(
     e: ElaborationContext, name: str, span: Span, entity: EffectEntity
-) -> None:
+) -> core.Term:
     """Report an operation of a module that is used as a part of an expression."""
-    e.collector.error(
+    return e.error(
         "misplaced-operation",
         f"the operation `{name}` cannot be called in an expression",
         span,
@@ -149,9 +143,9 @@ def instead_of_method(name: str, arguments: Sequence[tree.Term], module: Module)
     return f"there are no methods; write `{text}`" if subject else None
 
 
-def _some_as_function(e: ElaborationContext, term: tree.Call) -> None:
+def _some_as_function(e: ElaborationContext, term: tree.Call) -> core.Term:
     inner = shortened(term.arguments[0].span) if len(term.arguments) == 1 else "..."
-    e.collector.error(
+    return e.error(
         "unknown-function",
         "`some` is not a function",
         term.function.span,
@@ -172,27 +166,25 @@ def _apply_builtin(e: ElaborationContext, name: str, term: tree.Call, scope: Sco
     counts = tuple(map(len, BUILTINS[name].takes))
     if len(arguments) not in counts:
         wanted = " or ".join(str(count) for count in counts)
-        e.collector.error(
+        return e.error(
             "builtin-arguments",
             f"`{name}` takes {wanted} argument{'s' if counts != (1,) else ''}, "
             f"not {len(arguments)}",
             term.span,
             help=(example,),
         )
-        return e.wrong(term.span)
     if any(isinstance(each.type, Nothing) for each in arguments):
         return e.wrong(term.span)
     applied = BUILTINS[name].apply(arguments, term.span)
     if isinstance(applied, Unfit):
         argument = arguments[applied.position]
-        e.collector.error(
+        return e.error(
             "builtin-type",
             f"cannot apply `{name}` to {describe(argument.type)}",
             term.arguments[applied.position].span,
             notes=(f"`{name}` takes {applied.wanted}",),
             help=(applied.help or f"pass a value of that type, {example}",),
         )
-        return e.wrong(term.span)
     return e.within_64_bits(applied, term.span)
 
 
@@ -201,7 +193,7 @@ def wrong_count(
 ) -> None:
     """Report a call with the wrong number of arguments; `wanted` None omits the right number."""
     takes = "arguments" if wanted is None else number_of(wanted, "argument")
-    e.collector.error(
+    e.error(
         "function-arguments",
         f"`{name}` takes {takes}, not {given}",
         span,
@@ -258,8 +250,7 @@ def apply_let(
         return e.wrong(span)
     made, reads = specialised
     if scope.site.object and reads.state is not None:
-        _reject_in_object(e, entity, reads.state, span)
-        return e.wrong(span)
+        return _reject_in_object(e, entity, reads.state, span)
     if reads.state is not None:
         what = f"`{entity.name}` reads the state, which is not allowed"
         e.state_read(span, scope, what, (Label(reads.state, "read here"),))
@@ -271,10 +262,12 @@ def apply_let(
     return core.Call(made, elaborated, type=made.result, span=span)
 
 
-def _reject_in_object(e: ElaborationContext, entity: LetEntity, read: Span, span: Span) -> None:
+def _reject_in_object(
+    e: ElaborationContext, entity: LetEntity, read: Span, span: Span
+) -> core.Term:
     """Report that an object's operation reads the protocol's state by way of a `let`."""
     argument = entity.signature is not None
-    e.collector.error(
+    return e.error(
         "state-in-object",
         f"the argument `{entity.name}` of an object cannot read the protocol's state"
         if argument
@@ -329,7 +322,7 @@ def function(
     if key in e._functions:
         return e._functions[key]
     if entity in e._open_lets:
-        e.collector.error(
+        e.error(
             "recursive-let",
             f"`{entity.name}` is recursive",
             span,

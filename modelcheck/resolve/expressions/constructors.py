@@ -64,10 +64,9 @@ def upper_word(
         e.term(argument, scope)
     match entity:
         case None:
-            unknown_upper(e, name, word.span, scope, hint)
-            return e.wrong(span)
+            return unknown_upper(e, name, word.span, scope, hint)
         case _ if arguments:
-            e.collector.error(
+            return e.error(
                 "not-a-constructor",
                 f"`{name}` takes no arguments",
                 word.span,
@@ -77,7 +76,6 @@ def upper_word(
                     "lower-case",
                 ),
             )
-            return e.wrong(span)
         case ParameterEntity():
             return e.parameter_term(entity, span)
         case BoundValue():
@@ -85,7 +83,7 @@ def upper_word(
         case SortEntity() | BoundType() | TypeEntity():
             type_ = e.types.named(name, span, scope.module)
             return universe(e, type_, span, wide=may_be_wide(e, scope))
-    e.collector.error(
+    return e.error(
         "not-a-value",
         f"`{name}` is not a value",
         span,
@@ -95,7 +93,6 @@ def upper_word(
             "`refines`",
         ),
     )
-    return e.wrong(span)
 
 
 def _expected_union(
@@ -119,7 +116,7 @@ def _expected_union(
 
 def unknown_upper(
     e: ElaborationContext, name: str, span: Span, scope: Scope, hint: Type | None = None
-) -> None:
+) -> core.Term:
     """Report an undeclared upper-case name, and suggest similar ones; `hint` is its type."""
     union = hint.item if isinstance(hint, Option) else hint
     variants = [each.name for each in union.forms] if isinstance(union, Union) else []
@@ -127,7 +124,7 @@ def unknown_upper(
     if variants and not help_:
         parameters = scope.module.names_of(ParameterEntity, BoundValue)
         help_ = did_you_mean(name, parameters) or there_are(variants)
-    e.collector.error(
+    return e.error(
         "unknown-constructor",
         f"unknown variant, parameter or type `{name}`",
         span,
@@ -150,23 +147,21 @@ def universe(e: ElaborationContext, type_: Type, span: Span, *, wide: bool = Fal
         return e.wrong(span)
     if e.closed:
         if e.types.is_endless(type_):
-            e.collector.error(
+            return e.error(
                 "infinite-domain",
                 f"`{shortened(span)}` has infinitely many values",
                 span,
                 help=("use a finite range instead: `x in 0..MAX`",),
             )
-            return e.wrong(span)
         count = number_of_values(type_)
         if count is not None and count > LARGEST_DOMAIN and not wide:
-            too_wide(e, span, f"too many values to enumerate: {big(count)}")
-            return e.wrong(span)
+            return too_wide(e, span, f"too many values to enumerate: {big(count)}")
     return core.Universe(type_, type=Set(type_), span=span)
 
 
-def too_wide(e: ElaborationContext, span: Span, headline: str) -> None:
+def too_wide(e: ElaborationContext, span: Span, headline: str) -> core.Term:
     """Report a domain that has too many values to enumerate."""
-    e.collector.error(
+    return e.error(
         "domain-too-large",
         headline,
         span,
@@ -188,7 +183,7 @@ def _union_meant(
     for each in form.types:
         if hint is not None and agree(hint, e.types.declared(each, span)):
             return each
-    e.collector.error(
+    e.error(
         "ambiguous-variant",
         f"ambiguous variant: `{form.name}` belongs to "
         f"{listing([each.name for each in form.types])}",
@@ -229,7 +224,7 @@ def wrong_arguments(
 ) -> None:
     """Report a constructor with too few or too many arguments; `more` is further help."""
     declared = [] if isinstance(union, Union) else [_declared_at(union, form.name)]
-    e.collector.error(
+    e.error(
         "constructor-arguments",
         f"`{form.name}` takes {number_of(len(form.fields), 'argument')}, not {given}",
         span,
@@ -251,7 +246,7 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
         return e.wrong(term.span)
     if not isinstance(type_, Union):
         if not isinstance(type_, Nothing):
-            e.collector.error(
+            e.error(
                 "with-on-non-record",
                 f"`with` needs a record, found {describe(type_)}",
                 term.subject.span,
@@ -274,7 +269,7 @@ def with_fields(e: ElaborationContext, term: tree.With, scope: Scope) -> core.Te
         if len(types) < len(possible) or not alike or name.name in seen:
             all_fields = [f.name for form in type_.forms for f in form.fields]
             close = near(name.name, all_fields)
-            e.collector.error(
+            e.error(
                 "with-field",
                 f"`with` cannot replace the field `{name.name}` here",
                 name.span,

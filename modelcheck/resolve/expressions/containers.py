@@ -58,7 +58,7 @@ def _items(
             each = e.fit(each, element, item.span)
         joined = join(type_, each.type)
         if joined is None:
-            e.collector.error(
+            e.error(
                 "mixed-elements",
                 f"elements have different types: {describe(type_)} and {describe(each.type)}",
                 item.span,
@@ -83,7 +83,7 @@ def map_term(e: ElaborationContext, term: tree.Each, scope: Scope, hint: Type | 
         or binder.where is not None
     ):
         if not isinstance(binder.type, Nothing):
-            e.collector.error(
+            e.error(
                 "each-domain",
                 "a map expression must cover every key of a type",
                 term.binder.span,
@@ -106,7 +106,7 @@ def is_sequence(e: ElaborationContext, term: core.Term, span: Span, what: str) -
     if isinstance(term.type, Seq):
         return True
     if not isinstance(term.type, Nothing):
-        e.collector.error(
+        e.error(
             "not-a-sequence",
             f"{describe(term.type)} {what}",
             span,
@@ -144,7 +144,7 @@ def index_of(e: ElaborationContext, term: tree.Index, scope: Scope) -> core.Term
             e.term(term.index, scope)
         case _:
             e.term(term.index, scope)
-            e.collector.error(
+            e.error(
                 "not-indexable",
                 f"cannot index {describe(type_)}",
                 term.span,
@@ -163,7 +163,7 @@ def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
     hint = Set(e.term(term.element, scope).type) if shared else None
     collection = e.plain(term.collection, scope, hint)
     if not isinstance(collection.type, Set | Bag | Seq | Nothing):
-        e.collector.error(
+        e.error(
             "not-a-collection",
             f"`in` needs a collection, found {describe(collection.type)}",
             term.collection.span,
@@ -187,13 +187,12 @@ def subset(e: ElaborationContext, term: tree.Subset, scope: Scope) -> core.Term:
     left, right = e.plain_operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
-            e.collector.error(
+            return e.error(
                 "subset-of-non-set",
                 f"`subset` needs a set, found {describe(each.type)}",
                 written.span,
                 help=("to test a single element, write `x in S`",),
             )
-            return e.wrong(term.span)
     if join(left.type, right.type) is None:
         return mixed(e, left.type, right.type, term, "subset")
     return core.Subset(left, right, span=term.span)
@@ -209,13 +208,12 @@ def combine(
     left, right = e.plain_operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
-            e.collector.error(
+            return e.error(
                 "not-a-set",
                 f"`{operator}` needs a set, found {describe(each.type)}",
                 written.span,
                 help=("put a single element in braces: `s union {x}`",),
             )
-            return e.wrong(term.span)
     if isinstance(left.type, Nothing) or isinstance(right.type, Nothing):
         return e.wrong(term.span)
     joined = join(left.type, right.type)
@@ -235,7 +233,7 @@ def mixed(
     e: ElaborationContext, left: Type, right: Type, term: tree.Binary | tree.Subset, operator: str
 ) -> core.Term:
     """Report an operator on collections of different element types; return an error placeholder."""
-    e.collector.error(
+    return e.error(
         "operands-differ",
         f"cannot apply `{operator}` to {describe(left)} and {describe(right)}",
         between(term.left.span, term.right.span),
@@ -245,4 +243,3 @@ def mixed(
         ),
         help=("both operands must have the same element type",),
     )
-    return e.wrong(term.span)

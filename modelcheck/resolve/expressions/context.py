@@ -15,7 +15,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Self
+from typing import Any, Self
 
 from attrs import Factory, evolve, field
 
@@ -210,13 +210,12 @@ class ElaborationContext(ABC):
         """Return an expression if it is a number; otherwise report an error at `span`."""
         if is_number(term.type) or isinstance(term.type, Nothing):
             return term
-        self.collector.error(
+        return self.error(
             "not-a-number",
             f"expected a number, found {describe(term.type)}",
             span,
             help=("to get a number from a collection, use `size`, `len`, `count` or `sum`",),
         )
-        return self.wrong(span)
 
     def constant_condition(self, term: tree.Term, scope: Scope) -> core.Term:
         """Elaborate a condition for a site without state; it may read constant fields of records.
@@ -348,6 +347,11 @@ class ElaborationContext(ABC):
         """Build the placeholder, of type `Nothing`, for an erroneous or unreachable expression."""
         return core.Item(core.Absent(type=Option(NOTHING)), type=NOTHING, span=span)
 
+    def error(self, id: str, headline: str, at: Span, **details: Any) -> core.Term:
+        """Report an error as `Collector.error` does, and return a placeholder for its place."""
+        self.collector.error(id, headline, at, **details)
+        return self.wrong(at)
+
     def fit(
         self,
         term: core.Term,
@@ -448,14 +452,13 @@ class ElaborationContext(ABC):
         """Return a number expression if its range fits 64 bits; otherwise report an error."""
         if self.types.interpreted or intervals.fits_64_bits(term.type):
             return term
-        self.collector.error(
+        return self.error(
             "number-too-large",
             "this expression may overflow 64 bits",
             span,
             notes=(f"its possible values are {_shown(term.type)}",),
             help=("use smaller ranges for the variables and parameters in it",),
         )
-        return self.wrong(span)
 
     def declare(
         self, name: tree.Identifier, type_: Type, scope: Scope, ghost: bool = False

@@ -87,7 +87,7 @@ def seq_comprehension(
     if is_ordered_set(binder) or has_any_length or is_long:
         return folded_comprehension(e, binder, head, term.span)
     if places is None:
-        e.collector.error(
+        return e.error(
             "seq-domain",
             "a sequence comprehension needs an ordered, bounded source",
             term.binder.domain.span,
@@ -96,7 +96,6 @@ def seq_comprehension(
                 "over a set of values that `<` compares",
             ),
         )
-        return e.wrong(term.span)
     one = Seq(head.type, 1)
     nothing = core.SeqOf((), type=one)
     body = wrap(binder.lets, core.SeqOf((head,), type=one))

@@ -71,7 +71,7 @@ def fold(e: ElaborationContext, term: tree.Fold, scope: Scope, hint: Type | None
     e.reject_shadowing(name, term.name.span, inner)
     if not has_order(binder):
         assert not isinstance(binder.domain, core.Interval)
-        e.collector.error(
+        return e.error(
             "fold-domain",
             "`fold` needs a domain that has an order",
             term.binder.domain.span,
@@ -81,11 +81,9 @@ def fold(e: ElaborationContext, term: tree.Fold, scope: Scope, hint: Type | None
                 "otherwise use `sum`, `count`, a comprehension or `reach`",
             ),
         )
-        return e.wrong(term.span)
     length = most_choices((binder,))
     if length is None and e.for_proof:
-        unbounded_in_proof(e, "`fold`", term.binder.domain.span)
-        return e.wrong(term.span)
+        return unbounded_in_proof(e, "`fold`", term.binder.domain.span)
     ghost = reads.ghost is not None and scope.site.ghosts
 
     def body_with(type_: Type) -> core.Term:
@@ -104,14 +102,13 @@ def fold(e: ElaborationContext, term: tree.Fold, scope: Scope, hint: Type | None
 
     type_ = _inferred(e, within_declared(initial.type), grown, length)
     if type_ is None:
-        e.collector.error(
+        return e.error(
             "fold-type",
             f"cannot infer the type of `{name}`",
             term.name.span,
             notes=("each further element would need a larger type for it",),
             help=(f"declare a type with bounds, as in `fold {name}: 0..MAX = ...`",),
         )
-        return e.wrong(term.span)
     body = e.fit(body_with(type_), type_, term.body.span)
     if isinstance(initial.type, Nothing):
         return e.wrong(term.span)
@@ -123,9 +120,9 @@ def _fitted(e: ElaborationContext, term: core.Term, type_: Type) -> core.Term:
     return e.fit(term, type_, term.span)
 
 
-def unbounded_in_proof(e: ElaborationContext, what: str, at: Span) -> None:
+def unbounded_in_proof(e: ElaborationContext, what: str, at: Span) -> core.Term:
     """Report an expression that a proof cannot unroll, because its domain has no known size."""
-    e.collector.error(
+    return e.error(
         "for-any-fold",
         f"a proof cannot use {what} over a domain of arbitrary size",
         at,
@@ -196,8 +193,7 @@ def folded_comprehension(
     length = most_choices((binder,))
     over_numbers = not is_ordered_set(binder) or isinstance(binder.type, Int | Range)
     if length is None and e.for_proof and not over_numbers:
-        unbounded_in_proof(e, "a sequence comprehension", binder.domain.span or span)
-        return e.wrong(span)
+        return unbounded_in_proof(e, "a sequence comprehension", binder.domain.span or span)
     type_ = Seq(head.type, length)
     # This name cannot be written in a file, so it captures no user's name.
     so_far = core.Name(f"<before {binder.name}>", type=type_)
@@ -231,12 +227,10 @@ def reach(e: ElaborationContext, term: tree.Reach, scope: Scope) -> core.Term:
     element = _inferred(e, first, grown, None)
     count = None if element is None else number_of_values(element)
     if element is not None and count is None and e.for_proof:
-        unbounded_in_proof(e, "`reach`", term.span)
-        return e.wrong(term.span)
+        return unbounded_in_proof(e, "`reach`", term.span)
     needs_bounds = e.closed and not e.types.interpreted
     if element is None or (needs_bounds and (count is None or count > MOST_REACHED)):
-        _too_many_to_reach(e, term, element, count)
-        return e.wrong(term.span)
+        return _too_many_to_reach(e, term, element, count)
     successors = successors_with(element)
     start = as_set(domain, first)
     if isinstance(element, Nothing):
@@ -271,13 +265,13 @@ def _help_for_successors(found: Type, wanted: Type) -> tuple[str, ...]:
 
 def _too_many_to_reach(
     e: ElaborationContext, term: tree.Reach, element: Type | None, count: int | None
-) -> None:
+) -> core.Term:
     if element is None:
         why = "as far as the types show, the successors can grow without end"
     else:
         values = "infinitely many" if count is None else big(count)
         why = f"an element is {describe(element)}, which has {values} values"
-    e.collector.error(
+    return e.error(
         "reach-domain",
         "`reach` has too many possible elements",
         term.span,

@@ -40,19 +40,18 @@ def fresh_value(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Te
     if isinstance(type_, Nothing):
         return e.wrong(term.span)
     if type_ is None or not is_fresh(type_):
-        e.collector.error(
+        return e.error(
             "fresh-argument",
             "`fresh` takes the name of a fresh type",
             term.span,
             help=("declare a type with `type Id = fresh`, and write `fresh(Id)`",),
         )
-        return e.wrong(term.span)
     if scope.site.fresh == "initial":
         # No step makes the number 0.
         return core.Make(0, (literal(0),), type=type_, span=term.span)
     if scope.site.fresh is None or scope.site.object:
         place = "an object" if scope.site.object else scope.site.word
-        e.collector.error(
+        return e.error(
             "misplaced-fresh",
             f"`fresh` cannot be used in {place}",
             term.span,
@@ -61,7 +60,6 @@ def fresh_value(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Te
                 f"make the value in an action, with `let id = {term.span.text}`, and pass it on",
             ),
         )
-        return e.wrong(term.span)
     e.note(Reads(state=term.span))
     e.makes_fresh_values = True
     return core.Parameter(f"fresh({type_.name})", type=type_, span=term.span)

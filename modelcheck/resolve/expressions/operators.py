@@ -117,7 +117,7 @@ def _is_operand(
     if is_number(type_) or isinstance(type_, Nothing):
         return True
     if isinstance(type_, Sort):
-        e.collector.error(
+        e.error(
             "arithmetic-on-sort",
             f"cannot apply `{operator}` to a member of the sort `{type_.name}`",
             span,
@@ -134,14 +134,14 @@ def _is_operand(
             "+": {Set: "`union`", Bag: "`+=` in an update", Seq: "`++`"},
             "-": {Set: "`minus`", Bag: "`-=` in an update", Seq: "`rest(s)` or `prefix(s, k)`"},
         }
-        e.collector.error(
+        e.error(
             "arithmetic-on-collection",
             f"cannot apply `{operator}` to {describe(type_)}",
             span,
             help=(f"use {words[operator][type(type_)]}",),
         )
     else:
-        e.collector.error(
+        e.error(
             "arithmetic-on-non-number",
             f"cannot apply `{operator}` to {describe(type_)}",
             span,
@@ -167,7 +167,7 @@ def _constant(e: ElaborationContext, term: tree.Term, scope: Scope) -> core.Term
 def _not_constant(
     e: ElaborationContext, at: Span, what: str, labels: Sequence[Label] = ()
 ) -> core.Term:
-    e.collector.error(
+    return e.error(
         "divisor-not-constant",
         f"the divisor must be a constant, but it reads {what}",
         at,
@@ -180,7 +180,6 @@ def _not_constant(
             "search for the quotient instead: `the q in 0..MAX: q * d <= x and x < (q + 1) * d`",
         ),
     )
-    return e.wrong(at)
 
 
 def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
@@ -188,13 +187,12 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
     if value is None and e.closed:
         value = e.constant_value(term)
     if value is not None and value <= 0:
-        e.collector.error(
+        return e.error(
             "divisor-not-positive",
             f"the divisor must be positive, but is {value}",
             span,
             help=("divide by a positive constant or parameter",),
         )
-        return e.wrong(span)
     if value is not None and intervals.constant(term.type) is None:
         return core.Number(value, type=Range(value, value), span=span)
     if value is None and e.general:
@@ -207,13 +205,12 @@ def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Ter
     lefts, rights = components(term.left), components(term.right)
     operator, span = term.operator, term.span
     if len(lefts) != len(rights):
-        e.collector.error(
+        return e.error(
             "tuple-lengths",
             "a tuple can only be compared with a tuple of the same length",
             span,
             help=("give both sides the same number of elements: `(a, b) >= (c, d)`",),
         )
-        return e.wrong(span)
     if operator == "==" or operator == "!=":
         if match_meant(e, term, scope):
             return e.wrong(span)
@@ -271,7 +268,7 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
     if reject_inspection(e.collector, type_, span):
         return False
     if isinstance(type_, Sort):
-        e.collector.error(
+        e.error(
             "order-on-sort",
             f"cannot apply `{operator}` to members of the sort `{type_.name}`",
             span,
@@ -282,14 +279,14 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
             help=("if the order matters, declare a range instead of a sort",),
         )
     elif isinstance(type_, Set):
-        e.collector.error(
+        e.error(
             "order-on-sets",
             f"cannot apply `{operator}` to {describe(type_)}",
             span,
             help=("use `s subset t` to compare sets, or compare their `size`",),
         )
     elif isinstance(type_, Option):
-        e.collector.error(
+        e.error(
             "order-on-option",
             f"cannot apply `{operator}` to {describe(type_)}",
             span,
@@ -302,7 +299,7 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
         elif isinstance(type_, Union) and type_.is_enum and len(type_.forms) > 1:
             variants = " < ".join(form.name for form in type_.forms)
             help_ = f"to order the enum, declare it with `<`: `type {type_.name} = {variants}`"
-        e.collector.error(
+        e.error(
             "not-ordered", f"cannot apply `{operator}` to {describe(type_)}", span, help=(help_,)
         )
     return False

@@ -56,7 +56,7 @@ def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> Conditio
         lets = tuple(matcher.lets.items())
         return Condition(whole, lets, matcher.facts, excluded, tuple(places.values()))
     if first := next(iter(places), None):
-        e.collector.error(
+        e.error(
             "binding-under-not",
             f"cannot bind `{first}` in a negated pattern",
             places[first],
@@ -150,7 +150,7 @@ class _Matcher:
         if isinstance(type_, Option):
             return type_
         if not isinstance(type_, Nothing):
-            self.e.collector.error(
+            self.e.error(
                 "not-an-option",
                 f"{describe(type_)} is not an optional type",
                 span,
@@ -176,7 +176,7 @@ class _Matcher:
         """Report a pattern of type `other` that can never match a value of type `type_`."""
         if isinstance(type_, Nothing):
             return
-        self.e.collector.error(
+        self.e.error(
             "pattern-mismatch",
             f"expected a pattern for {describe(type_)}, found {describe(other)}",
             span,
@@ -211,7 +211,7 @@ class _Matcher:
         if pattern.arguments is None:
             return
         if len(pattern.arguments) != len(form.fields):
-            self.e.collector.error(
+            self.e.error(
                 "pattern-arguments",
                 f"`{name}` has {number_of(len(form.fields), 'field')}, but the pattern has "
                 f"{len(pattern.arguments)}",
@@ -241,7 +241,7 @@ class _Matcher:
         if isinstance(type_, Nothing):
             return
         if not isinstance(type_, Union):
-            self.e.collector.error(
+            self.e.error(
                 "not-a-union",
                 f"cannot match {describe(type_)} against the variant `{name}`",
                 pattern.name.span,
@@ -250,7 +250,7 @@ class _Matcher:
             )
             return
         forms = [form.name for form in type_.forms]
-        self.e.collector.error(
+        self.e.error(
             "unknown-variant",
             f"`{type_.name}` has no variant `{name}`",
             pattern.name.span,

@@ -46,7 +46,7 @@ _WHY_UNAVAILABLE: Final = {
 def reject_unavailable(e: ElaborationContext, name: str, why: Unavailable, span: Span) -> None:
     """Report a read, inside a process, of a local that may have no value at that place."""
     note, help_ = _WHY_UNAVAILABLE[why.reason]
-    e.collector.error(
+    e.error(
         "local-without-value",
         f"the local `{name}` may have no value here",
         span,
@@ -117,7 +117,7 @@ def _subject(
         processes = processes_of_member(scope, member.type)
         what = describe(member.type)
     if not processes:
-        e.collector.error(
+        e.error(
             "invalid-at",
             f"{what} has no process",
             subject.span,
@@ -134,7 +134,7 @@ def _process_named(
     known = list(dict.fromkeys(name for p in processes for names in p.labels for name in names))
     unknown = [each for each in term.actions if not any(each.name in p.points for p in processes)]
     for each in unknown:
-        e.collector.error(
+        e.error(
             "invalid-at",
             f"{listing([p.name for p in processes], 'or')} "
             + ("never ends" if each.name == END else f"has no action `{each.name}`"),
@@ -146,7 +146,7 @@ def _process_named(
     having = [p for p in processes if all(each.name in p.points for each in term.actions)]
     if len(having) == 1:
         return having[0]
-    e.collector.error(
+    e.error(
         "invalid-at",
         f"this `at` does not identify one of {listing([p.name for p in processes])}",
         term.span,
@@ -208,14 +208,13 @@ def state_with_local(
             reads.add(term.subject.span)
         elif state.type.forms[point].position(name) is None:
             # Only a message or an expression from the command line can get here.
-            e.collector.error(
+            return e.error(
                 "local-without-value",
                 f"the local `{name}` is not stored {state.type.forms[point].name}",
                 term.span,
                 notes=("a local is stored only where the model can still read it",),
                 help=("read it at that action in a property of the file, which keeps it stored",),
             )
-            return e.wrong(term.span)
     return state
 
 
@@ -225,7 +224,7 @@ def _reject_local(
     name = term.field.name
     subject = shortened(term.subject.span)
     if is_ambiguous:
-        e.collector.error(
+        e.error(
             "local-without-value",
             f"`{name}` is a local of {listing([each.name for each in processes])}",
             term.span,
@@ -239,7 +238,7 @@ def _reject_local(
         if name in visible
         for action in labels
     ]
-    e.collector.error(
+    e.error(
         "local-without-value",
         f"the local `{name}` may have no value here",
         term.span,

@@ -98,14 +98,14 @@ def lower_word(
         case BoundValue():
             return evolve(entity.term, span=term.span)
         case GroupEntity() if values := _values_of_module(e, name, scope, hint):
-            e.collector.error(
+            e.error(
                 "group-as-value",
                 f"`{name}` is a module, not a value",
                 term.span,
                 help=(f"write {listing(values[:4], 'or')}",),
             )
         case GroupEntity():
-            e.collector.error(
+            e.error(
                 "group-as-value",
                 f"`{name}` is a group of variables, not a value",
                 term.span,
@@ -150,7 +150,7 @@ def unknown_name(
     """
     e.uses.miss(name, scope)
     if name == "result":
-        e.collector.error(
+        e.error(
             "result-outside-step",
             "`result` is not available here",
             span,
@@ -205,7 +205,7 @@ def unknown_name(
             f"introduce it as a parameter (`{name} in S`), with a quantifier, with `is`, or "
             "with `let`"
         )
-    e.collector.error(
+    e.error(
         "unknown-name",
         f"unknown name `{name}`",
         span,
@@ -277,14 +277,13 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
     group = _dotted_name(term.subject, scope)
     entity = scope.module.find_lower(group) if group else None
     if group and (condition := e.absent.get((scope.module, group))):
-        e.collector.error(
+        return e.error(
             "absent-module",
             f"this check lacks `{group}`, because its condition is false",
             term.span,
             labels=(Label(condition, "the condition"),),
             help=(f"read it only if the condition is true: `if ... then {group}.{name} else ...`",),
         )
-        return e.wrong(term.span)
     if isinstance(entity, GroupEntity):
         _record_groups(e, term.subject, scope)
         # The `let`s and effects of a module instance are declared under qualified names.
@@ -355,13 +354,12 @@ def _module_variable(e: ElaborationContext, term: tree.Get, scope: Scope) -> cor
         variables = member_variables(scope.module, member.type, None)
         names = [qualified_name(each, scope.module) for each in variables]
         if names := [each for each in names if each.startswith(f"{instance}.")]:
-            e.collector.error(
+            return e.error(
                 "unknown-field",
                 f"{describe(member.type)} has no variable `{instance}.{term.field.name}`",
                 term.field.span,
                 help=(f"it has {listing(names[:8])}",),
             )
-            return e.wrong(term.span)
     return None
 
 
@@ -376,7 +374,7 @@ def _member_variable(
     elif len(found) > 1:
         subject = shortened(term.subject.span)
         choices = [f"{subject}.{qualified_name(each, scope.module)}" for each in found]
-        e.collector.error(
+        e.error(
             "ambiguous-variable",
             f"several modules give `{owners[0].name}` a variable `{name}`",
             term.span,
@@ -421,7 +419,7 @@ def _group_variable(
         return e.wrong(term.span)
     names += _lets_of_module(entity.name, scope)
     close = near(term.field.name, names)
-    e.collector.error(
+    return e.error(
         "unknown-variable",
         f"unknown state variable `{entity.name}.{term.field.name}`",
         term.span,
@@ -431,7 +429,6 @@ def _group_variable(
             else f"`{entity.name}` has {listing(names[:8]) or 'no variables'}",
         ),
     )
-    return e.wrong(term.span)
 
 
 def _field(
@@ -447,7 +444,7 @@ def _field(
     having = [form for form in type_.forms if form.position(name) is not None]
     if lacking:
         subject_text = shortened(term.subject.span)
-        e.collector.error(
+        return e.error(
             "unmatched-field",
             f"not every variant of `{type_.name}` has the field `{name}`",
             term.span,
@@ -458,7 +455,6 @@ def _field(
             ),
             help=(f"match the variant first: `{subject_text} is {having[0].name} and ...`",),
         )
-        return e.wrong(term.span)
     if not possible and len({f.type for form in having for f in form.fields if f.name == name}) > 1:
         # The enclosing matches contradict each other, so this is never evaluated.
         return e.wrong(term.span)
@@ -469,7 +465,7 @@ def _field(
         if position is not None:
             joined = join(result, form.fields[position].type)
             if joined is None:
-                e.collector.error(
+                return e.error(
                     "field-types-differ",
                     f"the field `{name}` has different types in the variants of `{type_.name}`",
                     term.span,
@@ -477,7 +473,6 @@ def _field(
                         "match one variant: `... is Variant(x, _)` binds its first field to `x`",
                     ),
                 )
-                return e.wrong(term.span)
             result = joined
     read: core.Term = core.Get(subject, name, type=result, span=term.span)
     for index in sorted(possible):
@@ -495,7 +490,7 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
     name = term.field.name
     e.uses.miss(name, scope, type_)
     if isinstance(type_, Option):
-        e.collector.error(
+        e.error(
             "field-of-option",
             f"{describe(type_)} has no field `{name}`",
             term.span,
@@ -517,7 +512,7 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
     )
     if names:
         advice = did_you_mean(name, names) or f"it has {listing(list(dict.fromkeys(names))[:8])}"
-    e.collector.error(
+    e.error(
         "unknown-field",
         f"{describe(type_)} has no field or variable `{name}`",
         term.field.span,
@@ -528,7 +523,7 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
 def _of_another(e: ElaborationContext, type_: str, variable: Variable, span: Span) -> None:
     """Report the read of a variable that belongs to the members of a different named range."""
     owner = variable.owner.name
-    e.collector.error(
+    e.error(
         "unknown-field",
         f"`{type_}` has no variable `{variable.name}`",
         span,
@@ -542,7 +537,7 @@ def _of_another(e: ElaborationContext, type_: str, variable: Variable, span: Spa
 def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Term:
     """Elaborate a primed expression `x'`, the value after the step in a `step` property."""
     if scope.site.word == PRIMED:
-        e.collector.error(
+        return e.error(
             "double-prime",
             "`'` inside an expression that is already primed",
             term.span,
@@ -552,9 +547,8 @@ def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Ter
             ),
             help=("prime either the whole expression or individual variables in it, not both",),
         )
-        return e.wrong(term.span)
     if not scope.site.next:
-        e.collector.error(
+        return e.error(
             "prime-outside-step",
             "`'` can only be used in a `step` property",
             term.span,
@@ -564,11 +558,10 @@ def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Ter
                 "`:=`",
             ),
         )
-        return e.wrong(term.span)
     subject = bare(term.subject)
     if isinstance(subject, tree.Name) and subject.name in scope.names:
         name = subject.name
-        e.collector.error(
+        return e.error(
             "primed-local-name",
             f"priming `{name}` has no effect",
             term.span,
@@ -579,7 +572,6 @@ def next_state(e: ElaborationContext, term: tree.Next, scope: Scope) -> core.Ter
             ),
             help=(f"put `'` after the variable: `{name}.x'`, `{name}.x[k]'`",),
         )
-        return e.wrong(term.span)
     site = evolve(scope.site, next=False, word=PRIMED)
     # Facts about variants hold only in the state before the step.
     inner = e.term(term.subject, evolve(scope, site=site, facts={}))

@@ -127,7 +127,7 @@ class Elaborator(ElaborationContext):
             case tree.SeqLiteral():
                 return seq_literal(self, term, scope, hint)
             case tree.TupleTerm():
-                self.collector.error(
+                return self.error(
                     "tuple-outside-comparison",
                     "a tuple cannot be used as a value",
                     term.span,
@@ -140,7 +140,6 @@ class Elaborator(ElaborationContext):
                         "same way",
                     ),
                 )
-                return self.wrong(term.span)
             case tree.Comprehension():
                 binders, heads = bind(self, term.binders, scope)
                 head = self.term(term.head, heads)
@@ -249,7 +248,7 @@ class Elaborator(ElaborationContext):
         joined = join(then.type, otherwise.type)
         if joined is None:
             keyword = "elif" if term.span.text.startswith("elif") else "if"
-            self.collector.error(
+            return self.error(
                 "branches-differ",
                 f"`if` branches have different types: {describe(then.type)} and "
                 f"{describe(otherwise.type)}",
@@ -260,7 +259,6 @@ class Elaborator(ElaborationContext):
                 ),
                 help=("give both branches the same type",),
             )
-            return self.wrong(term.span)
         if isinstance(joined, Option):
             then, otherwise = (
                 each if isinstance(each.type, Nothing) else self.as_option(each, joined)

@@ -25,13 +25,12 @@ def is_used(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     others = [each for each in names if not (module.instance and each.name in module.actions)]
     declared = [_declaration(module, each.name) for each in others]
     if not names or len(names) < len(term.arguments) or not all(declared):
-        e.collector.error(
+        return e.error(
             "used-argument",
             "`used` takes names that the enclosing module declares",
             term.span,
             help=("in a module, name its `let`s, effects, operations or variables: `used(take)`",),
         )
-        return e.wrong(term.span)
     for name, found in zip(others, declared, strict=True):
         e.uses.add(name.span, found)
     wanted = {each.name for each in names}
