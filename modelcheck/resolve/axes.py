@@ -41,7 +41,7 @@ def axes(file: ResolvedFile) -> tuple[Axis, ...]:
             continue
         found.append(Axis(each.name, tuple(show(type_, value) for value in values_of(type_))))
     collector.raise_if_errors()
-    lines = (each for each in file.table.declarations if isinstance(each, tree.RuleAxis))
+    lines = (each for each in file.module.declarations if isinstance(each, tree.RuleAxis))
     rules = dict.fromkeys(name.name for line in lines for name in line.names)
     found += (Axis(name, (WITH, WITHOUT)) for name in rules)
     return tuple(found)

@@ -32,7 +32,7 @@ class CheckTable:
     properties: dict[str, tuple[Named, Span]] = field(factory=dict)
 
     def __attrs_post_init__(self) -> None:
-        for each in self.declarations:
+        for each in self.module.declarations:
             if isinstance(each, tree.Check):
                 first = self.checks.setdefault(each.name.name, each)
                 if first is not each:
@@ -55,11 +55,6 @@ class CheckTable:
                     )
                 else:
                     self.properties[name] = declared, span
-
-    @property
-    def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
-        """The top-level declarations of the file."""
-        return () if self.module.file is None else self.module.file.declarations
 
     # --- validation -----------------------------------------------------------------
 
@@ -178,7 +173,9 @@ class CheckTable:
                     Label(expected.span, "expected here"),
                 )
         # `return` does not name its object, so the history has the calls of all objects or of none.
-        claims = [each.name.name for each in self.declarations if isinstance(each, tree.Claim)]
+        claims = [
+            each.name.name for each in self.module.declarations if isinstance(each, tree.Claim)
+        ]
         kept = [name for name in claims if name not in left_out]
         for name in left_out.keys() & claims if kept else ():
             reason = f"it shares its history of calls with `{kept[0]}`"
@@ -189,7 +186,7 @@ class CheckTable:
     ) -> None:
         """Report an expectation about a `refines ... if` or `use ... if` that the check lacks."""
         expected = {e.name: e for e in check.expectations if isinstance(e, tree.ExpectProperty)}
-        for each in self.declarations:
+        for each in self.module.declarations:
             if not isinstance(each, tree.Refines | tree.Use) or each.condition is None:
                 continue
             for name, _ in properties_of(each, self.module):

@@ -286,7 +286,7 @@ def _sizes(
 
 def _capacities(file: ResolvedFile) -> set[str]:
     """The names after `up to`."""
-    nodes = tree.nodes(file.table.declarations)
+    nodes = tree.nodes(file.module.declarations)
     collections = (e for e in nodes if isinstance(e, tree.SetType | tree.BagType | tree.SeqType))
     return names_in([each.bound for each in collections if each.bound is not None])
 
@@ -348,7 +348,7 @@ def _lower_bounds(file: ResolvedFile, numbers: Sequence[str]) -> Iterator[str]:
 
 def _constants(file: ResolvedFile) -> Iterator[str]:
     """Yield the range types and the numeric arguments of modules that are literals."""
-    for each in file.table.declarations:
+    for each in file.module.declarations:
         match each:
             case tree.Alias(type=tree.RangeType(tree.IntLiteral(low), tree.IntLiteral(high))):
                 yield f"{each.name.name} = {low}..{high}"

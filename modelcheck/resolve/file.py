@@ -113,7 +113,7 @@ class ResolvedFile:
         """The sorts and parameters that every check must set, each mapped to true if a sort."""
         return {
             name.name: isinstance(each, tree.Sort)
-            for each in (self.module.file.declarations if self.module.file else ())
+            for each in self.module.declarations
             if isinstance(each, tree.Sort)
             or (isinstance(each, tree.Parameter) and each.default is None)
             for name in each.names
@@ -197,13 +197,13 @@ def _elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protoco
     terms = open_elaborator(collector, uses)
     protocol = Protocol(module, terms, collector, refine=refine)
     protocol.elaborate()
-    checks = [each for each in protocol.declarations if isinstance(each, tree.Check)]
+    checks = [each for each in protocol.module.declarations if isinstance(each, tree.Check)]
     protocol.restrict(line for check in checks for line in check.restrictions)
     protocol.find_decisive_reads()
     for check in checks:
         for scenario in scenarios_of(check, protocol):
             protocol.alone += terms_in(scenario)
-    proofs = (each for each in protocol.declarations if isinstance(each, tree.Proof))
+    proofs = (each for each in protocol.module.declarations if isinstance(each, tree.Proof))
     for proof in proofs:
         for goal in proof.goals:
             for ranking in rankings(protocol, goal):

@@ -189,9 +189,8 @@ class _Proving:
 
     def _names(self) -> frozenset[str]:
         module = self.module
-        declared = module.file.declarations if module.file else ()
         claims = (
-            each.name.name for each in declared if isinstance(each, tree.Property | tree.Axiom)
+            e.name.name for e in module.declarations if isinstance(e, tree.Property | tree.Axiom)
         )
         return frozenset((*module.lower_names(), *module.upper_names(), *claims))
 

@@ -43,7 +43,7 @@ class ProofTable:
     is_default: bool = False
 
     def __attrs_post_init__(self) -> None:
-        for each in self.declarations:
+        for each in self.checks.module.declarations:
             match each:
                 case tree.Proof():
                     self._add(each)
@@ -51,11 +51,6 @@ class ProofTable:
                     self.axioms.setdefault(each.name.name, each)
                 case _:
                     self.named.update(properties_of(each, self.checks.module))
-
-    @property
-    def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
-        """The top-level declarations of the file."""
-        return self.checks.declarations
 
     def _add(self, proof: tree.Proof) -> None:
         first = self.proofs.setdefault(proof.name.name, proof)
@@ -184,7 +179,7 @@ class ProofTable:
 
     def validate_constraint(self, proof: tree.Proof, collector: Collector) -> None:
         """Report an error if the file of a proof has a `constraint`, which proofs cannot use."""
-        constraints = [d for d in self.declarations if isinstance(d, tree.Constraint)]
+        constraints = [d for d in self.checks.module.declarations if isinstance(d, tree.Constraint)]
         if constraints:
             collector.error(
                 "proof-under-constraint",

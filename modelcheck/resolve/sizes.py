@@ -32,7 +32,6 @@ def growth_of(model: Model, closing: Closing, restrictions: Sequence[tree.Restri
     restrictions  the check's own `init` and `constraint` lines
     """
     module = closing.module
-    assert module.file is not None
     numbers = {e.name: e for e, value in closing.values.items() if isinstance(value, core.Number)}
     written = {name: _written_value(entity, closing) for name, entity in numbers.items()}
     # A parameter such as `TOP = MAX + 1` follows `MAX`. Setting it would break that relation.
@@ -42,7 +41,7 @@ def growth_of(model: Model, closing: Closing, restrictions: Sequence[tree.Restri
         if value is not None and names_in([value]) & (numbers.keys() | closing.sorts.keys())
     }
     # Other checks do not apply, and the type of a parameter bounds no run.
-    own = [e for e in module.file.declarations if not isinstance(e, tree.Check | tree.Parameter)]
+    own = [e for e in module.declarations if not isinstance(e, tree.Check | tree.Parameter)]
     bounds = upper_bounds([*own, *restrictions], list(parts_of(module)), derived)
     # As with a fault budget, 0 is usually meant to switch something off.
     bounds -= {name for name, each in numbers.items() if _is_zero(closing.values[each])}

@@ -44,7 +44,7 @@ def reaction_of(declared: tree.OnLose, module: Module, collector: Collector) -> 
     assert declared.type is not None
     member = tree.ValueParameter(declared.name, declared.type, span=declared.name.span)
     effect = tree.Effect(declared.name, (member,), declared.body, span=declared.span)
-    return EffectEntity("on lose", module, effect, declared.name.span)
+    return EffectEntity("on lose", declared.name.span, module, effect)
 
 
 @frozen

@@ -219,7 +219,7 @@ class Part:
             )
         own = [each for each in self.groups if each.kind != "each"]
         group = own[0] if own else tree.Group("single", alias, (), span=alias.span)
-        entity = GroupEntity(alias.name, group, alias.span)
+        entity = GroupEntity(alias.name, alias.span, group)
         Declarer(user, collector).lower(entity)
         if user.lower[alias.name] is entity:
             user.lower[alias.name] = evolve(entity, name=self.name.name)
@@ -261,8 +261,7 @@ def part_alone(template: TemplateEntity) -> Part:
 
 def parts_of(module: Module) -> list[Part]:
     """Return the module instances of a file, including the nested ones; outer ones come first."""
-    declarations = module.file.declarations if module.file else ()
-    parts = (part_of(each, module) for each in declarations)
+    parts = (part_of(each, module) for each in module.declarations)
     return [each for part in parts if part for each in part.family()]
 
 

@@ -286,7 +286,7 @@ class Properties:
         if isinstance(entity := module.find_upper(name.name), ProtocolEntity):
             headline = f"`{name.name}` is a protocol, and `use` needs a module"
             help_ = f"to compare this protocol with it, write `refines {name.name} with (...)`"
-            for each in entity.module.file.declarations if entity.module.file else ():
+            for each in entity.module.declarations:
                 refined = each.protocol.name if isinstance(each, tree.Refines) else ""
                 if isinstance(template := entity.module.find_upper(refined), TemplateEntity):
                     file = PurePath(template.module.source.path).name
@@ -360,15 +360,15 @@ def _open_one(parameter: tree.HeadParameter, instance: Module, terms: Elaborator
     span = parameter.name.span
     match parameter:
         case tree.TypeParameter():
-            instance.upper[name] = BoundType(name, Sort(name), span)
+            instance.upper[name] = BoundType(name, span, Sort(name))
         case tree.FunctionParameter():
-            instance.lower[name] = OpaqueFunction(name, instance, parameter, span)
+            instance.lower[name] = OpaqueFunction(name, span, instance, parameter)
         case tree.ValueParameter(_, type_):
             term = core.Parameter(name, type=terms.types.of(type_, instance), span=span)
-            instance.lower[name] = BoundValue(name, term, span)
+            instance.lower[name] = BoundValue(name, span, term)
         case tree.UpperParameter(_, type_):
             term = core.Parameter(name, type=terms.types.of(type_, instance), span=span)
-            instance.upper[name] = BoundValue(name, term, span)
+            instance.upper[name] = BoundValue(name, span, term)
         case _:
             assert_never(parameter)
 
@@ -440,20 +440,20 @@ def _bind_one(
     name, span = parameter.name.name, binding.span
     match parameter, binding:
         case tree.TypeParameter(), _:
-            instance.upper[name] = BoundType(name, _bound_type(binding, user, terms), span)
+            instance.upper[name] = BoundType(name, span, _bound_type(binding, user, terms))
         case tree.UpperParameter(_, ref), _ if not isinstance(binding.value, tree.BasicType):
             type_ = terms.types.of(ref, instance)
             value = terms.wanted(binding.value, Scope(user, site), type_)
             # The finite instances of a proof try any small value for a number that is open.
             if not terms.for_proof:
                 _validate_range(name, parameter.span, type_, value, span, terms.collector)
-            instance.upper[name] = BoundValue(name, hygienic(value, name), span)
+            instance.upper[name] = BoundValue(name, span, hygienic(value, name))
         case tree.ValueParameter(_, ref), tree.ValueBinding(_, None, body):
-            instance.lower[name] = LetEntity(name, user, (), ref, body, span, signature=instance)
+            instance.lower[name] = LetEntity(name, span, user, (), ref, body, signature=instance)
         case tree.FunctionParameter(_, own, ref), tree.ValueBinding(_, names, body) if (
             names is not None and len(names) == len(own)
         ):
-            instance.lower[name] = LetEntity(name, user, own, ref, body, span, names, instance)
+            instance.lower[name] = LetEntity(name, span, user, own, ref, body, names, instance)
         case _:
             _reject_kind(parameter, binding, terms.collector)
             _open_one(parameter, instance, terms)

@@ -130,16 +130,13 @@ class Protocol:
         self.module.initial.clear()
         self.module.processes.clear()
         claims = {
-            each.name.name: each for each in self.declarations if isinstance(each, tree.Claim)
+            each.name.name: each
+            for each in self.module.declarations
+            if isinstance(each, tree.Claim)
         }
         self.objects = Objects(self.terms)
         markers = Markers(self.terms, claims, self.objects.operations, self._reads_result())
         self.statements = Statements(self.terms, markers)
-
-    @property
-    def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
-        """The top-level declarations of the file."""
-        return self.module.file.declarations if self.module.file else ()
 
     @property
     def messages(self) -> list[Message]:
@@ -154,14 +151,16 @@ class Protocol:
         templates = (each for each in entities if isinstance(each, TemplateEntity))
         # Looking at the text first leaves most deferred templates unparsed.
         stepping = (e for e in templates if re.search(r"(?m)^\s+step\s", e.written.span.text))
-        properties = chain(self.declarations, *(each.declaration.properties for each in stepping))
+        properties = chain(
+            self.module.declarations, *(each.declaration.properties for each in stepping)
+        )
         steps = tuple(each for each in properties if isinstance(each, tree.Step))
         return any(isinstance(e, tree.Name) and e.name == "result" for e in tree.nodes(steps))
 
     def elaborate(self) -> None:
         """Elaborate the state, actions and properties of the protocol and of its modules."""
         placed, instances = list[Placed](), list[Module]()
-        for each in map(self._with_changes, self.declarations):
+        for each in map(self._with_changes, self.module.declarations):
             if isinstance(each, tree.Use) and self._leave_out_if_false(each):
                 continue
             if (part := part_of(each, self.module)) is None:
@@ -502,7 +501,7 @@ class Protocol:
                 position += 1
             actions.append(action)
         claims = tuple(each for each in self.properties if isinstance(each, Claim))
-        uses = (each for each in self.declarations if isinstance(each, tree.Use))
+        uses = (each for each in self.module.declarations if isinstance(each, tree.Use))
         model = Model(
             self.module.protocol or "",
             settings,

@@ -19,8 +19,7 @@ def rules_in(part: tree.Node | tuple[object, ...]) -> Iterator[tree.Identifier]:
 
 def rules_of(module: Module) -> list[str]:
     """Return the names of the rules that a check of the file may remove, those of modules too."""
-    assert module.file is not None
-    own = (e for e in module.file.declarations if not (isinstance(e, tree.Template) and e.members))
+    own = (e for e in module.declarations if not (isinstance(e, tree.Template) and e.members))
     names = list(rules_in(tuple(own)))
     for part in parts_of(module):
         names += map(part.outside, rules_in(part.template.declaration))
@@ -29,8 +28,7 @@ def rules_of(module: Module) -> list[str]:
 
 def rule_guards(module: Module) -> dict[str, list[Span]]:
     """Return the lines of each named rule, outside templates, that labels only `when` lines."""
-    assert module.file is not None
-    own = tuple(e for e in module.file.declarations if not isinstance(e, tree.Template))
+    own = tuple(e for e in module.declarations if not isinstance(e, tree.Template))
     labelled: dict[str, list[tree.Node]] = {}
     for each in tree.nodes(own):
         if isinstance(each, tree.MayBeRule) and each.rule:
@@ -68,8 +66,7 @@ def validate_rule_name(
 
 def validate_rules(module: Module, rules: Sequence[str], collector: Collector) -> None:
     """Report rule names that are misplaced or reserved, and axes that name an unknown rule."""
-    assert module.file is not None
-    for each in tree.nodes(module.file):
+    for each in tree.nodes(module.declarations):
         match each:
             case tree.RuleAxis(names):
                 for name in names:

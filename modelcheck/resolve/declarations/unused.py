@@ -27,10 +27,10 @@ def warn_of_unused(protocol: Protocol) -> None:
 
     A file without a property or without a check is still being written, so it gets no warnings.
     """
-    checked = any(isinstance(each, tree.Check) for each in protocol.declarations)
+    checked = any(isinstance(each, tree.Check) for each in protocol.module.declarations)
     if all(map(_is_lemma_of_module, protocol.properties)) or not checked:
         return
-    for what, name in _unused_names(protocol.module, protocol.declarations):
+    for what, name in _unused_names(protocol.module):
         protocol.collector.error(
             "unused-name",
             f"unused {what} `{name.name}`",
@@ -84,12 +84,10 @@ def _advice(variable: Variable) -> tuple[str, str]:
 # --- names ---------------------------------------------------------------------------
 
 
-def _unused_names(
-    module: Module, declarations: tuple[tree.AnyDeclaration, ...]
-) -> Iterator[tuple[str, tree.Identifier]]:
+def _unused_names(module: Module) -> Iterator[tuple[str, tree.Identifier]]:
     """Yield the kind, in words, and the declaring identifier of each unused name."""
-    used = set(_used(module, declarations))
-    for each in declarations:
+    used = set(_used(module))
+    for each in module.declarations:
         for what, name in _declared(each):
             if used.isdisjoint([name.name, *_forms(module, name.name)]):
                 yield what, name
@@ -117,8 +115,6 @@ def _declared(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]
             yield "`let`", each.name
         case tree.Effect() | tree.Procedure() | tree.Template() | tree.Object():
             yield type(each).__name__.lower(), each.name
-        case _:
-            pass
 
 
 def _bound(each: tree.AnyDeclaration) -> Iterator[tuple[str, tree.Identifier]]:
@@ -136,9 +132,9 @@ def _forms(module: Module, name: str) -> list[str]:
     return [n for n, e in module.upper.items() if isinstance(e, FormEntity) and type_ in e.types]
 
 
-def _used(module: Module, declarations: tuple[tree.AnyDeclaration, ...]) -> Iterator[str]:
+def _used(module: Module) -> Iterator[str]:
     """Yield every name that occurs other than where it is declared or set."""
-    for each in tree.nodes((declarations, tree.messages(declarations))):
+    for each in tree.nodes((module.declarations, tree.messages(module.declarations))):
         match each:
             case (
                 tree.Name(name)
@@ -158,8 +154,6 @@ def _used(module: Module, declarations: tuple[tree.AnyDeclaration, ...]) -> Iter
             case tree.Refines(tree.Identifier(name)):
                 yield name
                 yield from _taken_over(module.find_upper(name), each)
-            case _:
-                pass
 
 
 def _taken_over(abstract: object, declared: tree.Refines) -> Iterator[str]:

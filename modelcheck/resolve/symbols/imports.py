@@ -44,7 +44,7 @@ class Importer:
     def _listed(self, name: tree.Identifier, declared: tree.Import, imported: Module) -> None:
         upper, lower = imported.upper.get(name.name), imported.lower.get(name.name)
         if name.name == imported.protocol:
-            upper = ProtocolEntity(name.name, imported, name.span)
+            upper = ProtocolEntity(name.name, name.span, imported)
         if upper is not None:
             self._put_upper(upper, name.span)
             for each in imported.upper.values() if isinstance(upper, TypeEntity) else ():
@@ -78,7 +78,7 @@ class Importer:
 
     def _declared_later(self) -> list[str]:
         """Return the file's names that are entered after its imports: instances and procedures."""
-        declarations = self.module.file.declarations if self.module.file else ()
+        declarations = self.module.declarations
         names = [each.alias for each in declarations if isinstance(each, tree.Use)]
         names += (each.name for each in declarations if isinstance(each, tree.Procedure))
         return [each.name for each in names if each and each.name[0].islower()]

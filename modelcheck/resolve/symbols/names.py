@@ -30,43 +30,42 @@ from modelcheck.source import Source, Span
 
 
 @frozen(eq=False)
-class ParameterEntity:
-    """The symbol table entry of a parameter, such as `param N: int` or `axis DET: bool`."""
+class _Entity:
+    """What every symbol table entry has: its name, and the position of its declaration."""
 
     name: str
+    span: Span = field(repr=False)
+
+
+@frozen(eq=False)
+class ParameterEntity(_Entity):
+    """The symbol table entry of a parameter, such as `param N: int` or `axis DET: bool`."""
+
     module: Module = field(repr=False)
     type: tree.TypeRef
     default: tree.Term | None
-    span: Span = field(repr=False)
     axis: bool = False
 
 
 @frozen(eq=False)
-class SortEntity:
+class SortEntity(_Entity):
     """The symbol table entry of a `sort`, a finite set of interchangeable members."""
 
-    name: str
-    span: Span = field(repr=False)
-
 
 @frozen(eq=False)
-class TypeEntity:
+class TypeEntity(_Entity):
     """The symbol table entry of a `type` declaration: an alias, a record or a union."""
 
-    name: str
     module: Module = field(repr=False)
     declaration: tree.Alias | tree.Union
-    span: Span = field(repr=False)
 
 
 @frozen(eq=False)
-class FormEntity:
+class FormEntity(_Entity):
     """The symbol table entry of a variant's constructor, with the union type it belongs to."""
 
-    name: str
     type: TypeEntity
     form: tree.Form | None
-    span: Span = field(repr=False)
     others: tuple[TypeEntity, ...] = ()
     """The other unions of the file that have a variant of this name."""
 
@@ -77,31 +76,25 @@ class FormEntity:
 
 
 @frozen(eq=False)
-class BoundType:
+class BoundType(_Entity):
     """The symbol table entry of a type parameter: its argument, or an opaque placeholder."""
 
-    name: str
     type: Type
-    span: Span = field(repr=False)
 
 
 @frozen(eq=False)
-class BoundValue:
+class BoundValue(_Entity):
     """The symbol table entry of a template's or object's value parameter, with its argument."""
 
-    name: str
     term: Term
-    span: Span = field(repr=False)
 
 
 @frozen(eq=False)
-class TemplateEntity:
+class TemplateEntity(_Entity):
     """The symbol table entry of a `template` declaration."""
 
-    name: str
     module: Module = field(repr=False)
     written: tree.Template | tree.DeferredTemplate
-    span: Span = field(repr=False)
 
     @cached_property
     def declaration(self) -> tree.Template:
@@ -110,22 +103,18 @@ class TemplateEntity:
 
 
 @frozen(eq=False)
-class ObjectEntity:
+class ObjectEntity(_Entity):
     """The symbol table entry of an `object`, the sequential specification of operations."""
 
-    name: str
     module: Module = field(repr=False)
     declaration: tree.Object
-    span: Span = field(repr=False)
 
 
 @frozen(eq=False)
-class ProtocolEntity:
+class ProtocolEntity(_Entity):
     """The symbol table entry of an imported protocol, which `refines` can name."""
 
-    name: str
     module: Module = field(repr=False)
-    span: Span = field(repr=False)
 
 
 UpperEntity: TypeAlias = (
@@ -142,16 +131,14 @@ UpperEntity: TypeAlias = (
 
 
 @frozen(eq=False)
-class GroupEntity:
+class GroupEntity(_Entity):
     """The symbol table entry of a named group of state variables, or of a module instance."""
 
-    name: str
     declaration: tree.Group
-    span: Span = field(repr=False)
 
 
 @frozen(eq=False)
-class LetEntity:
+class LetEntity(_Entity):
     """The symbol table entry of a `let`, or of a function or value passed to a template.
 
     module     the symbol table in which `value` is resolved
@@ -160,34 +147,28 @@ class LetEntity:
     signature  for an argument, the symbol table in which parameter and result types are resolved
     """
 
-    name: str
     module: Module = field(repr=False)
     parameters: tuple[tree.HeadParameter, ...]
     result: tree.TypeRef | None
     value: tree.Term
-    span: Span = field(repr=False)
     renamed: tuple[tree.Identifier, ...] | None = None
     signature: Module | None = field(default=None, repr=False)
 
 
 @frozen(eq=False)
-class OpaqueFunction:
+class OpaqueFunction(_Entity):
     """The placeholder for a function parameter while a template is checked without arguments."""
 
-    name: str
     module: Module = field(repr=False)
     declaration: tree.FunctionParameter
-    span: Span = field(repr=False)
 
 
 @frozen(eq=False)
-class EffectEntity:
+class EffectEntity(_Entity):
     """The symbol table entry of a block that actions can call: an `effect`, or an `operation`."""
 
-    name: str
     module: Module = field(repr=False)
     declaration: tree.Effect | tree.Operation
-    span: Span = field(repr=False)
 
     @property
     def is_operation(self) -> bool:
@@ -275,6 +256,11 @@ class Module:
         return [each for each in names if not kinds or isinstance(self.find_lower(each), kinds)]
 
     @property
+    def declarations(self) -> tuple[tree.AnyDeclaration, ...]:
+        """The top-level declarations of the file; none for an instance or an object."""
+        return () if self.file is None else self.file.declarations
+
+    @property
     def protocol(self) -> str | None:
         """The protocol's name; None for a library."""
         return None if self.file is None or self.file.protocol is None else self.file.protocol.name
@@ -306,7 +292,7 @@ class Declarer:
             case tree.Parameter():
                 for name in d.names:
                     self.upper(
-                        ParameterEntity(name.name, module, d.type, d.default, name.span, d.axis)
+                        ParameterEntity(name.name, name.span, module, d.type, d.default, d.axis)
                     )
             case tree.Sort():
                 for name in d.names:
@@ -314,45 +300,43 @@ class Declarer:
             case tree.Alias():
                 # `type T = A` declares the form A unless A is a type, which is known when all
                 # names are: see `declare_single_forms`.
-                self.upper(TypeEntity(d.name.name, module, d, d.name.span))
+                self.upper(TypeEntity(d.name.name, d.name.span, module, d))
             case tree.Union():
                 self.union(d)
             case tree.Template() | tree.DeferredTemplate():
-                self.upper(TemplateEntity(d.name.name, module, d, d.name.span))
+                self.upper(TemplateEntity(d.name.name, d.name.span, module, d))
             case tree.Object():
-                self.upper(ObjectEntity(d.name.name, module, d, d.name.span))
+                self.upper(ObjectEntity(d.name.name, d.name.span, module, d))
             case tree.State():
                 for group in d.groups:
                     self.group(group)
             case tree.Let():
                 self.lower(
-                    LetEntity(d.name.name, module, d.parameters or (), d.type, d.value, d.name.span)
+                    LetEntity(d.name.name, d.name.span, module, d.parameters or (), d.type, d.value)
                 )
             case tree.Effect() | tree.Operation():
-                self.lower(EffectEntity(d.name.name, module, d, d.name.span))
+                self.lower(EffectEntity(d.name.name, d.name.span, module, d))
             case tree.Action():
                 self.action(d)
-            case _:
-                pass
 
         # `type T = A` declares the form A unless A is a type, which is known when all names are:
         # see `declare_single_forms`.
 
     def union(self, d: tree.Union) -> None:
         """Enter a union or record type and its constructors into the symbol table."""
-        entity = TypeEntity(d.name.name, self.module, d, d.name.span)
+        entity = TypeEntity(d.name.name, d.name.span, self.module, d)
         self.upper(entity)
         for form in d.forms:
             if form.name.name == d.name.name and len(d.forms) == 1:
                 # A record's type and constructor share one name.
                 continue
-            self.upper(FormEntity(form.name.name, entity, form, form.name.span))
+            self.upper(FormEntity(form.name.name, form.name.span, entity, form))
 
     def group(self, group: tree.Group) -> None:
         """Enter a state group into the symbol table, unless it is an `each` group."""
         if group.kind == "each":
             return
-        self.lower(GroupEntity(group.name.name, group, group.name.span))
+        self.lower(GroupEntity(group.name.name, group.name.span, group))
 
     def process_group(self, d: tree.Process) -> None:
         """Enter the group of a single process, unless the `state` block declares it."""
@@ -373,7 +357,7 @@ class Declarer:
         """Enter an upper-case name and report a duplicate; unions may share a variant name."""
         old = self.module.upper.get(entity.name)
         match old, entity:
-            case FormEntity() as first, FormEntity(_, union) if union not in first.types:
+            case FormEntity() as first, FormEntity(type=union) if union not in first.types:
                 self.module.upper[entity.name] = evolve(first, others=(*first.others, union))
                 return
         if old is not None:
@@ -414,5 +398,5 @@ def declare_single_forms(module: Module) -> None:
                 is_type = isinstance(old, TypeEntity | SortEntity)
                 is_hidden = entity.module is module and module.is_unlisted(name) and not is_type
                 if old is None or is_hidden:
-                    module.upper[name] = FormEntity(name, entity, None, ref.span)
+                    module.upper[name] = FormEntity(name, ref.span, entity, None)
                     module.unlisted.discard(name)

@@ -37,7 +37,7 @@ def lower_processes(module: Module, collector: Collector) -> None:
     Imports must have been resolved. Raises SpecError if a process is invalid.
     """
     assert module.file is not None
-    declarations = module.file.declarations
+    declarations = module.declarations
     written = [each for each in declarations if isinstance(each, tree.Process | tree.Procedure)]
     if not written:
         return
