@@ -72,6 +72,10 @@ class Span:
         """The line, from 1, on which the span starts."""
         return self.source.position(self.start)[0]
 
+    def contains(self, other: Span) -> bool:
+        """Return true if `other` lies within this span, in the same source."""
+        return self.source is other.source and self.start <= other.start and other.end <= self.end
+
     def to(self, other: Span) -> Span:
         """Return the smallest span that covers this span and `other`, which has the same source."""
         return Span(self.source, min(self.start, other.start), max(self.end, other.end))

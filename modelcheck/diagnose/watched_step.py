@@ -119,9 +119,7 @@ class Watcher(Evaluators):
 
 
 def _is_within(inner: Span | None, outer: Span | None) -> bool:
-    if inner is None or outer is None or inner.source is not outer.source:
-        return False
-    return outer.start <= inner.start and inner.end <= outer.end
+    return inner is not None and outer is not None and outer.contains(inner)
 
 
 def _condition(term: Term, frame: Frame, *, private: bool, is_limit: bool = False) -> Condition:

@@ -22,6 +22,7 @@ from modelcheck.model.terms import (
     Term,
     Universe,
     Values,
+    literal,
 )
 from modelcheck.model.types import Int, Map, Range, Sort, Type, Union
 from modelcheck.model.visit import dependence
@@ -32,7 +33,7 @@ class SizeCondition:
     """The condition `low <= high`, in which at least one side depends on something open.
 
     >>> orders = Parameter("ORDERS", type=Int())
-    >>> print(SizeCondition.at_least(0, Arithmetic("-", _number(3), orders, type=Int())))
+    >>> print(SizeCondition.at_least(0, Arithmetic("-", literal(3), orders, type=Int())))
     ORDERS <= 3
     """
 
@@ -42,7 +43,7 @@ class SizeCondition:
     @classmethod
     def at_least(cls, least: int, term: Term) -> SizeCondition:
         """Return the condition `term >= least`."""
-        return cls(_number(least), term)
+        return cls(literal(least), term)
 
     def __str__(self) -> str:
         difference = _summands(self.high)  # the condition is that this sum is at least 0
@@ -65,8 +66,8 @@ def implied_conditions(model: Model, parameters: Iterable[Parameter]) -> Iterato
     for parameter in parameters:
         match parameter.type:
             case Range(low, high):
-                yield SizeCondition(_number(low), parameter)
-                yield SizeCondition(parameter, _number(high))
+                yield SizeCondition(literal(low), parameter)
+                yield SizeCondition(parameter, literal(high))
             case Int(low, high) if low is not None and high is not None:
                 yield SizeCondition(low, parameter)
                 yield SizeCondition(parameter, high)
@@ -99,10 +100,6 @@ def _unless_without_keys(key: Type | None, needed: list[SizeCondition]) -> list[
     has_keys = map(str, _for_a_value(key)) if isinstance(key, Int) else ()
     excused = set(has_keys)
     return [each for each in needed if str(each) not in excused]
-
-
-def _number(value: int) -> Number:
-    return Number(value, type=Range(value, value))
 
 
 # --- text ----------------------------------------------------------------------------

@@ -17,7 +17,7 @@ from attrs import field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.subtypes import within
-from modelcheck.model.types import BOOL, NOTHING, Seq, Type, Union
+from modelcheck.model.types import BOOL, NOTHING, Range, Seq, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.source import Documented, Spanned
 
@@ -49,6 +49,11 @@ class Number(Typed):
     """An integer literal, or a member of a sort given by its number."""
 
     value: int
+
+
+def literal(number: int) -> Number:
+    """Build a number literal that has no source position."""
+    return Number(number, type=Range(number, number))
 
 
 @frozen

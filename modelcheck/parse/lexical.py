@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Iterator
+from itertools import groupby, islice
 from typing import Final
 
 from modelcheck.diagnostics import Diagnostic, Label
@@ -76,7 +77,9 @@ def lexical_errors(layout: Layout) -> list[Diagnostic]:
             for part in line.parts:
                 if "\t" in layout.source.text[part.start : part.code[0].start]:
                     tabs.append(Span(layout.source, part.start, part.code[0].start))
-                found.extend(_first(_token_error(t, layout.source, has_text) for t in part.code))
+                # Only a line's first error counts: the rest often follow from it (`// don't`).
+                errors = (_token_error(t, layout.source, has_text) for t in part.code)
+                found.extend(islice(filter(None, errors), 1))
             found.extend(_bracket_errors(line, layout.source))
         found.extend(_indentation_errors(piece, layout.source))
     if tabs:
@@ -84,42 +87,30 @@ def lexical_errors(layout: Layout) -> list[Diagnostic]:
     return found
 
 
-def _first(errors: Iterator[Diagnostic | None]) -> Iterator[Diagnostic]:
-    """Yield only a line's first error, since the rest often follow from it (`// don't`)."""
-    for error in errors:
-        if error is not None:
-            yield error
-            return
-
-
 def _character_errors(source: Source) -> Iterator[Diagnostic]:
-    lines: set[int] = set()
-    for match in _CONTROLS.finditer(source.text):
-        span = Span(source, match.start(), match.end())
-        if span.line not in lines:
-            lines.add(span.line)
-            yield Diagnostic(
-                "control-character",
-                f"control character U+{ord(match[0]):04X} is not allowed",
-                Label(span),
-                notes=("editors may hide this character or show it as a line break",),
-                help=("delete the character",),
-            )
-    lines.clear()
-    for match in _BIDIRECTIONAL.finditer(source.text):
-        span = Span(source, match.start(), match.end())
-        if span.line not in lines:
-            lines.add(span.line)
-            yield Diagnostic(
-                "bidirectional-character",
-                f"bidirectional text control U+{ord(match[0]):04X} is not allowed",
-                Label(span),
-                notes=(
-                    "this character can make the displayed code differ from the code that is "
-                    "checked",
-                ),
-                help=("remove the character, even if it is in a comment",),
-            )
+    for span in _first_on_each_line(_CONTROLS, source):
+        yield Diagnostic(
+            "control-character",
+            f"control character U+{ord(span.text):04X} is not allowed",
+            Label(span),
+            notes=("editors may hide this character or show it as a line break",),
+            help=("delete the character",),
+        )
+    for span in _first_on_each_line(_BIDIRECTIONAL, source):
+        yield Diagnostic(
+            "bidirectional-character",
+            f"bidirectional text control U+{ord(span.text):04X} is not allowed",
+            Label(span),
+            notes=(
+                "this character can make the displayed code differ from the code that is checked",
+            ),
+            help=("remove the character, even if it is in a comment",),
+        )
+
+
+def _first_on_each_line(pattern: re.Pattern[str], source: Source) -> Iterator[Span]:
+    spans = (Span(source, *match.span()) for match in pattern.finditer(source.text))
+    return (next(same) for _, same in groupby(spans, lambda span: span.line))
 
 
 def _token_error(token: RawToken, source: Source, has_text: bool) -> Diagnostic | None:

@@ -90,7 +90,7 @@ class Closing:
         """Add a note with the current settings to a diagnostic outside the check or proof block."""
         span = None if found.primary is None else found.primary.span
         block = self.declared.span
-        if span is None or span.source is not block.source or _inside(span, block):
+        if span is None or span.source is not block.source or block.contains(span):
             return found
         shown = settings_of(self.settings.values())
         if not shown:
@@ -127,7 +127,7 @@ class Closing:
             return Sort(entity.name, None, stem)
         setting = self.settings.get(entity.name)
         if setting is None:
-            self._reject_unset_sort(entity)
+            self._reject_unset(entity)
             return NOTHING
         written = bare(setting.value)
         if isinstance(written, tree.SetLiteral | tree.SeqLiteral | tree.Comprehension):
@@ -163,32 +163,6 @@ class Closing:
         )
         return NOTHING
 
-    def _reject_unset_sort(self, entity: SortEntity) -> None:
-        if isinstance(self.declared, tree.Proof):
-            self._reject_unset_in_proof(entity, "the sort has no size yet", f"{entity.name} = 2")
-            return
-        self.collector.error(
-            "unset-sort",
-            f"the check `{self.declared.name.name}` does not set the size of `{entity.name}`",
-            self.declared.name.span,
-            labels=(Label(entity.span, "declared here"),),
-            help=(f"add `{entity.name} = 2` to the check",),
-        )
-
-    def _reject_unset_in_proof(
-        self, entity: SortEntity | ParameterEntity, label: str, setting: str
-    ) -> None:
-        name = entity.name
-        self.collector.error(
-            "unset-in-proof",
-            f"{self._block} does not set `{name}` or list it after `for any`",
-            self.declared.name.span,
-            labels=(Label(entity.span, label),),
-            help=(
-                f"write `for any {name}` to cover every value, or `with {setting}` for one value",
-            ),
-        )
-
     def _reject_open(self, name: str, part: core.Term | Type, declared: Span, span: Span) -> None:
         on = dependence(part)
         self.collector.error(
@@ -216,7 +190,7 @@ class Closing:
         setting = self.settings.get(entity.name) if own else None
         written = setting.value if setting is not None else entity.default
         if written is None:
-            self._reject_unset_parameter(entity, own)
+            self._reject_unset(entity, own=own)
             return self.terms.wrong(entity.span)
         if entity in self.pending:
             circle = [*self.pending[self.pending.index(entity) :], entity]
@@ -271,22 +245,25 @@ class Closing:
                 subject=outside[1],
             )
 
-    def _reject_unset_parameter(self, entity: ParameterEntity, own: bool) -> None:
-        if isinstance(self.declared, tree.Proof) and own:
-            self._reject_unset_in_proof(
-                entity, "declared without a default", f"{entity.name} = ..."
+    def _reject_unset(self, entity: SortEntity | ParameterEntity, *, own: bool = True) -> None:
+        """Report a sort or parameter without a value; `own` is false if it cannot be set here."""
+        name, is_sort = entity.name, isinstance(entity, SortEntity)
+        setting = f"{name} = {2 if is_sort else '...'}"
+        what = f"the size of `{name}`" if is_sort else f"`{name}`"
+        advice = f"add `{setting}` to {'the check' if is_sort else 'its settings'}"
+        if can_be_open := isinstance(self.declared, tree.Proof) and own:
+            what = f"`{name}` or list it after `for any`"
+            advice = (
+                f"write `for any {name}` to cover every value, or `with {setting}` for one value"
             )
-            return
+        elif not own:
+            advice = f"import `{name}` by name to set it, or give it a default"
         self.collector.error(
-            "unset-parameter",
-            f"{self._block} does not set `{entity.name}`",
+            "unset-in-proof" if can_be_open else "unset-sort" if is_sort else "unset-parameter",
+            f"{self._block} does not set {what}",
             self.declared.name.span,
-            labels=(Label(entity.span, "declared without a default"),),
-            help=(
-                f"add `{entity.name} = ...` to its settings"
-                if own
-                else f"import `{entity.name}` by name to set it, or give it a default",
-            ),
+            labels=(Label(entity.span, f"declared {'here' if is_sort else 'without a default'}"),),
+            help=(advice,),
         )
 
     # --- what a proof leaves open -----------------------------------------------------
@@ -328,10 +305,6 @@ class Closing:
         self.module.variables.append(variable)
         self.module.initial.append(Initial(choice=choice))
         return core.Read(variable, type=type_, span=entity.span)
-
-
-def _inside(span: Span, outer: Span) -> bool:
-    return outer.start <= span.start and span.end <= outer.end
 
 
 def stems(sorts: list[str]) -> dict[str, str]:

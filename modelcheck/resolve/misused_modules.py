@@ -120,7 +120,7 @@ def _moved(error: Diagnostic, part: Part, user: Module) -> Diagnostic:
 
 def _argument_in(span: Span, part: Part) -> tree.Binding | None:
     """Return the argument for the one parameter that the module mentions at `span`, if any."""
-    nodes = (each for each in tree.nodes(part.members) if _contains(span, each.span))
+    nodes = (each for each in tree.nodes(part.members) if span.contains(each.span))
     names = {
         each.name
         for each in nodes
@@ -131,8 +131,4 @@ def _argument_in(span: Span, part: Part) -> tree.Binding | None:
 
 
 def _is_in(error: Diagnostic, span: Span) -> bool:
-    return error.primary is not None and _contains(span, error.primary.span)
-
-
-def _contains(outer: Span, inner: Span) -> bool:
-    return outer.source is inner.source and outer.start <= inner.start and inner.end <= outer.end
+    return error.primary is not None and span.contains(error.primary.span)

@@ -10,27 +10,18 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeAlias
 
-from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms as core
+from modelcheck.model.statements import Bind
 from modelcheck.model.types import Option, Set, Type, Union
 from modelcheck.model.variables import is_named_after
 from modelcheck.resolve.symbols.variables import is_member
 from modelcheck.source import Span
 
-
-@frozen
-class Connection:
-    """One connection, with a name for it that cannot be written in a file."""
-
-    name: str
-    value: core.Term
-
-
 _Test: TypeAlias = Callable[[core.Term], core.Term | None]
 """Builds the condition that a value is what crashes; None if its type rules that out."""
 
 
-def of_group(group: str, keys: Sequence[Union], span: Span) -> Iterator[Connection | core.Binder]:
+def of_group(group: str, keys: Sequence[Union], span: Span) -> Iterator[Bind | core.Binder]:
     """Yield the variants without fields that are named after a group, and what contains them.
 
     Case and underscores do not count: `LeaseKeeper` is named after `lease_keeper`.
@@ -49,14 +40,15 @@ def of_group(group: str, keys: Sequence[Union], span: Span) -> Iterator[Connecti
 
     for key in keys:
         for number in named(key):
-            yield Connection(_name(key, number, span), core.Make(number, (), type=key, span=span))
+            value = core.Make(number, (), type=key, span=span)
+            yield Bind(_name(key, number, span), value, span=span)
         for number in range(len(key.forms)):
             yield from _containing(key, number, is_group, span)
 
 
 def of_member(
     member: core.Term, types: Sequence[Type], keys: Sequence[Union], span: Span
-) -> Iterator[Connection | core.Binder]:
+) -> Iterator[Bind | core.Binder]:
     """Yield the values that have a member in one of their fields, at any depth.
 
     A variant with several such values gives a binder, which ranges over them.
@@ -74,12 +66,13 @@ def of_member(
         for number, form in enumerate(key.forms):
             if len(form.fields) == 1 and can_be(form.fields[0].type):
                 value = core.Make(number, (member,), type=key, span=span)
-                yield Connection(_name(key, number, span), value)
+                yield Bind(_name(key, number, span), value, span=span)
             else:
                 yield from _containing(key, number, is_it, span)
 
 
 def _name(key: Union, number: int, span: Span) -> str:
+    """Return a name for a connection that cannot be written in a file."""
     return f"<{key.name} {key.forms[number].name} {span.start}>"
 
 

@@ -21,7 +21,6 @@ from modelcheck.model.types import INT, Bag, Map, Option, Range, Seq, Set, Type,
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import children, rebuilt, walk
 from modelcheck.resolve.expressions.fresh import is_fresh, is_placeholder
-from modelcheck.resolve.symbols.builtins import literal
 from modelcheck.source import Spanned
 
 
@@ -52,7 +51,7 @@ def with_fresh_values(actions: Sequence[Action], variables: Sequence[Variable]) 
 def _unused(fresh: Union, variables: Sequence[Variable]) -> core.Term:
     """Build a value whose number is positive, and is not that of a value in a variable."""
     numbers = fresh.forms[0].fields[0].type
-    taken: core.Term = core.SetOf((literal(0),), type=Set(numbers))
+    taken: core.Term = core.SetOf((core.literal(0),), type=Set(numbers))
     # Ghosts count, since properties compare them. A `proof` variable must not change the steps.
     for each in variables:
         for found in () if each.for_proofs else _numbers_in_variable(each, fresh):
@@ -62,7 +61,7 @@ def _unused(fresh: Union, variables: Sequence[Variable]) -> core.Term:
     else:
         # In a proof. The solver knows that a set has a maximum, but not that it has a gap.
         greatest = core.Extreme("max", taken, type=numbers)
-        number = core.Arithmetic("+", greatest, literal(1), type=INT)
+        number = core.Arithmetic("+", greatest, core.literal(1), type=INT)
     return core.Make(0, (number,), type=fresh)
 
 
@@ -70,7 +69,7 @@ def _first_gap(taken: core.Term, numbers: Range) -> core.Term:
     """Build `min({n + 1 | n in taken where n + 1 not in taken})`."""
     named = core.Name("<taken>", type=taken.type)
     shifted = Range(numbers.low + 1, numbers.high + 1)
-    after = core.Arithmetic("+", core.Name("<n>", type=numbers), literal(1), type=shifted)
+    after = core.Arithmetic("+", core.Name("<n>", type=numbers), core.literal(1), type=shifted)
     binder = core.Binder("<n>", core.Values(named), core.Not(core.In(after, named)), type=numbers)
     least = core.Extreme("min", core.Collect(after, (binder,), type=Set(shifted)), type=shifted)
     return core.Let(named.name, taken, least, type=shifted)
@@ -100,7 +99,8 @@ def _numbers_in(
     match value.type:
         case Union(_, (form,)) if is_fresh(value.type):
             field = form.fields[0]
-            yield _collected(core.Get(value, field.name, type=field.type), binders, tests)
+            number = core.Get(value, field.name, type=field.type)
+            yield core.Collect(number, _guarded(binders, tests), type=Set(field.type))
         case Union(_, forms):
             for index, form in enumerate(forms):
                 more = (*tests, core.IsForm(value, index)) if len(forms) > 1 else tests
@@ -112,11 +112,11 @@ def _numbers_in(
             yield from _numbers_in(core.Item(value, type=item), fresh, binders, more)
         case Set(element) | Bag(element) | Seq(element):
             binder, name = _each_of(value, element, binders)
-            yield from _inside(binders, tests, binder, name, fresh)
+            yield from _numbers_in(name, fresh, (*_guarded(binders, tests), binder))
         case Map(key, entry):
             binder, name = _each_of(core.Universe(key, type=Set(key)), key, binders)
             part_ = core.Lookup(value, name, type=entry)
-            yield from _inside(binders, tests, binder, part_, fresh)
+            yield from _numbers_in(part_, fresh, (*_guarded(binders, tests), binder))
 
 
 def _each_of(
@@ -127,28 +127,14 @@ def _each_of(
     return core.Binder(name, core.Values(collection), type=element), core.Name(name, type=element)
 
 
-def _inside(
-    binders: tuple[core.Binder, ...],
-    tests: tuple[core.Term, ...],
-    binder: core.Binder,
-    value: core.Term,
-    fresh: Union,
-) -> Iterator[core.Term]:
-    """Continue `_numbers_in` below one more binder, whose domain needs the tests to be true."""
-    return _numbers_in(value, fresh, (*_guarded(binders, tests), binder))
-
-
-def _collected(
-    number: core.Term, binders: tuple[core.Binder, ...], tests: tuple[core.Term, ...]
-) -> core.Term:
-    return core.Collect(number, _guarded(binders, tests), type=Set(number.type))
-
-
 def _guarded(
     binders: tuple[core.Binder, ...], tests: tuple[core.Term, ...]
 ) -> tuple[core.Binder, ...]:
-    """Put the tests into the `where` of the last binder, or of a new one that has one value."""
-    once = core.Binder("<once>", core.Interval(literal(0), literal(0)), type=Range(0, 0))
+    """Put the tests into the `where` of the last binder, or of a new one that has one value.
+
+    The domain of a further binder may need them to be true.
+    """
+    once = core.Binder("<once>", core.Interval(core.literal(0), core.literal(0)), type=Range(0, 0))
     *outer, last = binders or (once,)
     return (*outer, evolve(last, where=core.And(tests)) if tests else last)
 

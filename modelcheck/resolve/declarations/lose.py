@@ -148,7 +148,7 @@ class Losing:
         self,
         lose: tree.Lose,
         own: list[stmt.Statement],
-        linked: Iterable[connections.Connection | core.Binder],
+        linked: Iterable[stmt.Bind | core.Binder],
     ) -> list[stmt.Statement]:
         """Add the crashes of some connections to the statements for a member or group itself."""
         binds: list[stmt.Statement] = []
@@ -163,7 +163,7 @@ class Losing:
             if crash and isinstance(each, core.Binder):
                 loops.append(stmt.Repeat((each,), tuple(crash), span=lose.span))
             elif crash and not isinstance(each, core.Binder):
-                binds.append(stmt.Bind(each.name, each.value, span=lose.span))
+                binds.append(each)
                 crashes += crash
         # The resets and calls stay together, because `sequential.py` checks them as one crash.
         return [*binds, *own, *crashes, *loops]

@@ -255,7 +255,10 @@ class StateBlock:
                 )
         elif declared.initial is not None:
             initial = self.initial(declared.initial, type_, scope)
-            self._validate_initial(initial, type_, declared)
+            if not self.terms.collector.errors and self.terms.settled(initial):
+                value = evaluate(initial, self.terms.collector, declared.initial.span)
+                if value is not None:
+                    self._validate_initial_value(value, type_, declared, declared.initial.span)
         else:
             self.terms.error(
                 "no-initial-value",
@@ -416,14 +419,6 @@ class StateBlock:
             case Union(_, forms):
                 for each in (field for form in forms for field in form.fields):
                     self._validate_width(each.type, span, copies)
-
-    def _validate_initial(self, initial: core.Term, type_: Type, declared: tree.Variable) -> None:
-        assert declared.initial is not None
-        if self.terms.collector.errors or not self.terms.settled(initial):
-            return
-        value = evaluate(initial, self.terms.collector, declared.initial.span)
-        if value is not None:
-            self._validate_initial_value(value, type_, declared, declared.initial.span)
 
     def _validate_has_values(self, variable: Variable, declared: tree.Variable, span: Span) -> None:
         """Reject a computed initial value if the type is empty, as a constant one would be.

@@ -84,7 +84,18 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     for argument in term.arguments:
         e.term(argument, scope)
     if name == "some":
-        return _some_as_function(e, term)
+        inner = shortened(term.arguments[0].span) if len(term.arguments) == 1 else "..."
+        value = "the value without `some`" if inner == "..." else f"`{inner}`"
+        return e.error(
+            "unknown-function",
+            "`some` is not a function",
+            term.function.span,
+            notes=(
+                "`some(x)` is a pattern: after `is`, it binds `x` to the contents of an optional "
+                "value",
+            ),
+            help=(f"write {value}; it is converted to an optional value automatically",),
+        )
     if name in TEMPORAL_WORDS:
         # In an expression, `always (p)` is parsed as the call of a function.
         return e.error(
@@ -141,23 +152,6 @@ def instead_of_method(name: str, arguments: Sequence[tree.Term], module: Module)
     ours = (text for names, text in _METHODS.items() if method in names.split())
     text = next(ours, method + "({0}, ...)").format(subject, argument)
     return f"there are no methods; write `{text}`" if subject else None
-
-
-def _some_as_function(e: ElaborationContext, term: tree.Call) -> core.Term:
-    inner = shortened(term.arguments[0].span) if len(term.arguments) == 1 else "..."
-    return e.error(
-        "unknown-function",
-        "`some` is not a function",
-        term.function.span,
-        notes=(
-            "`some(x)` is a pattern: after `is`, it binds `x` to the contents of an optional value",
-        ),
-        help=(
-            "write the value without `some`; it is converted to an optional value automatically"
-            if inner == "..."
-            else f"write `{inner}`; it is converted to an optional value automatically",
-        ),
-    )
 
 
 def _apply_builtin(e: ElaborationContext, name: str, term: tree.Call, scope: Scope) -> core.Term:

@@ -17,7 +17,7 @@ from modelcheck.resolve.expressions.binders import bind, most_choices
 from modelcheck.resolve.expressions.context import ElaborationContext, bare
 from modelcheck.resolve.expressions.folds import folded_comprehension, has_order, is_ordered_set
 from modelcheck.resolve.expressions.operators import components, is_ordered, numbers_of
-from modelcheck.resolve.symbols.builtins import literal, size_interval
+from modelcheck.resolve.symbols.builtins import size_interval
 from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, wrap
 
 _LONGEST = 256
@@ -119,7 +119,7 @@ def _places(binder: core.Binder, closed: bool) -> list[tuple[core.Term, core.Ter
         case core.Interval(low, high):
             value: Callable[[core.Term], core.Term] = lambda number: number  # noqa: E731
         case core.Values(of) if isinstance(of.type, Seq):
-            low, high = literal(1), core.Size(of, type=size_interval(of))
+            low, high = core.literal(1), core.Size(of, type=size_interval(of))
             value = partial(core.At, of, type=binder.type)
         case _:
             return None
@@ -133,5 +133,5 @@ def _places(binder: core.Binder, closed: bool) -> list[tuple[core.Term, core.Ter
         return None
     return [
         (core.And((core.Compare("<=", (low,), (n,)), core.Compare("<=", (n,), (high,)))), value(n))
-        for n in map(literal, numbers)
+        for n in map(core.literal, numbers)
     ]

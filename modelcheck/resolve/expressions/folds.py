@@ -24,7 +24,7 @@ from modelcheck.resolve.expressions.constructors import big
 from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.expressions.operators import numbers_of
 from modelcheck.resolve.symbols import intervals
-from modelcheck.resolve.symbols.builtins import element_type, literal, number_of_values
+from modelcheck.resolve.symbols.builtins import element_type, number_of_values
 from modelcheck.resolve.symbols.scope import Bound, Scope
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
@@ -249,7 +249,9 @@ def reach(e: ElaborationContext, term: tree.Reach, scope: Scope) -> core.Term:
     found = core.Collect(successor, binders, type=Set(successor.type))
     rounds = intervals.HIGHEST if count is None else min(count, intervals.HIGHEST)
     each_round = core.Binder(
-        f"<round {name.name}>", core.Interval(literal(1), literal(rounds)), type=Range(1, rounds)
+        f"<round {name.name}>",
+        core.Interval(core.literal(1), core.literal(rounds)),
+        type=Range(1, rounds),
     )
     more = core.Combine("union", reached, found, type=type_)
     return core.Fold(

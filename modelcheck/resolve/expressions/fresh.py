@@ -15,7 +15,6 @@ from modelcheck.model import terms as core
 from modelcheck.model.types import Nothing, Type, Union
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.context import ElaborationContext, Reads, bare
-from modelcheck.resolve.symbols.builtins import literal
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
@@ -48,7 +47,7 @@ def fresh_value(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Te
         )
     if scope.site.fresh == "initial":
         # No step makes the number 0.
-        return core.Make(0, (literal(0),), type=type_, span=term.span)
+        return core.Make(0, (core.literal(0),), type=type_, span=term.span)
     if scope.site.fresh is None or scope.site.object:
         place = "an object" if scope.site.object else scope.site.word
         return e.error(

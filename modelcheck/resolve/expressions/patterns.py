@@ -20,7 +20,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.expressions.constructors import number_of, signature
 from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.expressions.fresh import reject_inspection
-from modelcheck.resolve.symbols.builtins import literal, size_interval
+from modelcheck.resolve.symbols.builtins import size_interval
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
@@ -135,13 +135,15 @@ class _Matcher:
             self.lost(pattern)
             return
         length = core.Size(subject, type=size_interval(subject))
-        count = literal(len(pattern.items))
+        count = core.literal(len(pattern.items))
         test = (
             core.Compare(">=", (length,), (count,)) if pattern.more else core.Equal(length, count)
         )
         self.test(evolve(test, span=pattern.span))
         for position, item in enumerate(pattern.items, 1):
-            element = core.At(subject, literal(position), type=subject.type.element, span=item.span)
+            element = core.At(
+                subject, core.literal(position), type=subject.type.element, span=item.span
+            )
             self.match(item, element)
 
     def option(self, subject: core.Term, span: Span) -> Option | None:

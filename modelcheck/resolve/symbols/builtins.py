@@ -65,11 +65,6 @@ def counted_against(element: Type) -> Type | None:
     return None
 
 
-def literal(number: int) -> core.Number:
-    """Build a number literal that has no source position."""
-    return core.Number(number, type=Range(number, number))
-
-
 def element_type(type_: Type) -> Type:
     """Return the element type of a set, bag or sequence type; `NOTHING` for other types."""
     return type_.element if isinstance(type_, Set | Bag | Seq) else NOTHING
@@ -180,7 +175,7 @@ def _rest(span: Span, of: core.Term) -> core.Term:
 
 
 def _prefix(span: Span, of: core.Term, length: core.Term) -> core.Term:
-    return core.Slice(of, literal(1), length, type=of.type, span=span)
+    return core.Slice(of, core.literal(1), length, type=of.type, span=span)
 
 
 def _majority(span: Span, of: core.Term) -> core.Term:

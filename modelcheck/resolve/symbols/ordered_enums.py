@@ -24,12 +24,14 @@ def position_of(value: core.Term) -> core.Term:
     enum = value.type
     assert isinstance(enum, Union)
     if isinstance(value, core.Make):
-        return _number(value.form)
+        return core.literal(value.form)
     name = core.Name("<variant>", type=enum)
     last = len(enum.forms) - 1
-    chain: core.Term = _number(last)
+    chain: core.Term = core.literal(last)
     for index in reversed(range(last)):
-        chain = core.If(core.IsForm(name, index), _number(index), chain, type=Range(index, last))
+        chain = core.If(
+            core.IsForm(name, index), core.literal(index), chain, type=Range(index, last)
+        )
     return core.Let(name.name, value, chain, type=chain.type, span=value.span)
 
 
@@ -40,7 +42,7 @@ def variant_at(position: core.Term, enum: Union, span: Span) -> core.Term:
     chain: core.Term = core.Make(last, (), type=enum)
     for index in reversed(range(last)):
         variant = core.Make(index, (), type=enum)
-        chain = core.If(core.Equal(name, _number(index)), variant, chain, type=enum)
+        chain = core.If(core.Equal(name, core.literal(index)), variant, chain, type=enum)
     return core.Let(name.name, position, chain, type=enum, span=span)
 
 
@@ -60,7 +62,3 @@ def variants_between(low: core.Term, high: core.Term, span: Span) -> core.Term:
     binder = core.Binder("<index>", interval, type=positions)
     variant = variant_at(core.Name(binder.name, type=positions), enum, span)
     return core.Collect(variant, (binder,), type=Set(enum), span=span)
-
-
-def _number(value: int) -> core.Number:
-    return core.Number(value, type=Range(value, value))

@@ -61,7 +61,6 @@ from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import parameter_types
 from modelcheck.resolve.expressions.processes import reject_unavailable
 from modelcheck.resolve.expressions.terms import Elaborator
-from modelcheck.resolve.symbols.builtins import literal
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.processes import LoweredProcess, ProcessEntity, StepNames
@@ -537,7 +536,7 @@ def _only_if(is_here: core.Term, stored: Lets, binder: core.Binder) -> core.Bind
             ends = (low, high)
             if any(with_locals(each) is not each or errors_of(each) for each in ends):
                 domain = evolve(
-                    domain, low=or_else(low, literal(1)), high=or_else(high, literal(0))
+                    domain, low=or_else(low, core.literal(1)), high=or_else(high, core.literal(0))
                 )
         case _:
             assert_never(domain)
