@@ -3,7 +3,8 @@
 The builder works from the leaves up, without recursion, so that no nesting can exhaust
 Python's stack. Each rule (or alias) of grammar.lark is either listed in `plain_rules.py` or has a
 method of its name, which gets the span and the children: trees already built, `Identifier`s for
-names, Lark's tokens for the rest, and None where something optional is absent.
+names, Lark's tokens for the rest, and None where something optional is absent. A declaration gets
+its doc comment afterwards.
 """
 
 from __future__ import annotations
@@ -71,7 +72,7 @@ class Builder(ClaimMaker, ProcessMaker):
             return present(tuple(children))
         if rule not in NODE_RULES:
             return _METHODS[rule](self, span, *children)
-        parts = [str(each) if isinstance(each, Token) else each for each in children]
+        parts: list[Any] = [str(each) if isinstance(each, Token) else each for each in children]
         if (first := REPEATED_FROM.get(rule)) is not None:
             parts[first:] = [present(tuple(parts[first:]))]
         if parts and isinstance(lines := parts[-1], Lines):

@@ -319,9 +319,6 @@ class Declarer:
             case tree.Action():
                 self.action(d)
 
-        # `type T = A` declares the form A unless A is a type, which is known when all names are:
-        # see `declare_single_forms`.
-
     def union(self, d: tree.Union) -> None:
         """Enter a union or record type and its constructors into the symbol table."""
         entity = TypeEntity(d.name.name, d.name.span, self.module, d)
