@@ -33,7 +33,8 @@ def test_every_class_of_tree_occurs_in_the_example() -> None:
     }
     # `int` as a domain is parsed in order to be refused.
     file = tree_of(TEXT)
-    assert {type(node) for node in t.nodes((file, t.messages(file)))} == classes - {t.InInt}
+    absent = {t.InInt, t.DeferredTemplate}  # an error, and a part of imported libraries only
+    assert {type(node) for node in t.nodes((file, t.messages(file)))} == classes - absent
 
 
 def test_the_domain_int_is_parsed() -> None:

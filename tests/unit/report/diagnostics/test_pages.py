@@ -52,7 +52,8 @@ def ids_in_the_code() -> set[str]:
 
 def _makes_diagnostic(function: ast.expr) -> bool:
     name = function.attr if isinstance(function, ast.Attribute) else ast.unparse(function)
-    return name in ("Diagnostic", "note", "error", "report", "_file_error", "twice")
+    helpers = ("_file_error", "twice", "invalid_answer")
+    return name in ("Diagnostic", "note", "error", "report", *helpers)
 
 
 def _slugs(argument: ast.expr) -> Iterator[str]:
