@@ -243,6 +243,12 @@ def test_division_rounds_down_and_leaves_no_negative_remainder() -> None:
     assert verdict(text, "Claim") == "holds"
 
 
+def test_a_record_in_a_tuple_is_compared_field_by_field() -> None:
+    term = "(Pair(1, 2), 0) > (Pair(1, 1), 3) and (Pair(1, 2), 0) < (Pair(1, 2), 1)"
+    types = COUNTER + "\ntype Pair(a: Value, b: Value)\n"
+    assert verdict(invariant(term, types) + "\nstops when true\n" + check(""), "Claim") == "holds"
+
+
 def test_tuples_are_compared_part_by_part() -> None:
     term = "(1, 5) < (2, 0) and not (2, 0) < (1, 5) and (1, 2) <= (1, 2) and (1, 2, 3) > (1, 2, 2)"
     text = invariant(term, COUNTER) + "\nstops when true\n" + check("")
