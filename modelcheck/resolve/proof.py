@@ -12,6 +12,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import ExpectProperty, Model
 from modelcheck.model.proof import CheckModels, CheckScope, Instances, Proof
 from modelcheck.model.settings import LINES, WITH, Settings, value_text
+from modelcheck.model.types import INT, Option, Union
 from modelcheck.parse import tree
 from modelcheck.resolve.file import CheckInfo, ResolvedFile
 from modelcheck.resolve.instance import model_with, sizes_and_budgets
@@ -125,10 +126,31 @@ def instances(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()
     """
 
     @cache
+    def unbounded() -> frozenset[tuple[str, str]]:
+        return _unbounded_locals(open_proof(file, name, others).model)
+
+    @cache
     def instance(sizes: tuple[tuple[str, int], ...]) -> Proof | None:
         try:
-            return proof_instance(file, name, dict(sizes), others)
+            table = file.proof_table
+            return elaborate_proof(file.module, table, name, dict(sizes), others, None, unbounded())
         except SpecError:
             return None
 
     return lambda sizes: instance(tuple(sizes.items()))
+
+
+def _unbounded_locals(model: Model) -> frozenset[tuple[str, str]]:
+    """Return the locals that are an `int` at every action of their process, with that process.
+
+    After `let x = N`, an instance would give `x` the type `N..N`. It would then lack the
+    counterexamples to induction that the proof for any `N` has.
+    """
+    is_int: dict[tuple[str, str], bool] = {}
+    for variable in model.variables:
+        if variable.is_process and isinstance(variable.type, Union):
+            process = variable.owner.name if variable.owner.key is None else variable.name
+            for local in (each for form in variable.type.forms for each in form.fields):
+                key = process, local.name
+                is_int[key] = is_int.get(key, True) and local.type in (INT, Option(INT))
+    return frozenset(filter(is_int.__getitem__, is_int))

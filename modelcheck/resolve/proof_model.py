@@ -41,6 +41,7 @@ def elaborate_proof(
     sizes: Mapping[str, int] | None = None,
     others: Sequence[tree.Setting] = (),
     capacities: dict[Inferred, int] | None = None,
+    unbounded: frozenset[tuple[str, str]] = frozenset(),
 ) -> Proof:
     """Build the proof `name`, either in general or as a finite instance.
 
@@ -50,6 +51,7 @@ def elaborate_proof(
     others      settings that override the proof's; the names that they set are no longer open
     capacities  for an instance, the bounds of types that have none. The defaults are the smallest
                 that fit the file's constants. The general proof leaves such types unbounded
+    unbounded   for an instance, the locals that are an `int` in the general proof, by process
     """
     declared = _with(table.proofs[name], others)
     collector = Collector()
@@ -69,11 +71,12 @@ def elaborate_proof(
     used = dict(capacities or {})
     if sizes is not None:
         closing.terms.types.capacities = used
+        closing.terms.types.unbounded_locals = unbounded
         closing.terms.types.first_sizes = {kind: each[0] for kind, each in SIZES.items()}
 
     def resized(new: dict[Inferred, int]) -> Proof | None:
         try:
-            return elaborate_proof(module, table, name, sizes, others, new)
+            return elaborate_proof(module, table, name, sizes, others, new, unbounded)
         except SpecError:
             return None
 
@@ -81,7 +84,7 @@ def elaborate_proof(
         proof = _Proving(module, table, declared, closing, sizes is not None).proof()
     except SpecError as error:
         if enlarge_for_constant(error.diagnostics[0], used):
-            return elaborate_proof(module, table, name, sizes, others, used)
+            return elaborate_proof(module, table, name, sizes, others, used, unbounded)
         blamed = one_for_each_use(error.diagnostics, module)
         raise SpecError(map(closing.with_settings, blamed)) from None
     if not used:

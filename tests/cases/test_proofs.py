@@ -18,6 +18,7 @@ VIOLATED_IN = {
     "proof_error_blocks_step": {"Node": "2"},
     "proof_fifo_has_no_proof": None,
     "proof_last_to_arrive": None,
+    "proof_local_set_from_a_parameter": None,
     "proof_loop_needs_open_state": None,
     "proof_non_vacuity_query_too_slow": None,
     "proof_proved_hides_overflow": {"Client": "4"},

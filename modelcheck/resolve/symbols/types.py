@@ -103,6 +103,8 @@ class TypeTable:
     capacities: dict[Inferred, int] | None = None
     """The sizes of inferred bounds, to which missing ones are added. None: infer no bounds."""
     first_sizes: Mapping[str, int] = AMPLE
+    unbounded_locals: frozenset[tuple[str, str]] = frozenset()
+    """The locals, with their processes, that are an `int` although a range would hold them."""
     """The size with which a new inferred bound starts, by kind."""
     uses: Uses = UNWANTED
     interpreted: bool = False

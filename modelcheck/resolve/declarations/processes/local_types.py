@@ -329,10 +329,12 @@ class LocalTypes:
 
     def _with_inferred_bounds(self, here: Locals) -> Locals:
         """Add inferred bounds to the types that need them to be stored in a state."""
-        names = {
-            name: evolve(bound, type=self.terms.types.sized(bound.type, self.entity.name, name))
-            for name, bound in here.scope.names.items()
-        }
+        types, process = self.terms.types, self.entity.name
+        names = {}
+        for name, bound in here.scope.names.items():
+            is_unbounded = (process, name) in types.unbounded_locals
+            type_ = _without_bounds(bound.type) if is_unbounded else bound.type
+            names[name] = evolve(bound, type=types.sized(type_, process, name))
         return evolve(here, scope=evolve(here.scope, names=names))
 
 
