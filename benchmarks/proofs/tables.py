@@ -107,6 +107,13 @@ def shipped(path: str) -> Case:
     return _unaided(Path(path).name, partial(shipped_without_lemmas, path))
 
 
+def missing_lemma(path: Path) -> Case:
+    """Return the case that leaves out each lemma of a file in turn, and times the table."""
+    command = python("benchmarks.proofs.missing_lemma", path)
+    program = Program("modelcheck", command, lambda output: json.loads(output.text), is_ours=True)
+    return Case(path.stem, (program,))
+
+
 def _unaided(name: str, text: Callable[[], str]) -> Case:
     return proof_of(name, text) if name in NEEDS_LEMMAS else proof_of(name, text, verdict="proved")
 
@@ -130,6 +137,15 @@ TABLES = (
         "with_lemmas",
         ("verdict", "lemmas"),
         (evolve(with_lemmas("decentralized_lock"), is_quick=True), *map(with_lemmas, WITH_LEMMAS)),
+    ),
+    Table(
+        "missing_lemma",
+        ("lemmas", "needed", "most open pairs", "without answer", "slowest table s"),
+        (
+            evolve(missing_lemma(FILES["decentralized_lock"]), is_quick=True),
+            *map(missing_lemma, WITH_LEMMAS.values()),
+            *(missing_lemma(ROOT / "protocols" / f"{each}.model") for each in SHIPPED),
+        ),
     ),
     Table(
         "inferred",

@@ -45,6 +45,7 @@ def test_the_table_of_proofs_has_a_row_for_each_protocol() -> None:
     [
         "search/partitions",
         "search/deciding",
+        "proofs/missing_lemma",
         "proofs/inferred",
         "proofs/shipped",
         "real_code/recordings",
