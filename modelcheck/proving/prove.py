@@ -42,10 +42,10 @@ from modelcheck.results.proof import (
 from modelcheck.solver import engine
 from modelcheck.solver.assumed_sizes import assumed_sizes
 from modelcheck.solver.certificate import Certificate
-from modelcheck.solver.counterexample import SMALL, Example, Examples, scopes
+from modelcheck.solver.counterexample import SMALL, Example, scopes
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.memory import Memory
-from modelcheck.solver.queries import TIME_UP, ProofOptions, ask, ask_with_little_work
+from modelcheck.solver.queries import TIME_UP, Effort, ProofOptions, ask, ask_with_little_work
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
 
@@ -221,26 +221,22 @@ class _Run:
         unproved = evolve(argument, lemmas=lemmas)
         induction = Induction(self.proof, unproved, self.known, memory=self.settings.memory)
         how = self.violations, self.settings, self.certificate, self.on_progress
-        table = Table(argument, Examples(induction, self.instances), *how, list(proved))
+        table = Table(argument, induction, self.instances, *how, list(proved))
         self.tables[number] = table
-        table.fill(self._is_failing())
+        table.fill()
         if not self.settings.suggest:  # later lines may assume this one only if it is proved
-            for round_ in (table.retry, table.finish):
-                if not table.fails:
-                    round_()
+            for effort in (Effort.MORE, Effort.REST, Effort.ALL):
+                if effort is Effort.MORE or not table.fails:
+                    table.go_on(effort)
         return table
 
-    def _is_failing(self) -> bool:
-        """Return true if the proof cannot succeed, so that a quick report matters most."""
-        has_failed = self.violations.found or any(each.fails for each in self.tables.values())
-        return self.settings.suggest and bool(has_failed)
-
     def _persist(self) -> None:
-        """Spend more and more time on the unanswered queries, while the proof may still succeed."""
-        for round_ in (Table.retry, Table.finish) if self.settings.suggest else ():
+        """Examine the open queries, and then give them more time while the proof may succeed."""
+        for effort in (Effort.MORE, Effort.REST, Effort.ALL) if self.settings.suggest else ():
             for table in self.tables.values():
-                if not self._is_failing():
-                    round_(table)
+                fails = bool(self.violations.found) or any(e.fails for e in self.tables.values())
+                if effort is Effort.MORE or not fails:
+                    table.go_on(effort, fails)
 
     def _assumptions_are_proved(self) -> bool:
         """Settle the tables so far. If one fails, no long work on later lines may delay it."""
@@ -336,7 +332,7 @@ class _Run:
             if early is not None:
                 early(self.result())
             for table in tables:
-                table.retry()
+                table.go_on(Effort.REST)
         if not tables and all(_is_settled(each) for each in self.result().lines):
             return
         self._search_small_instances()

@@ -1,12 +1,13 @@
 """The table of a proof line by induction: the answer for each pair of a line and an action.
 
 The solver proves a true query quickly or not at all, and seldom shows that one is false. A small
-instance shows that at once. So the work is done in three rounds, and `prove.py` reports the table
-as soon as a round has shown that the proof fails:
+instance shows that at once. So the work is done in rounds, and `prove.py` reports the table as soon
+as the second has shown that the proof fails:
 
-1. `fill` asks every query with little work, and looks for counterexamples in small instances.
-2. `retry` tries larger instances and the solver's other strategies on what has no answer.
-3. `finish` gives the rest the whole time limit of a query.
+1. `Effort.LITTLE`: every query is asked with little work.
+2. `Effort.MORE`: the open ones get counterexamples from small instances, or a little more work.
+3. `Effort.REST`: what has no answer gets larger instances and the solver's other strategies.
+4. `Effort.ALL`: the rest gets the whole time limit of a query.
 """
 
 from __future__ import annotations
@@ -17,10 +18,10 @@ from contextlib import closing
 from attrs import Factory, evolve, field
 
 from modelcheck.lazy_attrs import define
-from modelcheck.model.proof import Argument
+from modelcheck.model.proof import Argument, Instances
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.proving.relevance import variables_that_matter
-from modelcheck.proving.solver_trace import replayed
+from modelcheck.proving.solver_trace import Disagreement, replayed
 from modelcheck.proving.violations import Violations
 from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, QueryResult
 from modelcheck.results.query_subject import BaseCase, InductiveStep, Subject
@@ -30,7 +31,16 @@ from modelcheck.solver.engine import query_result
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.memory import Memory
-from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask_all, ask_cheaply
+from modelcheck.solver.queries import (
+    TIME_UP,
+    Answer,
+    Effort,
+    ProofOptions,
+    Query,
+    ask_all,
+    ask_cheaply,
+)
+from modelcheck.solver.steps import SLOTS
 
 _QUICK = 3.0
 """The seconds that a query gets before the last round, for the solver and for larger instances."""
@@ -42,14 +52,15 @@ class Table:
 
     The rounds raise OutOfTime at the deadline, and pass on what `Violations` raises.
 
-    argument     the line as it is written. That of `examples.induction` lacks the known lemmas
+    argument     the line as it is written. That of `induction` lacks the known lemmas
     certificate  receives the queries that are proved
     open_queries the queries that are not proved, with the solver's last answer
     broken       those of them that have a counterexample to induction
     """
 
     argument: Argument
-    examples: Examples
+    induction: Induction
+    instances: Instances
     violations: Violations
     settings: ProofOptions
     certificate: Certificate | None
@@ -64,13 +75,13 @@ class Table:
     """The lines that follow from others, and so need no induction."""
     _derived: set[str] = field(factory=set, init=False)
     _tried: set[tuple[str, Effort]] = field(factory=set, init=False)
-    _is_retried: bool = field(default=False, init=False)
-    _is_finished: bool = field(default=False, init=False)
+    _listed: Examples = field(init=False)
+    _exact: Examples = field(init=False)
+    _rounds: set[Effort] = field(factory=set, init=False)
 
-    @property
-    def induction(self) -> Induction:
-        """What builds the queries."""
-        return self.examples.induction
+    def __attrs_post_init__(self) -> None:
+        self._listed = Examples(self.induction, self.instances, SLOTS)
+        self._exact = Examples(self.induction, self.instances)
 
     @property
     def is_proved(self) -> bool:
@@ -90,12 +101,14 @@ class Table:
         verdict = ProofVerdict.NOT_INDUCTIVE if steps else ProofVerdict.UNKNOWN
         if self.is_proved and not self.argument.rankings:
             verdict = ProofVerdict.PROVED
-        rest = (
-            query_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
-            for query, answer in self.open_queries.items()
-        )
+        rest = (self._open_result(query, answer) for query, answer in self.open_queries.items())
         met = tuple(evolve(each, reach=self.violations.reach(each)) for each in steps)
         return GoalResult(self.argument, verdict, (*self.proved, *rest), met, self._unasked())
+
+    def _open_result(self, query: Query, answer: Answer) -> QueryResult:
+        if Effort.REST not in self._rounds and answer.reason not in (None, TIME_UP):
+            answer = evolve(answer, reason="the solver has had only a short try")
+        return query_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
 
     def _unasked(self) -> tuple[str, ...]:
         names = [each.name for each in self.induction.proof.model.actions]
@@ -105,37 +118,58 @@ class Table:
 
     # --- the rounds ---
 
-    def fill(self, proof_fails: bool) -> None:
-        """Ask every query with little work, and explain those that are not proved.
-
-        proof_fails  whether an earlier line is known to fail
-        """
+    def fill(self) -> None:
+        """Ask every query with little work."""
+        goals = {each.name for each in self.argument.goals}
         try:
             self._try_consequences()
             for query in self._unproved(self.induction.queries(self._done), Effort.LITTLE):
-                self._examine(query, proof_fails or self.fails)
+                if query.name in goals:  # to derive it would spare its other queries
+                    self._derive(query.name, Effort.LITTLE)
         except Unsupported as unsupported:
             self._unsupported = f"the solver does not support {unsupported.what}"
         else:
             self._check_time()
             self._asking = None
 
-    def retry(self) -> None:
+    def go_on(self, effort: Effort, proof_fails: bool = False) -> None:
+        """Do the round that has this effort, unless it is done.
+
+        proof_fails  whether another line is known to fail
+        """
+        if effort not in self._rounds:
+            self._rounds.add(effort)
+            if effort is Effort.MORE:
+                self._examine(proof_fails)
+            elif effort is Effort.REST:
+                self._retry()
+            else:
+                self._finish()
+
+    def _examine(self, proof_fails: bool) -> None:
+        """Decide the open queries as far as that takes little more work."""
+        for query in self._undecided():
+            # While the proof may succeed, the query is probably true, and instances are a detour.
+            is_hopeful = not (proof_fails or self.fails or self._is_refuted(query))
+            if is_hopeful and not list(self._unproved([query], Effort.MORE)):
+                continue
+            if self._find_small_example(query):
+                continue
+            if self._is_refuted(query):
+                self._find_example(query, _QUICK)
+            elif is_hopeful:
+                self._derive(query.name, Effort.LITTLE)
+
+    def _retry(self) -> None:
         """Try larger instances and the remaining strategies on the queries without an answer."""
-        if self._is_retried:
-            return
-        self._is_retried = True
         for query in self._undecided():
             self._find_example(query, None if self._is_refuted(query) else _QUICK)
         for query in self._unproved(self._unanswered(), Effort.REST):
             self.violations.search_briefly()  # this is how the solver answers for a false goal
             self._derive(query.name, Effort.REST)
 
-    def finish(self) -> None:
+    def _finish(self) -> None:
         """Give the queries without an answer all strategies and their whole time limit."""
-        if self._is_finished:
-            return
-        self._is_finished = True
         for query in self._unproved(self._unanswered(), Effort.ALL):
             if self._find_example(query, self.settings.seconds):
                 return
@@ -154,16 +188,6 @@ class Table:
                 self._keep_consequence(query, answer := ask_cheaply(query, self.settings))
                 if answer.status != "unsat" and not self.settings.deadline.is_over():
                     memory.done.add(attempt)
-
-    def _examine(self, query: Query, proof_fails: bool) -> None:
-        """Decide a query that little work has not proved, if that takes little more."""
-        # While the proof may succeed, the query is probably true, and instances are a detour.
-        if not proof_fails and self._is_proved_with_more(query):
-            return
-        if self._is_false(query) or self._find_example(query, _QUICK, is_first_round=True):
-            return
-        if not (proof_fails and self._is_proved_with_more(query)):
-            self._derive(query.name, Effort.LITTLE)
 
     # --- the solver ---
 
@@ -184,9 +208,6 @@ class Table:
                 self.on_progress(f"{counts}, at {query.about}")
                 if query in self.open_queries:
                     yield query
-
-    def _is_proved_with_more(self, query: Query) -> bool:
-        return not self._is_refuted(query) and not list(self._unproved([query], Effort.MORE))
 
     def _with(self, effort: Effort) -> ProofOptions:
         """The settings for one effort. The work of the first strategies is bounded without time."""
@@ -244,18 +265,21 @@ class Table:
 
     # --- counterexamples ---
 
-    def _find_example(
-        self, query: Query, seconds: float | None, is_first_round: bool = False
-    ) -> bool:
-        """Look for a counterexample in finite instances. Return true if there is one.
-
-        seconds  after this time, no further instance is tried, apart from the smallest ones in the
-                 first round. That round tries no others unless the solver has a counterexample
-        """
+    def _find_small_example(self, query: Query) -> bool:
+        """Look quickly for a counterexample in the smallest instances; true if there is one."""
         self.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
-        example = self.examples.small(query, self.settings) if is_first_round else None
-        if example is None and (self._is_refuted(query) or not is_first_round):
-            example = self.examples.find(query, self.settings, seconds)
+        try:
+            return self._record(query, self._listed.small(query, self.settings))
+        except Disagreement:  # a listed set may be too short for a value that a line computes
+            return False
+
+    def _find_example(self, query: Query, seconds: float | None) -> bool:
+        """Look for a counterexample in any instance that can be begun within the time."""
+        self.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
+        return self._record(query, self._exact.find(query, self.settings, seconds))
+
+    def _record(self, query: Query, example: Example | None) -> bool:
+        """Confirm and keep a counterexample; false if there is none. Raises Disagreement."""
         if example is None:
             return False
         met = replayed(self.induction.proof, example)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from itertools import product
+from itertools import chain, product
 
 import z3
 from attrs import evolve, field
@@ -58,6 +58,10 @@ LARGER_CAPACITIES = (
 
 _ALONE = 4
 """The size tried for one number alone, or for sorts with small numbers (2 of 4 is no majority)."""
+
+_MOST_SCALARS = 100
+"""An instance whose states have more scalars takes seconds to encode. Once it has had a
+counterexample, it is tried first, and no smaller instances are encoded to shrink one."""
 
 _SHRINKING_WORK = 500_000
 """Z3's work limit for each attempt to make a counterexample smaller."""
@@ -158,12 +162,17 @@ class Examples:
     """Finds the smallest counterexamples to the queries of one induction for any size.
 
     Each finite instance is encoded once for all queries.
+
+    slots  as for `Encoding`. With it, a counterexample may be missed or be spurious
     """
 
     induction: Induction
     instances: Instances
+    slots: int | None = None
     _finite: dict[int, Induction] = field(factory=dict, init=False)
     """By the `id` of the instance, which the value keeps alive."""
+    _large: list[tuple[dict[str, int], Proof]] = field(factory=list, init=False)
+    """The instances with more than `_MOST_SCALARS` that have had a counterexample."""
     _tried: set[tuple[Query, int]] = field(factory=set, init=False)
 
     def small(self, query: Query, settings: ProofOptions) -> Example | None:
@@ -207,11 +216,11 @@ class Examples:
         settings: ProofOptions,
         trying: ProofOptions,
     ) -> Example | None:
-        for sizes, instance in candidates:
+        for sizes, instance in chain(tuple(self._large), candidates):
             if trying.deadline.has_expired:
                 break
             if (found := self._in_instance(sizes, instance, query, settings)) is not None:
-                found = self._smaller(found, query, settings)
+                found = found if self._large else self._smaller(found, query, settings)
                 ready = searchable(found.proof, found.states[0])
                 assert ready is not None
                 return evolve(found, proof=ready)
@@ -235,7 +244,9 @@ class Examples:
             general = self.induction
             known = tuple(_invariant(instance, each.name) for each in general.known)
             argument = in_instance(general.argument, instance)
-            self._finite[id(instance)] = Induction(instance, argument, known, strict=True)
+            self._finite[id(instance)] = Induction(
+                instance, argument, known, True, slots=self.slots
+            )
         if (query, id(instance)) in self._tried:
             return None
         self._tried.add((query, id(instance)))
@@ -246,6 +257,9 @@ class Examples:
                 situation = induction.situation_of(query.about, query.name, query.line)
             self._finite[id(instance)] = induction
             if situation is not None and (solution := smallest(situation, settings)) is not None:
+                is_large = len(list(leaves(situation.states[0]))) > _MOST_SCALARS
+                if is_large and not any(each is instance for _, each in self._large):
+                    self._large.append((dict(sizes), instance))
                 return _decoded(sizes, instance, situation, Decoder(solution))
         return None
 

@@ -19,11 +19,14 @@ from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Action, StepProperty
 from modelcheck.model.proof import Proof
 from modelcheck.model.terms import Read, Term
+from modelcheck.model.types import Range
 from modelcheck.model.visit import walk
 from modelcheck.results.query_subject import Subject
 from modelcheck.solver.formulas.algebra import Expr, operands_of
 from modelcheck.solver.formulas.finite_sets import FiniteSets, facts_of
+from modelcheck.solver.formulas.listing import listing_for
 from modelcheck.solver.formulas.names import name_scope
+from modelcheck.solver.formulas.ranges import ranges_in
 from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import Sym
 from modelcheck.solver.formulas.system import System, Transition, is_open, runtime_error
@@ -61,12 +64,18 @@ class Encoding:
 
     strict  passed to `System`; False for sorts of any size
     memory  keeps the pieces for later versions of the model
+    slots   for a finite instance, the most elements of a listed set or bag. That is much faster
+            than a table, but no verdict may rest on it: see `formulas/listing.py`
     """
 
-    def __init__(self, proof: Proof, strict: bool, memory: Memory | None = None) -> None:
+    def __init__(
+        self, proof: Proof, strict: bool, memory: Memory | None = None, slots: int | None = None
+    ) -> None:
         self.proof, self.strict = proof, strict
         model = proof.model
         self._is_open = is_open(model)
+        self._listing = None if slots is None else listing_for(model, slots)
+        self._ranges: dict[int, Range] | None = None if slots is None else {}
         # These are keyed by `id`, so their values keep the identified objects alive.
         self._digests: dict[int, tuple[str, object]] = {}
         self._reads: dict[int, tuple[set[int], Term]] = {}
@@ -101,8 +110,11 @@ class Encoding:
         """
         if (label, code) not in self._pieces:
             space = Space(self._is_open, inferred_apart=True, probed=self.proof.model.probed)
+            space.listing, space.ranges = self._listing, self._ranges or {}
             with name_scope(label):
                 value = build(System(self.proof.model, self.strict, space))
+            if isinstance(value, Point) and self._ranges is not None:
+                self._ranges |= ranges_in(self.proof.model, value.values)
             self._pieces[label, code] = value, space.sets
         return self._pieces[label, code]
 

@@ -76,6 +76,7 @@ class Induction:
     known   invariants that are assumed, having been proved before
     strict  passed to `System`; False for sorts of any size
     memory  shares the encoded steps and lines with the other inductions that use it
+    slots   passed to `Encoding`
     """
 
     proof: Proof
@@ -83,6 +84,7 @@ class Induction:
     known: tuple[Invariant, ...] = ()
     strict: bool = False
     memory: Memory | None = None
+    slots: int | None = None
     _stepping: dict[str, tuple[_Run, dict[Step, Expr]]] = field(factory=dict, init=False)
 
     @property
@@ -163,7 +165,7 @@ class Induction:
 
     @cached_property
     def _encoding(self) -> Encoding:
-        make = partial(Encoding, self.proof, self.strict, self.memory)
+        make = partial(Encoding, self.proof, self.strict, self.memory, self.slots)
         if self.memory is None:
             return make()
         # The encoding keeps its proof alive, so the `id` is not reused.

@@ -57,7 +57,7 @@ class Effort(Enum):
     LITTLE = 0, 11
     """Those with a small limit on their work. Together they take under a second when they fail."""
     MORE = 11, 19
-    REST = 19, None
+    REST = 11, None
     ALL = 0, None
 
 

@@ -61,14 +61,19 @@ def sequel(
     """Format the rest of a proof's report, after the `findings` of an early result were printed."""
     parts = [] if proof_result.stopped is None else [f"not finished: {proof_result.stopped}"]
     parts = [*_advice(proof_result, width), *parts]
-    if [*map(_came, early.lines)] != [*map(_came, proof_result.lines)] or any(
-        open_pairs.overview(one, width) != open_pairs.overview(other, width)
-        for one, other in zip(early.lines, proof_result.lines, strict=True)
-    ):
+    if _standing(early) != _standing(proof_result):
         new = _findings(proof_result, command, width, counterexamples.of_proof(early))
         intro = "larger instances and more time for the solver have changed the result:"
         parts = [intro, summary(proof_result, width), *new, *_advice(proof_result, width)]
     return "\n\n".join(parts)
+
+
+def _standing(of: ProofResult) -> list[object]:
+    """Return what the summary and the table say, apart from times and the solver's reasons."""
+    return [
+        (each.verdict, [e.answer for e in each.queries], len(each.counterexamples))
+        for each in of.lines
+    ]
 
 
 def _findings(

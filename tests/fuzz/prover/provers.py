@@ -12,6 +12,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.proving import non_vacuity, prove, rank, table, violations
 from modelcheck.results.proof import ProofResult
 from modelcheck.solver import engine, queries
+from modelcheck.solver.counterexample import Examples
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank import prover
 
@@ -70,5 +71,6 @@ def _without_instances() -> Iterator[None]:
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
         for module in (engine, prover, table):
             stack.enter_context(patch.object(module, "solvers_sizes", lambda *_: None))
-        stack.enter_context(patch.object(table.Table, "_find_example", lambda *_, **__: False))
+        for method in ("small", "find"):
+            stack.enter_context(patch.object(Examples, method, lambda *_: None))
         yield

@@ -110,7 +110,7 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
     with pytest.raises(Interrupted) as raised:
         api.prove(tokens(), progress=told)
     standings = [each.verdict for each in raised.value.proof_result.goal_results]
-    assert standings == [ProofVerdict.NOT_INDUCTIVE, ProofVerdict.UNKNOWN]
+    assert standings == [ProofVerdict.NOT_INDUCTIVE, ProofVerdict.CONDITIONAL]
 
 
 def test_without_time_nothing_is_proved() -> None:

@@ -133,8 +133,8 @@ def test_an_undecided_query_leads_to_the_false_goal(monkeypatch: pytest.MonkeyPa
         yield from ((each, Answer("unknown", 0.0, "timeout")) for each in queries)
 
     monkeypatch.setattr(table, "ask_all", undecided)
-    monkeypatch.setattr(table.Table, "_find_example", lambda *_, **__: False)
-    monkeypatch.setattr(table.Table, "finish", lambda _: pytest.fail("the solver continued"))
+    monkeypatch.setattr(table.Table, "_record", lambda *_: False)
+    monkeypatch.setattr(table.Table, "_finish", lambda _: pytest.fail("the solver continued"))
     assert prove(BROKEN).goal_results[1].verdict is ProofVerdict.VIOLATED
 
 

@@ -156,7 +156,7 @@ def test_a_pair_without_an_answer_is_told_apart(monkeypatch: pytest.MonkeyPatch)
     (final,) = api.prove(copies("v.source >= -1"), early=keep)
     assert rows(early[0])[1::2] == [
         "not preserved by copy_a, copy_both",
-        "no answer for raise (it gave up)",
+        "no answer for raise (the solver has had only a short try)",
     ]
     sequel = proof_text.sequel(early[0], final)
     assert "have changed the result" in sequel
