@@ -128,6 +128,7 @@ class Table:
                     self._derive(query.name, Effort.LITTLE)
         except Unsupported as unsupported:
             self._unsupported = f"the solver does not support {unsupported.what}"
+            self.open_queries.clear()  # later rounds would meet the same construct
         else:
             self._check_time()
             self._asking = None

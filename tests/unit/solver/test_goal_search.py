@@ -125,7 +125,7 @@ def test_the_search_after_a_failure_does_not_raise_a_budget() -> None:
 def test_a_failed_lemma_leads_to_the_false_goal_of_a_later_line() -> None:
     result = prove(BROKEN)
     goal = result.goal_results[1]
-    assert goal.verdict is ProofVerdict.VIOLATED and not goal.queries
+    assert goal.verdict is ProofVerdict.VIOLATED and result.stopped is not None
 
 
 def test_an_undecided_query_leads_to_the_false_goal(monkeypatch: pytest.MonkeyPatch) -> None:
