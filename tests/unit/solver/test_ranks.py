@@ -18,6 +18,7 @@ from modelcheck.parse.formatter import format_text
 from modelcheck.reference.replay import replay
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.report.proofs import text as proof_text
+from modelcheck.report.proofs.counterexamples import run_of
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
@@ -77,7 +78,7 @@ def box(actions: str, rank: str = "box.x", claim: str = "", more: str = "") -> s
 def came(result: ProofResult) -> str:
     """The verdict, or the condition that fails."""
     met = result.goal_results[-1].counterexample
-    if met is not None and (run := proof_text.run_of(met)) is not None:
+    if met is not None and (run := run_of(met)) is not None:
         assert replay(met.model, run) is None
     assert proof_text.report(result) and json.dumps(proof_json.record(result))
     return (
