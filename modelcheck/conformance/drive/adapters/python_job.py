@@ -10,6 +10,7 @@ import os
 import re
 import traceback
 from collections.abc import Callable, Iterable
+from functools import lru_cache
 from types import FrameType
 
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure, Job
@@ -63,7 +64,7 @@ class Method:
     ) -> Diagnostic:
         """Describe a problem at the innermost line of `frames` that is in the method's file."""
         span = self.definition
-        for frame, number in frames if span is not None else ():
+        for frame, number in frames:
             if span is not None and _shown(frame.f_code.co_filename) == span.source.path:
                 span = _line(frame.f_code.co_filename, number) or span
         headline = f"`{self.cls.__name__}.{self.name}` {problem}"
@@ -157,9 +158,13 @@ def _shown(path: str) -> str:
     return path.removeprefix(os.getcwd() + os.sep)
 
 
+_source = lru_cache(Source)
+"""Finding the lines of a file takes longer than a call, and thousands of calls may raise."""
+
+
 def _line(path: str, number: int) -> Span | None:
     """Return the span of a line of a Python file without its indent; None if it is unreadable."""
-    source = Source(_shown(path), "".join(linecache.getlines(path)))
+    source = _source(_shown(path), "".join(linecache.getlines(path)))
     if number > source.line_count or not (line := source.line(number)).strip():
         return None
     start = source.line_start(number)
