@@ -10,6 +10,7 @@ import modelcheck
 from examples.support.servers import Redis, running_redis
 from modelcheck import Status
 from modelcheck.conformance.drive import campaign
+from modelcheck.conformance.drive.races import serial
 
 from . import programs
 from .availability import require
@@ -33,6 +34,9 @@ def case(seed: int) -> object:
 @pytest.mark.parametrize("seed", [case(seed) for seed in range(300)])
 def test_the_verdict_is_that_of_all_interleavings(seed, request, tmp_path, monkeypatch) -> None:
     monkeypatch.setattr(campaign, "DEFAULT_STEPS", 100)  # three states need no long walks
+    if seed >= 15:  # the required goals alone have to find the races, which is much faster
+        monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 0)
+        monkeypatch.setattr(serial, "DEFAULT_OVERLAP_STEPS", 0)
     program, store = programs.generated(seed), STORES[seed % len(STORES)]
     place = request.getfixturevalue("redis").port if store is programs.Redis else tmp_path
     (model := tmp_path / "generated.model").write_text(programs.model_of(program), "utf-8")
