@@ -56,7 +56,7 @@ class PythonAdapter:
         self.can_observe = callable(getattr(cls, "observe", None))
         self._cls = cls
         self._arguments = arguments
-        self._threads = Threads(loop, self._note_loop, self._poll)
+        self._threads = Threads(loop, self._note_loop)
         self._at_exit = ExitStack()
         self._is_async = loop is not None
         self._stage: Stage | None = None
@@ -92,6 +92,7 @@ class PythonAdapter:
         """Apply the hooks, and watch the proxies of `through`, within a `with` block."""
         with staged() as self._stage:
             assert self._stage.bypasses is not None
+            self._threads.bypasses = self._stage.bypasses
             hooks = [*sqlite_patches(), *file_patches(), *activity_patches()]
             with Patches([*hooks, *self._stage.bypasses.patches()]).applied():
                 yield self._stage
@@ -175,10 +176,6 @@ class PythonAdapter:
     def _note_loop(self, thread: int) -> None:
         if self._stage is not None:
             self._stage.loop_thread = thread
-
-    def _poll(self) -> None:
-        if self._stage is not None and self._stage.bypasses is not None:
-            self._stage.bypasses.poll()
 
     def _call(self, name: str, function: Callable[[Any], object]) -> object:
         return self._begin(name, function, partial(self._no_generator, name)).result()

@@ -26,6 +26,7 @@ from types import FrameType
 from typing import Any
 
 from modelcheck.conformance.drive.pausing.activity import CURRENT, Activity
+from modelcheck.conformance.drive.pausing.bypasses import Bypasses
 from modelcheck.conformance.drive.pausing.pauses import Killed
 from modelcheck.conformance.drive.pausing.stacks import awaiting_frames, thread_frames
 
@@ -33,7 +34,6 @@ _GRACE_SECONDS = 1.0
 """How long a function that was told to end is waited for."""
 
 _JOIN_SECONDS = 10.0
-_POLL_SECONDS = 0.001
 
 
 class Work:
@@ -146,18 +146,15 @@ class Threads:
 
     loop         a loop that runs in another thread; if None, one is started when it is needed
     on_loop      is told the thread of the loop
-    poll         is called about once in a millisecond during `wait`
+    bypasses     if set, it is polled during `wait`
     """
 
     def __init__(
-        self,
-        loop: asyncio.AbstractEventLoop | None,
-        on_loop: Callable[[int], None],
-        poll: Callable[[], None],
+        self, loop: asyncio.AbstractEventLoop | None, on_loop: Callable[[int], None]
     ) -> None:
         self._loop = loop
         self._on_loop = on_loop
-        self._poll = poll
+        self.bypasses: Bypasses | None = None
         # asyncio has no public way to read the default executor, or to go back to having none.
         self._loop_fields = vars(loop) if isinstance(loop, asyncio.BaseEventLoop) else {}
         self._pool = _DaemonPool(self._loop_fields.get("_default_executor"))
@@ -201,12 +198,14 @@ class Threads:
         """Return true when a condition holds after a function has ended, or after `wake`."""
         end = time.monotonic() + seconds
         while not until():
+            most = threading.TIMEOUT_MAX
+            most = most if self.bypasses is None else min(most, self.bypasses.poll_seconds)
             try:
-                self._news.get(timeout=min(max(end - time.monotonic(), 0), _POLL_SECONDS))
+                self._news.get(timeout=min(max(end - time.monotonic(), 0), most))
             except Empty:
-                if time.monotonic() >= end:
+                if self.bypasses is None or time.monotonic() >= end:
                     return bool(until())
-                self._poll()
+                self.bypasses.poll()
         return True
 
     def wake(self) -> None:

@@ -8,6 +8,7 @@ already, are found in the table of file descriptors, which only Linux has in thi
 from __future__ import annotations
 
 import gc
+import math
 import os
 import select
 import socket
@@ -15,6 +16,7 @@ import sqlite3
 import stat
 import sys
 import threading
+import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple
@@ -25,6 +27,10 @@ from modelcheck.conformance.drive.pausing.proxy import THREAD_NAME, Proxy
 OLD_SQLITE = "an SQLite connection from before the test"
 
 _DESCRIPTORS = "/proc/self/fd"
+_SHORTEST_POLL_SECONDS = 0.001
+_POLL_SHARE = 0.1
+"""Polls are this share of a call's duration apart, or a blocked call would cost thousands."""
+
 _NAME_SERVICES = ("/run/nscd/", "/run/systemd/")
 """The C library asks the servers in these folders for the names of hosts and users."""
 
@@ -46,6 +52,7 @@ class Bypasses:
     def __init__(self, proxies: Mapping[str, Proxy]) -> None:
         self._proxies = proxies
         self._action: str | None = None
+        self._since = 0.0
         self._uses: set[_Use] = set()
         self._sockets = _Sockets() if os.path.isdir(_DESCRIPTORS) else None
         self.sees_all = self._sockets is not None
@@ -61,14 +68,25 @@ class Bypasses:
 
     def attribute_to(self, action: str | None) -> None:
         """Count the traffic from now on as that of an action; None to disregard it."""
+        self._since = time.monotonic()
         if action != self._action:
-            self._collect()
+            self.poll()
             self._action = action
 
     def poll(self) -> None:
         """Look at the open connections during a call, which may close them before it returns."""
+        used = [] if self._sockets is None else self._sockets.used()
+        before, self._changes = self._changes, self._count_changes()
         if self._action is not None:
-            self._collect()
+            self._uses.update(_Use(self._action, each.peer, each.inode) for each in used)
+            if self._changes > before:
+                self._uses.add(_Use(self._action, OLD_SQLITE))
+
+    @property
+    def poll_seconds(self) -> float:
+        """The time until the next `poll` is due; infinite if no action is running."""
+        seconds = max(_SHORTEST_POLL_SECONDS, _POLL_SHARE * (time.monotonic() - self._since))
+        return math.inf if self._action is None else seconds
 
     def by_action(self) -> dict[str, list[str]]:
         """Return what each action has used, each as "host:port", a path, or `OLD_SQLITE`."""
@@ -86,14 +104,6 @@ class Bypasses:
         self._action = None
         if self._sockets is not None:
             self._sockets.close()
-
-    def _collect(self) -> None:
-        used = [] if self._sockets is None else self._sockets.used()
-        before, self._changes = self._changes, self._count_changes()
-        if self._action is not None:
-            self._uses.update(_Use(self._action, each.peer, each.inode) for each in used)
-            if self._changes > before:
-                self._uses.add(_Use(self._action, OLD_SQLITE))
 
     def _count_changes(self) -> int:
         total = 0
