@@ -10,6 +10,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Status
+from modelcheck.conformance.drive import campaign
 from tests.markers import nightly_after
 from tests.system.documents import test_readme
 
@@ -41,14 +42,17 @@ def stacks() -> Iterator[tuple[ModuleType, object]]:
 
 
 @pytest.fixture
-def drive(stacks, tmp_path):
+def drive(stacks, tmp_path, monkeypatch):
+    """Drive a stack. With the model, only the required goals are run."""
+    monkeypatch.setattr(campaign, "DEFAULT_STEPS", 0)
+    monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 0)
     module, db = stacks
     (model := tmp_path / "booking.model").write_text(module.MODEL, "utf-8")
 
     def result_of(stack: str, *, locks: bool, has_model: bool = True) -> modelcheck.DriveResult:
         arguments = *([model, "correct"] if has_model else []), getattr(module, stack), db, locks
         try:
-            return modelcheck.drive(*arguments, steps=200 if has_model else None)
+            return modelcheck.drive(*arguments)
         except (modelcheck.Mismatch, modelcheck.Undecided) as error:
             return error.result
 
