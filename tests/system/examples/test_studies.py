@@ -36,7 +36,8 @@ SIGNS = {
         r"if no call had an effect: redis.holder would be c., but is none",
     ),
     "erases_next_token": (
-        r"release\((c.)\) is paused .*`EVALSHA.* 3 acquire\(\1\)",
+        # The task may come to its `await` before the proxy has seen the command.
+        r"release\((c.)\) is paused (.*`EVALSHA|at the end of an `await`).* 3 acquire\(\1\)",
         r"redis/asyncio/lock.py:280, in release await self.do_release",
         r"redis.holder would be c., but is none",
     ),
