@@ -17,7 +17,7 @@ class Subject(NamedTuple):
     """What is tested.
 
     releases  the pinned releases, beginning with the library
-    adapter   the full name of a class. It takes the server's port, and has the attribute `model`
+    adapter   the full name of a class. It takes the server's port, and may have a `model`
     """
 
     releases: tuple[str, ...]
@@ -27,13 +27,13 @@ class Subject(NamedTuple):
 class Finding(NamedTuple):
     """A bug of a released library.
 
-    control   a subject without the bug
+    control   a subject without the bug, if there is one
     schedule  the run that shows the bug, from the report
     """
 
     subject: Subject
-    control: Subject
-    schedule: tuple[str, ...]
+    control: Subject | None = None
+    schedule: tuple[str, ...] = ()
 
 
 class Outcome(NamedTuple):
@@ -74,6 +74,8 @@ def main(findings: Mapping[str, Finding]) -> int:
         parser.error(reason)
     finding = findings[arguments.bug]
     subject = finding.control if arguments.control else finding.subject
+    if subject is None:
+        parser.error(f"{arguments.bug} has no control")
     try:
         with servers.running_redis() as server:
             outcome = drive(subject, server, svg=arguments.svg)
@@ -88,8 +90,9 @@ def _drive_here(adapter_name: str, port: int, options: dict) -> Outcome:
 
     module, _, name = adapter_name.rpartition(".")
     adapter = getattr(importlib.import_module(module), name)
+    check = (adapter.model, "correct") if hasattr(adapter, "model") else ()
     try:
-        result = modelcheck.drive(adapter.model, "correct", adapter, port, **options)
+        result = modelcheck.drive(*check, adapter, port, **options)
     except (modelcheck.Mismatch, modelcheck.Undecided) as error:
         result = error.result
     failure = result.failure

@@ -16,6 +16,7 @@ from examples.rq_jobs.findings import FINDINGS as RQ
 from examples.support import studies
 from examples.support.servers import Redis, running_redis
 from examples.support.studies import Outcome, Subject
+from examples.without_model.findings import FINDINGS as WITHOUT_MODEL
 from tests.markers import release_after
 from tests.system.documents import test_readme
 
@@ -76,6 +77,15 @@ SIGNS = {
 }
 """What the report of each bug must contain."""
 
+RACES = {
+    "django_incr": ("expire/incr", "django/core/cache/backends/redis.py:135"),
+    "constance_first_read": ("read/write", "constance/backends/database.py"),
+    "huey_revoke_once": ("work/work", "huey/api.py:702"),
+    "saq_late_abort": ("abort/work", "saq/queue/redis.py:288"),
+    "saq_sweep": ("sweep/work", "saq/queue/redis.py:350"),
+}
+"""The pair of operations of each race that needs no model, and a place that its report shows."""
+
 CHEAP = ("cancelled_release",)
 
 CONTROLS = {each.control: name for name, each in FINDINGS.items()}
@@ -113,6 +123,15 @@ def test_a_bug_is_found_with_the_defaults(name: str, server: Redis) -> None:
     outcome = drive(FINDINGS[name].subject, server)
     assert shows(name, outcome), outcome.report
     assert outcome.events <= 20
+
+
+@pytest.mark.release
+@pytest.mark.parametrize("name", WITHOUT_MODEL)
+def test_a_race_is_found_without_a_model(name: str, server: Redis) -> None:
+    outcome = drive(WITHOUT_MODEL[name].subject, server)
+    pair, line = RACES[name]
+    assert outcome.status == "fail", outcome.report
+    assert f'waive=["{pair}"]' in outcome.report and line in outcome.report, outcome.report
 
 
 @pytest.mark.parametrize(
@@ -154,7 +173,10 @@ def test_a_study_works_as_its_page_shows(command: test_readme.Command, accept: b
     test_readme.test_a_command_prints_what_the_document_shows([command], accept)
 
 
-@pytest.mark.parametrize(("package", "findings"), [("redis_lock", REDIS_PY), ("rq_jobs", RQ)])
+@pytest.mark.parametrize(
+    ("package", "findings"),
+    [("redis_lock", REDIS_PY), ("rq_jobs", RQ), ("without_model", WITHOUT_MODEL)],
+)
 def test_the_list_of_bugs_has_the_releases_that_are_tested(
     package: str, findings: dict[str, studies.Finding]
 ) -> None:
@@ -163,7 +185,7 @@ def test_the_list_of_bugs_has_the_releases_that_are_tested(
     assert sorted(name for _, name in rows) == sorted(findings)
     for row, name in rows:
         tested = (findings[name].subject, findings[name].control)
-        versions = [each.releases[0].partition("==")[2] for each in tested]
+        versions = [each.releases[0].partition("==")[2] for each in tested if each]
         assert re.findall(r"\b\d+\.\d+\.\d+\b", row) == versions
 
 

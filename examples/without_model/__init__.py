@@ -1,0 +1,1 @@
+"""Races in released libraries that are found without a model."""
