@@ -34,15 +34,15 @@ def case(seed: int) -> object:
 @pytest.mark.parametrize("seed", [case(seed) for seed in range(300)])
 def test_the_verdict_is_that_of_all_interleavings(seed, request, tmp_path, monkeypatch) -> None:
     monkeypatch.setattr(campaign, "DEFAULT_STEPS", 100)  # three states need no long walks
-    if seed >= 15:  # the required goals alone have to find the races, which is much faster
-        monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 0)
-        monkeypatch.setattr(serial, "DEFAULT_OVERLAP_STEPS", 0)
     program, store = programs.generated(seed), STORES[seed % len(STORES)]
     place = request.getfixturevalue("redis").port if store is programs.Redis else tmp_path
     (model := tmp_path / "generated.model").write_text(programs.model_of(program), "utf-8")
     # Two calls during one pause are optional goals, so a race that needs them may be missed.
     right = {Status.PASS} if not programs.has_race(program) else set()
     right |= {Status.FAIL} if programs.has_race(program, most_others=2) else set()
+    if seed >= 15 and right == {Status.PASS}:  # to spend these budgets takes up to half a minute
+        monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 0)
+        monkeypatch.setattr(serial, "DEFAULT_OVERLAP_STEPS", 0)
     for subject in (model, "correct"), ():
         try:
             result = modelcheck.drive(*subject, programs.adapter_for(program), store, place)
