@@ -148,16 +148,23 @@ class Table:
                 self._finish()
 
     def _examine(self, proof_fails: bool) -> None:
-        """Decide the open queries as far as that takes little more work."""
+        """Decide the open queries as far as that takes little more work.
+
+        The solver needs seconds to give up on a false query, so small instances come first. But
+        once more work has proved a query, the others are probably true as well.
+        """
+        has_helped = False
         for query in self._undecided():
-            # While the proof may succeed, the query is probably true, and instances are a detour.
             is_hopeful = not (proof_fails or self.fails or self._is_refuted(query))
-            if is_hopeful and not list(self._unproved([query], Effort.MORE)):
+            is_solver_first = is_hopeful and has_helped
+            if is_solver_first and self._is_proved_with_more(query):
                 continue
             if self._find_small_example(query):
                 continue
             if self._is_refuted(query):
                 self._find_example(query, _QUICK)
+            elif is_hopeful and not is_solver_first and self._is_proved_with_more(query):
+                has_helped = True
             elif is_hopeful:
                 self._derive(query.name, Effort.LITTLE)
 
@@ -209,6 +216,9 @@ class Table:
                 self.on_progress(f"{counts}, at {query.about}")
                 if query in self.open_queries:
                     yield query
+
+    def _is_proved_with_more(self, query: Query) -> bool:
+        return not list(self._unproved([query], Effort.MORE))
 
     def _with(self, effort: Effort) -> ProofOptions:
         """The settings for one effort. The work of the first strategies is bounded without time."""
