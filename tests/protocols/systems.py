@@ -45,6 +45,8 @@ LEGEND = """\
 
 The guarantees are *one leader* for each epoch, a *safe log* whose committed entries are never lost
 or changed, and effects that happen *exactly once* at a sink.
+With *fencing*, a request or a marker with an old epoch cannot change a later transaction.
+With *read committed*, a consumer skips no committed record and gets no other.
 
 *Checked* means that the search was exhaustive for the listed sizes, within the fault budgets and
 limits of the check. *Proved* means that the property holds for any value of the listed sizes, with
@@ -72,6 +74,20 @@ SECTIONS = {
         ("Raft", "consensus/raft", ("LogMatching", "LeaderComplete", "Applied.OnePrefix")),
         ("Zab", "consensus/zab", ("NoCommittedLoss", "Same.OnePrefix")),
     ],
+    "Zombies are fenced": [
+        (
+            "Kafka transactions",
+            "streams/kafka_transactions",
+            ("NoZombieRecord", "NoZombieRequest", "MarkersFollowDecision"),
+        ),
+    ],
+    "Consumers get only committed records": [
+        (
+            "Kafka transactions",
+            "streams/kafka_transactions",
+            ("ReadCommitted", "LsoIsFirstUndecided"),
+        ),
+    ],
     "Exactly-once effects": [
         ("MillWheel", "streams/millwheel", EXACTLY_ONCE),
         ("Kafka transactions", "streams/kafka_transactions", EXACTLY_ONCE),
@@ -89,6 +105,8 @@ SECTIONS = {
 SHORT_HEADINGS = {
     "One leader for each epoch": "one leader",
     "Committed entries are never lost or changed": "safe log",
+    "Zombies are fenced": "fencing",
+    "Consumers get only committed records": "read committed",
     "Exactly-once effects": "exactly once",
 }
 
