@@ -30,10 +30,11 @@ from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, R
 from modelcheck.results.trace import Step, Trace
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import scopes
+from modelcheck.solver.engine import query_result
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.instances import searchable
 from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.rank.prover import STUCK, Example, Prover, query_result
+from modelcheck.solver.rank.prover import STUCK, Example, Prover
 
 _REFERENCE_STATES = 3_000
 """The reference engine searches this many states faster than the model can be compiled."""
@@ -89,7 +90,7 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
         return evolve(each, verdict=ProofVerdict.UNKNOWN, reason=failed)
     (posed, answer), example = prover.answers[failed], prover.example(failed)
     queried = evolve(
-        each, queries=(*each.queries, query_result(posed, answer, refuted=bool(example)))
+        each, queries=(*each.queries, query_result(posed, answer, is_refuted=bool(example)))
     )
     if example is None:
         reason = f"the solver could not decide {posed.about}"

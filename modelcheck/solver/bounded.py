@@ -22,7 +22,6 @@ from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,
-    Event,
     Invariant,
     Model,
     Reachable,
@@ -32,7 +31,6 @@ from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.solver import interruptible
-from modelcheck.solver.counterexample import leaves
 from modelcheck.solver.formulas.algebra import (
     Expr,
     both,
@@ -47,9 +45,11 @@ from modelcheck.solver.formulas.algebra import (
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.names import fresh
+from modelcheck.solver.formulas.renaming import renamed_expr
 from modelcheck.solver.formulas.stuttering import stutters
-from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
-from modelcheck.solver.formulas.system import System, Transition
+from modelcheck.solver.formulas.symbols import Sym, Unsupported
+from modelcheck.solver.formulas.system import System, Transition, equals
+from modelcheck.solver.instances import leaves
 from modelcheck.solver.queries import TIME_UP, ProofOptions, set_timeout, words
 
 CHECKED_KINDS = (Invariant, Reachable, StepProperty)
@@ -166,7 +166,7 @@ class Formulas:
         formulas._encode_state_checks(system)
         instances = list(system.steps(before))
         formulas.step = some(
-            both(each.taken, _same(after, each.after))
+            both(each.taken, equals(after, each.after))
             for each in instances
             if each.taken is not False
         )
@@ -202,15 +202,8 @@ class Formulas:
     def _encode_step_property(
         self, system: System, each: StepProperty, instance: Transition
     ) -> None:
-        for event in (None,) if each.events is None else each.events:
-            if event is not None and event.action != instance.action.name:
-                continue
-            names = {} if event is None else _bound(event, instance)
-            frame = system.frame(self.before, instance.after, names, instance.result)
-            happens = instance.taken
-            if each.reads_result:
-                happens = both(happens, False if instance.result is None else instance.result[0])
-            if happens is False:
+        for applies, frame in system.events(each, instance, self.before):
+            if (happens := both(instance.taken, applies)) is False:
                 continue
             with frame.reach.under(happens):
                 holds = _lines(each.parts, frame)
@@ -246,7 +239,7 @@ class Formulas:
         if 1 << len(chosen) > _MOST_SUBSETS:
             return for_all(chosen, stays)
         return every(
-            _replaced(stays, zip(chosen, map(z3.BoolVal, bits), strict=True))
+            renamed_expr(stays, list(zip(chosen, bits, strict=True)))
             for bits in product((False, True), repeat=len(chosen))
         )
 
@@ -259,15 +252,6 @@ def _lines(parts: Sequence[Term], frame: Frame) -> Expr:
             values.append(frame.truth(part))
             frame.reach.settle(values[-1])
     return every(values)
-
-
-def _bound(event: Event, instance: Transition) -> dict[str, Sym]:
-    pairs = zip(event.names, instance.arguments, strict=True)
-    return {name: argument for name, argument in pairs if name is not None}
-
-
-def _same(left: Sequence[Sym], right: Sequence[Sym]) -> Expr:
-    return every(same(a, b) for a, b in zip(left, right, strict=True))
 
 
 def _add(to: dict[str, Expr], name: str, condition: Expr) -> None:
@@ -411,7 +395,7 @@ class _Names:
         if used is None:
             used = condition, list(constants(condition))
             self._used[condition.get_id()] = used
-        return _replaced(condition, [(each, self._numbered(each, position)) for each in used[1]])
+        return renamed_expr(condition, [(each, self._numbered(each, position)) for each in used[1]])
 
     def _numbered(self, constant: Any, position: int) -> Any:
         old = self._later.get(constant.get_id())
@@ -445,12 +429,6 @@ class _Numbered(Decoder):
 
 def _numbered(constant: Any, number: int) -> Any:
     return z3.Const(f"{constant.decl().name()}@{number}", constant.sort())
-
-
-def _replaced(condition: Expr, pairs: Iterable[tuple[Any, Any]]) -> Expr:
-    if isinstance(condition, bool | int):
-        return condition
-    return z3.substitute(condition, list(pairs))
 
 
 def constants(term: Any) -> Iterator[Any]:

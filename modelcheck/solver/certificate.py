@@ -14,10 +14,10 @@ import re
 from pathlib import Path
 from typing import Any, Literal
 
-import z3
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define
+from modelcheck.solver.order import has_quantifier
 from modelcheck.solver.queries import Query
 from modelcheck.writing import write_inside
 
@@ -49,7 +49,7 @@ class Certificate:
                 "name": query.name,
                 "line": query.line + 1,
                 "answer": answer,
-                "quantifiers": any(_has_quantifier(each) for each in query.assertions),
+                "quantifiers": has_quantifier(query.assertions),
             }
         )
 
@@ -71,16 +71,3 @@ def _body(query: Query) -> str:
     lines = query.text().splitlines()
     kept = (each for each in lines if not each.startswith((";", "(set-info", "(set-logic")))
     return "\n".join(kept) + "\n"
-
-
-def _has_quantifier(formula: Any) -> bool:
-    seen = set()
-    todo = [formula]
-    while todo:
-        each = todo.pop()
-        if z3.is_quantifier(each):
-            return True
-        if each.get_id() not in seen:
-            seen.add(each.get_id())
-            todo += each.children()
-    return False

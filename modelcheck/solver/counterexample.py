@@ -32,8 +32,8 @@ from modelcheck.solver.formulas.algebra import total
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction, Situation
-from modelcheck.solver.instances import leaves as leaves
 from modelcheck.solver.instances import (
+    leaves,
     lightest,
     nearest_sizes,
     searchable,

@@ -30,8 +30,8 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     some,
 )
-from modelcheck.solver.formulas.symbols import Sym, same
-from modelcheck.solver.formulas.system import Transition, runtime_error
+from modelcheck.solver.formulas.symbols import Sym
+from modelcheck.solver.formulas.system import Transition, equals, runtime_error
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import Query
 
@@ -93,16 +93,6 @@ class Induction:
         goals = tuple(goal for goal in self.argument.goals if isinstance(goal, Invariant))
         return (*goals, *self.argument.lemmas)
 
-    @property
-    def to_prove(self) -> tuple[Goal, ...]:
-        """All goals and lemmas of the argument."""
-        return (*self.argument.goals, *self.argument.lemmas)
-
-    @property
-    def properties(self) -> tuple[Invariant | StepProperty, ...]:
-        """The goals and lemmas that the file declares, without the implicit `NoRuntimeErrors`."""
-        return tuple(each for each in self.to_prove if not isinstance(each, NoRuntimeErrors))
-
     def queries(self, done: Container[tuple[str, int]] = ()) -> Iterator[Query]:
         """Yield the base-case queries, then the inductive-step queries of each action, lazily.
 
@@ -110,20 +100,20 @@ class Induction:
 
         done  the (name, line) pairs that are already proved and need no query
         """
-        if not self.to_prove:
+        if not self.argument.claims:
             return
         for k in range(self.argument.k):
             for query in self.base_queries(k):
                 if (query.name, query.line) not in done:
                     yield query
         for action in self.proof.model.actions:
-            for each, line in _lines(self.to_prove):
+            for each, line in _lines(self.argument.claims):
                 if (each.name, line) not in done and (found := self.situation(action, each, line)):
                     yield found.query
 
     def situation_of(self, about: Subject, name: str, line: int) -> Situation | None:
         """Rebuild one query with its symbolic states; None if the line trivially holds there."""
-        each = next(goal for goal in self.to_prove if goal.name == name)
+        each = next(goal for goal in self.argument.claims if goal.name == name)
         match about:
             case BaseCase() if isinstance(each, NoRuntimeErrors):
                 return self._failing_init()
@@ -203,7 +193,8 @@ class Induction:
         """Yield the base-case queries: every line holds `steps` steps after an initial state."""
         if self.invariants:
             yield from _queries_at_end(BaseCase(steps), self._from_initial(steps), self.invariants)
-        if steps == 0 and NO_RUNTIME_ERRORS in self.to_prove and (found := self._failing_init()):
+        is_about_errors = NO_RUNTIME_ERRORS in self.argument.claims
+        if steps == 0 and is_about_errors and (found := self._failing_init()):
             yield found.query
         if steps + 1 < self.argument.k:
             for goal, line in _lines(self.argument.goals):
@@ -326,8 +317,3 @@ def broken(encoder: Encoder, line: Term, state: Point) -> Expr:
     """Build the formula that a line is false or undefined in the state."""
     fails: Expr = negated(encoder.holds(line, state))
     return fails
-
-
-def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
-    """Build the formula that two symbolic states are equal."""
-    return every(same(a, b) for a, b in zip(one, other, strict=True))

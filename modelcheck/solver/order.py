@@ -38,7 +38,7 @@ def ordered(assertions: Sequence[Any]) -> list[Any] | None:
     The result is unsatisfiable only if the given assertions are. It is made in their Z3 context,
     and Boolean constants keep their names.
     """
-    if not assertions or not _has_quantifier(assertions):
+    if not assertions or not has_quantifier(assertions):
         return None
     places = _Places(assertions[0].ctx)
     try:
@@ -56,7 +56,8 @@ def ordered(assertions: Sequence[Any]) -> list[Any] | None:
     return [*rewritten, *rewriter.constants]
 
 
-def _has_quantifier(assertions: Sequence[Any]) -> bool:
+def has_quantifier(assertions: Sequence[Any]) -> bool:
+    """Return true if one of the formulas, of which there must be some, contains a quantifier."""
     goal = z3.Goal(ctx=assertions[0].ctx)
     goal.add(*assertions)
     return bool(z3.Probe("has-quantifiers", goal.ctx)(goal))

@@ -110,7 +110,7 @@ class AnySize:
 
         def retries(query: Query) -> Iterator[ProofOptions]:
             """Alternate between looking for a counterexample and giving the solver more time."""
-            own = (each for each in induction.to_prove if each.name == query.name)
+            own = (each for each in whole.claims if each.name == query.name)
             goal = lemmas[query.line] if query.name == name else next(own)
 
             def is_shown_in(instances: Iterable[Instance]) -> bool:

@@ -288,19 +288,12 @@ def _quantifier(universal: bool, variables: Sequence[Any], body: Any) -> Any:
 
 def occurs(variable: Any, body: Any) -> bool:
     """Return true if the Z3 variable occurs in the formula."""
-    if isinstance(body, bool):
+    if isinstance(body, int):
         return False
-    seen = set()
-    todo = [body]
-    while todo:
-        each = todo.pop()
-        if each.get_id() in seen:
-            continue
-        seen.add(each.get_id())
-        if each.eq(variable):
-            return True
-        todo += each.children() if not z3.is_quantifier(each) else [each.body()]
-    return False
+    # Z3 substitutes far faster than Python can walk through a term.
+    other = applied("another", variable.sort(), ())
+    replaced = z3.Z3_substitute(_C, body.ast, 1, _array([variable]), _array([other]))
+    return bool(replaced.value != body.ast.value)
 
 
 def operands_of(truth: Any, kind: int) -> list[Any]:

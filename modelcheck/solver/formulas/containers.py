@@ -99,7 +99,7 @@ def container(term: _Literal | _Operation | _Part, frame: Frame) -> Sym:
 def _literal(term: _Literal, frame: Frame) -> Sym:
     match term:
         case Universe(of):
-            return whole(of, frame)
+            return whole(of)
         case SetOf(items):
             assert isinstance(term.type, Set)
             values = _values(items, frame)
@@ -132,7 +132,7 @@ def _as_bag(members: Members, frame: Frame) -> Counts:
     return bag
 
 
-def whole(of: Type, frame: Frame) -> Members:
+def whole(of: Type) -> Members:
     """Build the symbolic set of all values of a type."""
     if is_small(of):
         return members_by(of, dict.fromkeys(universe(of), True))
@@ -171,9 +171,7 @@ def _operation(term: _Operation, frame: Frame) -> Sym:
             element = frame.value(term.element)
             return contains(frame.value(term.collection), element)
         case Subset():
-            return is_subset(
-                _members(frame.value(term.left)), _members(frame.value(term.right)), frame
-            )
+            return is_subset(_members(frame.value(term.left)), _members(frame.value(term.right)))
         case Combine():
             left, right = frame.value(term.left), frame.value(term.right)
             element = term.type.element if isinstance(term.type, Set) else NOTHING
@@ -181,7 +179,7 @@ def _operation(term: _Operation, frame: Frame) -> Sym:
         case Size():
             return size_of(frame.value(term.collection), frame)
         case IsEmpty():
-            return is_empty(frame.value(term.collection), frame)
+            return is_empty(frame.value(term.collection))
         case Extreme():
             return _extreme(term, frame.value(term.collection), frame)
         case Majority():
@@ -215,7 +213,7 @@ def contains(collection: Sym, element: Sym) -> Expr:
             raise TypeError("not a collection")
 
 
-def is_subset(left: Members, right: Members, frame: Frame) -> Expr:
+def is_subset(left: Members, right: Members) -> Expr:
     """Build the formula that the set `left` is a subset of the set `right`."""
     if left.items is not None:
         return every(implied(condition, right.has(each)) for condition, each in left.items)
@@ -267,7 +265,7 @@ def combine(operator: str, left: Members, right: Members, element: Type) -> Memb
     return Members(element, joined[operator], items, is_listed=is_listed)
 
 
-def is_empty(collection: Sym, frame: Frame) -> Expr:
+def is_empty(collection: Sym) -> Expr:
     """Build the formula that a set, bag or sequence is empty."""
     match collection:
         case Members():

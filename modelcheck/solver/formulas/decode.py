@@ -33,8 +33,6 @@ from modelcheck.solver.formulas.symbols import (
     Sym,
     Tagged,
     Unsupported,
-    entries_of,
-    lift,
     scalar,
     universe,
 )
@@ -133,22 +131,3 @@ class Decoder:
             assert action.counter is not None
             values.append(self.number(scalar(state[action.counter])))
         return tuple(values)
-
-
-def known_state(model: Model, state: State) -> list[Sym]:
-    """Convert a concrete state to a symbolic state that consists of constants."""
-
-    result: list[Sym] = []
-    for variable in model.variables:
-        value: Any = state[variable.position]
-        key = variable.owner.key
-        if key is None:
-            result.append(lift(variable.type, value))
-        else:
-            keys = universe(key)
-            pairs = zip(keys, value, strict=True)
-            result.append(entries_of(key, {k: lift(variable.type, v) for k, v in pairs}))
-    for action in model.counters:
-        assert action.counter is not None
-        result.append(state[action.counter])
-    return result

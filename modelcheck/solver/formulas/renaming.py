@@ -7,7 +7,7 @@ from typing import Any, TypeAlias
 
 import z3
 
-from modelcheck.solver.formulas.algebra import Expr, occurs, term_of
+from modelcheck.solver.formulas.algebra import Expr, term_of
 from modelcheck.solver.formulas.symbols import (
     Counts,
     Entries,
@@ -25,8 +25,6 @@ Renaming: TypeAlias = "list[tuple[Any, Any]]"
 def renamed_expr(expr: Expr, renaming: Renaming) -> Expr:
     """Substitute Z3 variables in a scalar term, given (variable, replacement) pairs."""
     if not renaming or isinstance(expr, bool | int):
-        return expr
-    if not any(occurs(variable, expr) for variable, _ in renaming):
         return expr
     return z3.substitute(expr, [(variable, term_of(new)) for variable, new in renaming])
 

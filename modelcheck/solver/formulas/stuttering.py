@@ -7,14 +7,15 @@ from collections.abc import Sequence
 from modelcheck.model.model import Model
 from modelcheck.model.stuttering import without_ghosts
 from modelcheck.model.variables import Variable
-from modelcheck.solver.formulas.algebra import Expr, every
-from modelcheck.solver.formulas.symbols import Entries, Sym, Tagged, same
+from modelcheck.solver.formulas.algebra import Expr
+from modelcheck.solver.formulas.symbols import Entries, Sym, Tagged
+from modelcheck.solver.formulas.system import equals
 
 
 def stutters(model: Model, before: Sequence[Sym], after: Sequence[Sym]) -> Expr:
     """Build the formula that two symbolic states differ only in ghosts."""
     one, other = (without_ghosts(model, each, _without_ghost_locals) for each in (before, after))
-    return every(same(a, b) for a, b in zip(one, other, strict=True))
+    return equals(one, other)
 
 
 def _without_ghost_locals(variable: Variable, value: Sym) -> Sym:

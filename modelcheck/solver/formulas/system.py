@@ -12,7 +12,6 @@ from attrs import Factory, field
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import (
     Action,
-    Event,
     Initial,
     Model,
     StepProperty,
@@ -233,30 +232,25 @@ class System:
         If `line` is None, the formula covers all lines.
         """
         parts = each.parts if line is None else each.parts[: line + 1]
-        return every(
-            self._event_holds(each, event, parts, step, before)
-            for event in ((None,) if each.events is None else each.events)
-            if event is None or event.action == step.action.name
-        )
+        events = self.events(each, step, before)
+        return every(implied(applies, self.lines(parts, frame)) for applies, frame in events)
 
-    def _event_holds(
-        self,
-        each: StepProperty,
-        event: Event | None,
-        parts: Sequence[Term],
-        step: Transition,
-        before: Sequence[Sym],
-    ) -> Expr:
-        names: dict[str, Sym] = {}
-        if event is not None:
-            for name, argument in zip(event.names, step.arguments, strict=True):
-                if name is not None:
-                    names[name] = argument
-        frame = frame_of(self.space, PathCondition(True), before, names, step.after, step.result)
-        if each.reads_result:
-            returned = False if step.result is None else step.result[0]
-            return implied(returned, self.lines(parts, frame))
-        return self.lines(parts, frame)
+    def events(
+        self, each: StepProperty, step: Transition, before: Sequence[Sym]
+    ) -> Iterator[tuple[Expr, Frame]]:
+        """For each event of a step property that names the step's action, yield a frame for it.
+
+        Each comes with the condition that the property applies: that the step returns a value, if
+        the property reads it.
+        """
+        returns = False if step.result is None else step.result[0]
+        for event in (None,) if each.events is None else each.events:
+            if event is None or event.action == step.action.name:
+                pairs = () if event is None else zip(event.names, step.arguments, strict=True)
+                names = {name: argument for name, argument in pairs if name is not None}
+                reach = PathCondition(True)
+                frame = frame_of(self.space, reach, before, names, step.after, step.result)
+                yield returns if each.reads_result else True, frame
 
     # --- steps ---
 
@@ -333,6 +327,11 @@ class System:
         return Transition(action, arguments, enabled, failed, after, written.returned, variables)
 
 
+def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
+    """Build the formula that two symbolic states, or lists of arguments, are equal."""
+    return every(same(a, b) for a, b in zip(one, other, strict=True))
+
+
 def runtime_error(failed: Mapping[FailureKind, Expr]) -> Expr:
     """The condition that an evaluation with these failures ends in a runtime error."""
     return some(condition for kind, condition in failed.items() if kind != INFERRED_BOUND)
@@ -400,4 +399,4 @@ def in_domain(domain: Domain, variable: Variable, value: Sym, frame: Frame) -> E
         case Subsets(whole):
             members = frame.value(whole)
             assert isinstance(members, Members) and isinstance(value, Members)
-            return is_subset(value, members, frame)
+            return is_subset(value, members)

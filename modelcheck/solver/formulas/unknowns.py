@@ -310,11 +310,9 @@ def typed(type_: Type, sym: Sym) -> Expr:
                 fits = within_capacity(type_, total(counts))
                 return both(*outside, *(n >= 0 for n in counts), fits)
             return every(
-                for_all(
-                    s.variables,
-                    both(sym.count(s.value) >= 0, either_typed(sym.count(s.value), s.typed)),
-                )
+                for_all(s.variables, both(n >= 0, implied(negated(equal(n, 0)), s.typed)))
                 for s in shapes(element, "x")
+                for n in [sym.count(s.value)]
             )
         case Map(key, item):
             assert isinstance(sym, Entries)
@@ -346,11 +344,6 @@ def has_unseen_capacity(type_: Type) -> bool:
     """Return true if the type has a capacity that `typed` omits: a set or bag of many values."""
     inner = (each for each in types_in(type_) if isinstance(each, Set | Bag))
     return any(has_capacity(each) and not is_small(each.element) for each in inner)
-
-
-def either_typed(count: Expr, typed_: Expr) -> Expr:
-    """Build the formula that a bag element satisfies `typed_` unless its count is 0."""
-    return implied(negated(equal(count, 0)), typed_)
 
 
 def typed_entries(key: Type, item: Type, sym: Entries) -> Expr:

@@ -28,9 +28,8 @@ from modelcheck.solver.formulas.algebra import (
 from modelcheck.solver.formulas.choices import accepted, alternatives, bind_lets
 from modelcheck.solver.formulas.stuttering import stutters
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
-from modelcheck.solver.formulas.system import System, Transition
+from modelcheck.solver.formulas.system import System, Transition, equals
 from modelcheck.solver.formulas.unknowns import unknown
-from modelcheck.solver.induction import equals
 from modelcheck.solver.instances import allowed_state
 from modelcheck.solver.queries import Query, build_query
 

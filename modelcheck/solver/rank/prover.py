@@ -12,7 +12,6 @@ from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.values import State
-from modelcheck.results.proof import QueryResult
 from modelcheck.solver.counterexample import (
     LARGER_CAPACITIES,
     LARGEST,
@@ -210,21 +209,3 @@ class Prover:
         names = [each.name for each in self.assumed]
         invariants = (each for each in instance.model.properties if isinstance(each, Invariant))
         return Conditions(instance, ranking, [each for each in invariants if each.name in names])
-
-
-def query_result(query: Query, answer: Answer, *, refuted: bool = False) -> QueryResult:
-    """Convert a query and its answer into a `QueryResult` for the report.
-
-    An answer other than "unsat" counts as a counterexample if `refuted`, and otherwise as unknown.
-    """
-    if answer.status == "unsat" or refuted:
-        return QueryResult(
-            query.about,
-            query.name,
-            query.line,
-            "counterexample" if refuted else "proved",
-            answer.seconds,
-        )
-    return QueryResult(
-        query.about, query.name, query.line, "unknown", answer.seconds, answer.reason
-    )

@@ -19,11 +19,11 @@ from attrs import define, frozen
 from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.model.values import State, Value
 from modelcheck.solver.bounded import Formulas, constants
-from modelcheck.solver.counterexample import leaves
 from modelcheck.solver.formulas.algebra import every, formula
-from modelcheck.solver.formulas.decode import Decoder, known_state
-from modelcheck.solver.formulas.symbols import same
+from modelcheck.solver.formulas.decode import Decoder
+from modelcheck.solver.formulas.symbols import Sym, entries_of, lift, same, universe
 from modelcheck.solver.formulas.system import System, Transition
+from modelcheck.solver.instances import leaves
 from tests.differential.native.agreement import Referee
 
 
@@ -54,6 +54,24 @@ class InductionResult:
     in_state: frozenset[str]
     at_rest: frozenset[str]
     in_step: frozenset[str]
+
+
+def known_state(model: Model, state: State) -> list[Sym]:
+    """Convert a concrete state to a symbolic state that consists of constants."""
+    result: list[Sym] = []
+    for variable in model.variables:
+        value: Any = state[variable.position]
+        key = variable.owner.key
+        if key is None:
+            result.append(lift(variable.type, value))
+        else:
+            keys = universe(key)
+            pairs = zip(keys, value, strict=True)
+            result.append(entries_of(key, {k: lift(variable.type, v) for k, v in pairs}))
+    for action in model.counters:
+        assert action.counter is not None
+        result.append(state[action.counter])
+    return result
 
 
 # --- the referee -------------------------------------------------------------------

@@ -18,11 +18,12 @@ from modelcheck.model.model import Action, Model
 from modelcheck.model.values import State
 from modelcheck.solver.formulas import listing
 from modelcheck.solver.formulas.algebra import Expr, every, formula, negated, some
-from modelcheck.solver.formulas.decode import Decoder, known_state
+from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.steps import Encoding
 from tests.differential.native.small import model
+from tests.differential.solver.agreement import known_state
 from tests.fuzz.generate.drawn import draft
 from tests.seeds import NewSeeds
 from tests.unit.proving.lemmas.files import small

@@ -11,7 +11,7 @@ from unittest.mock import patch
 import z3
 
 from modelcheck.model.visit import walk
-from modelcheck.solver import encoder, induction
+from modelcheck.solver import encoder
 from modelcheck.solver.formulas import choices, finite_sets, symbols, system
 from modelcheck.solver.memory import Memory
 
@@ -28,7 +28,7 @@ def maps_compared_outside_their_keys() -> Iterator[None]:
         with patch.object(symbols, "shapes", without_bounds):
             return symbols.same(left, right)
 
-    with patch.object(system, "same", same), patch.object(induction, "same", same):
+    with patch.object(system, "same", same):
         yield
 
 
