@@ -7,17 +7,20 @@ among queries, and to keep pieces and answers while the file is edited.
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
 from random import Random
 from unittest.mock import patch
 
 import z3
+from attrs import evolve
 
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
-from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Proof
+from modelcheck.model.model import Invariant, Model
+from modelcheck.model.proof import Argument, Proof
+from modelcheck.model.settings import Settings
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.solver import queries
 from modelcheck.solver.counterexample import sizable
@@ -26,6 +29,7 @@ from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions, Query
+from tests.fuzz.generate.drawn import draft
 
 from .comparison import Result, load
 from .protocols import PROOF, draw
@@ -80,6 +84,26 @@ def compare_skipping(file: api.File, name: str) -> Result:
     return result
 
 
+def compare_skipped_lines(model: Model) -> Result:
+    """Ask each skipped pair of a finite model after all, assuming nothing but its own line."""
+    result = Result()
+    proof, memory = Proof(PROOF, (), Settings(), model, (), ()), Memory()
+    invariants = (each for each in model.properties if isinstance(each, Invariant))
+    for line in (evolve(each, parts=(part,)) for each in invariants for part in each.parts):
+        induction = Induction(proof, Argument((line,), (), "induction"), (), True, memory)
+        with suppress(Unsupported):
+            skipped = [each for each in model.actions if not induction.situation(each, line, 0)]
+            result.counts["pairs"] += len(model.actions)
+            with patch.object(Encoder, "may_change", lambda *_: True):
+                asked = [induction.situation(each, line, 0) for each in skipped]
+            for query in (each.query for each in asked if each is not None):
+                answer = _plain_answer(query)
+                result.counts[f"pairs skipped, and {answer} without shortcuts"] += 1
+                if answer == z3.sat:
+                    result.findings.append(f"{query.about} is skipped, and breaks {query.name}")
+    return result
+
+
 def _versions(text: str, random: Random, count: int) -> Iterator[tuple[str, Proof]]:
     """The text and so many edits of it. Some edits add up, and some undo the one before."""
     candidate = text
@@ -130,11 +154,15 @@ def _own_formulas(query: Query) -> list[int]:
 
 
 def compare_shortcuts(seed: int) -> Result:
-    """Both comparisons for the protocol of a seed."""
+    """All comparisons, for the protocol of a seed and for the general generator's model of it.
+
+    The steps of the protocols write most variables, so they are seldom skipped.
+    """
     text = draw(seed).text
-    result = compare_edits(text, seed, 2)
+    results = [compare_edits(text, seed, 2)]
     with suppress(SpecError):  # a few protocols, or their instances of size 2, are rejected
-        skipping = compare_skipping(load(text), PROOF)
-        result.counts += skipping.counts
-        result.findings += skipping.findings
-    return result
+        results.append(compare_skipping(load(text), PROOF))
+    if (model := draft(seed)) is not None:
+        results.append(compare_skipped_lines(model))
+    counts = sum((each.counts for each in results), Counter[str]())
+    return Result(counts, [finding for each in results for finding in each.findings])

@@ -9,13 +9,15 @@ from pathlib import Path
 
 import pytest
 
+from modelcheck import api
+from tests.corpus import expensive_sweep
 from tests.seeds import NewSeeds
 from tests.unit.solver.proof_checks import loaded, proofs
 from tests.unit.solver.test_proofs_of_models import SAFE
 
 from . import faults
 from .comparison import Result, load
-from .shortcuts import compare_edits, compare_shortcuts, compare_skipping
+from .shortcuts import compare_edits, compare_shortcuts, compare_skipped_lines, compare_skipping
 
 INDIRECT = Path(__file__).with_name("indirect.model").read_text("utf-8")
 SKIPPED = "pairs skipped, and unsat without shortcuts"
@@ -43,6 +45,13 @@ def test_new_protocols_get_the_same_answers_with_shortcuts(new_seeds: NewSeeds) 
 def test_a_frozen_proof_gets_the_same_answers_with_shortcuts(path: Path, name: str) -> None:
     _counts(compare_skipping(loaded(path), name))
     assert _counts(compare_edits(path.read_text("utf-8"), 1, 4))[REMEMBERED]
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("path", expensive_sweep())
+def test_no_skipped_step_of_the_corpus_breaks_its_line(path: Path) -> None:
+    file = api.load(path)
+    _counts(compare_skipped_lines(file[next(iter(file))].model))
 
 
 @pytest.mark.nightly
