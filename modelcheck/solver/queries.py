@@ -56,7 +56,7 @@ class Effort(Enum):
 
     LITTLE = 0, 11
     """Those with a small limit on their work. Together they take under a second when they fail."""
-    MORE = 11, 19
+    MORE = 11, 20
     REST = 11, None
     ALL = 0, None
 
@@ -238,12 +238,12 @@ _STRATEGIES = (
     _Strategy(0.1, {"rlimit": 300_000}, bare=True),
     _Strategy(0.2, {}, order=True, at_most=0.3),
     *(_Strategy(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
-    # The hardest queries of `consensus/raft` need about half of this, most of it to preprocess. The
-    # work varies with the seed and with every change of the model: keep a wide margin.
+    # The hardest queries of `consensus/raft` need about half of one of these two limits. The work
+    # varies with the seed and with every change of the model: keep a wide margin.
     _Strategy(1.0, {"rlimit": 4_000_000}, long=True),
+    _Strategy(1.0, _shallow(3.0, 8.0, rlimit=5_000_000), long=True),
     _Strategy(0.2, {}, order=True),
     _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
-    _Strategy(1.0, _shallow(3.0, 8.0, rlimit=5_000_000), long=True),
     _Strategy(0.05, _shallow(2.0, 2.0, mbqi=True)),
     _Strategy(0.15, {"random_seed": 17}, costly=True),
     _Strategy(0.15, {"random_seed": 17}, order=True, costly=True),
