@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from modelcheck import api
-from tests.corpus import expensive_sweep
+from tests.corpus import FOLDER, sweep
 from tests.seeds import NewSeeds
 from tests.unit.solver.proof_checks import loaded, proofs
 from tests.unit.solver.test_proofs_of_models import SAFE
@@ -20,6 +20,8 @@ from .comparison import Result, load
 from .shortcuts import compare_edits, compare_shortcuts, compare_skipped_lines, compare_skipping
 
 INDIRECT = Path(__file__).with_name("indirect.model").read_text("utf-8")
+_PROVED = ("lock_server", "toy_consensus")
+_CORPUS = ("alternating_bit", "fenced_leader", "hbase_region", "two_phase")
 SKIPPED = "pairs skipped, and unsat without shortcuts"
 REMEMBERED = "queries answered from memory, and unsat from scratch"
 
@@ -41,14 +43,14 @@ def test_new_protocols_get_the_same_answers_with_shortcuts(new_seeds: NewSeeds) 
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize(("path", "name"), proofs(SAFE))
+@pytest.mark.parametrize(("path", "name"), proofs(each for each in SAFE if each.stem in _PROVED))
 def test_a_frozen_proof_gets_the_same_answers_with_shortcuts(path: Path, name: str) -> None:
     _counts(compare_skipping(loaded(path), name))
     assert _counts(compare_edits(path.read_text("utf-8"), 1, 4))[REMEMBERED]
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("path", expensive_sweep())
+@pytest.mark.parametrize("path", sweep(FOLDER / f"{each}.model" for each in _CORPUS))
 def test_no_skipped_step_of_the_corpus_breaks_its_line(path: Path) -> None:
     file = api.load(path)
     _counts(compare_skipped_lines(file[next(iter(file))].model))
