@@ -92,6 +92,8 @@ class Action(Documented, _Guarded):
     process   the position of the argument that is the acting process, None if no
               argument indexes an `each` group
     group     the name of that group, or of the single `process` that the action belongs to
+    has_open_budget  in a proof: `at most` is a number that the proof leaves open. `at_most` is then
+              None, and all that is known is that a run has finitely many steps of the fault
     """
 
     name: str
@@ -103,6 +105,7 @@ class Action(Documented, _Guarded):
     counter: int | None = None
     process: int | None = None
     group: str | None = None
+    has_open_budget: bool = False
 
     @property
     def fair_with(self) -> tuple[str, ...]:

@@ -23,12 +23,14 @@ Level j is *due* where an instance of a reliable action helps at level j. The ru
 (5) some level is due wherever the goal is pending and false.
 
 NOTE(sound): take a fair run with the goal pending forever, from its last bounded fault on; so (1)
-and (4) do not ask about such faults. Suppose that the first j parts come to rest. Then level j is
-due only finitely often. For by (1) an instance would stay enabled; by (2) one would be enabled
-again and again, since (2) is used only where a run has finitely many instances of the action. It
-would be taken, and end the rest. So by (4) part j + 1 at last only falls, and comes to
-rest too: numbers by (3), and sets, bags and maps since they are finite. In the end no level is
-due, against (5). A property that blocks has such a run too.
+and (4) do not ask about such faults. The size of a budget does not matter here, so a proof may
+leave it open: it is finite in each instance, and all other queries then allow the fault at any
+time. Suppose that the first j parts come to rest. Then level j is due only finitely often. For by
+(1) an instance would stay enabled; by (2) one would be enabled again and again, since (2) is used
+only where a run has finitely many instances of the action. It would be taken, and end the rest. So
+by (4) part j + 1 at last only falls, and comes to rest too: numbers by (3), and sets, bags and maps
+since they are finite. In the end no level is due, against (5). A property that blocks has such a
+run too.
 
 `eventually always p` is pending in every state and never reached. By (5) `p` is false only finitely
 often.
@@ -47,6 +49,8 @@ from modelcheck.source import Spanned
 
 _TRUE = core.Truth(True)
 
+DemandKind: TypeAlias = Literal["undefined", "negative", "uncovered"]
+
 Reliable: TypeAlias = tuple[tuple[str, int], ...]
 """Pairs of a fair action, which represents its fairness group, and a level where it is reliable."""
 
@@ -64,15 +68,15 @@ class Condition:
     stuck      no fair step is due: (5)
     disabled   a step ends the help of a fair action: (1)
     in vain    a step of a strongly fair action does not help: (2)
+    kept       a step leaves the whole rank as it is. This is allowed, but if no step of an action
+               does so, that action cannot violate (1) at the last level
 
     demand  for the first three kinds, the index in `Ranking.demands`
     action  the action whose steps the condition is about
-    fair    for the last two kinds, the fair action, which is examined at `level`
+    fair    for `disabled` and `in vain`, the fair action, which is examined at `level`
     """
 
-    kind: Literal[
-        "undefined", "negative", "uncovered", "dropped", "raised", "stuck", "disabled", "in vain"
-    ]
+    kind: DemandKind | Literal["dropped", "raised", "stuck", "disabled", "in vain", "kept"]
     demand: int = 0
     action: str | None = None
     fair: str | None = None
@@ -87,7 +91,7 @@ class Demand:
     initial  if true, the condition applies to initial states only
     """
 
-    kind: Literal["undefined", "negative", "uncovered"]
+    kind: DemandKind
     about: Term
     given: Term
     wanted: Term

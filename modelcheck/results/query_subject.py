@@ -86,6 +86,7 @@ class RankCondition:
             "stuck": "whether no fair step decreases the rank",
             "disabled": f"whether {action} disables {fair}",
             "in vain": f"whether {fair} is taken without decreasing the rank",
+            "kept": f"whether {action} leaves the rank unchanged",
         }[condition.kind]
 
 

@@ -56,6 +56,8 @@ class Effort(Enum):
 
     LITTLE = 0, 11
     """Those with a small limit on their work. Together they take under a second when they fail."""
+    BOUNDED = 0, 18
+    """Those before the first long one. Together they take a few seconds when they fail."""
     MORE = 11, 20
     REST = 11, None
     ALL = 0, None

@@ -21,6 +21,7 @@ from modelcheck.source import Source
 _HEAD = """\
 protocol Drawn
 sort Node
+param FAULTS: int
 state
   box
     x: 0..2 in 0..2
@@ -34,6 +35,7 @@ _OTHERS = (
     *("box.x += 1", "box.todo += n", "box.x := if b then 0 else box.x"),
 )
 _KINDS = ("fair action", "strongly fair action", "fair per n action", "strongly fair per b action")
+_BOUNDS = (" at most 1", " at most FAULTS", "", "")
 _GOALS = ("box.x == 0", "box.x == 0", "c not in box.todo", "empty(box.todo)", "not box.on")
 _PARTS = ("box.x", "box.x", "box.todo", "box.todo", "box.on", "not box.on", "c in box.todo")
 _FORMS = ("eventually", "always eventually", "eventually always", "box.on ~>", "box.x == 2 ~>")
@@ -46,7 +48,7 @@ def drawn(seed: int) -> str:
     for number in range(draw.randint(2, 4)):
         kind = draw.choice(_KINDS if number == 0 else (*_KINDS, "action", "action", "fault"))
         kind = "action" if shared and number < 2 else kind
-        bound = " at most 1" if kind == "fault" and draw.random() < 0.5 else ""
+        bound = _BOUNDS[int(draw.random() * len(_BOUNDS))] if kind == "fault" else ""
         lines.append(f"{kind} a{number}(n in Node, b in bool){bound}")
         lines += [f"  when {each}" for each in draw.sample(_GUARDS, draw.choice((0, 0, 1)))]
         updates = [draw.choice(_LOWERING if number == 0 else (*_LOWERING, *_OTHERS))]
@@ -57,8 +59,8 @@ def drawn(seed: int) -> str:
     rank = ", ".join(draw.sample(_PARTS, draw.randint(1, 3)))
     lasting = draw.choice(("", "", "", " while true", " while box.x > 0"))
     lines += ["liveness Live", f"  forall c in Node: {draw.choice(_FORMS)} {draw.choice(_GOALS)}"]
-    lines += ["proof Any", "  for any Node", f"  Live by rank ({rank}){lasting}"]
-    lines += [f"check of{size}\n  Node = {size}\n  expect holds" for size in (1, 2, 3)]
+    lines += ["proof Any", "  for any Node, FAULTS", f"  Live by rank ({rank}){lasting}"]
+    lines += [f"check of{n}\n  Node = {n}, FAULTS = {3 - n}\n  expect holds" for n in (1, 2, 3)]
     return _HEAD + "\n".join(lines) + "\n"
 
 
@@ -78,14 +80,19 @@ def holds(file: api.File, name: str) -> bool:
 
 
 def judged(seed: int) -> bool | None:
-    """Whether the property holds, if the conditions of its rank are met; else None."""
+    """Whether the property holds, if the conditions of its rank are met; else None.
+
+    The conditions may count on a step with a runtime error, which another line of a proof excludes.
+    """
     file = loaded(drawn(seed))
     proof = open_proof(file.resolved, "Any")
     (ranking,) = proof.arguments[0].rankings
     prover = Prover(
         proof, ranking, (), instances(file.resolved, "Any"), ProofOptions(), lambda _: None
     )
-    return holds(file, "Live") if prover.failed_condition() is None else None
+    if prover.failed_condition() is not None:
+        return None
+    return holds(file, "Live") or (False if holds(file, "range") else None)
 
 
 if __name__ == "__main__":

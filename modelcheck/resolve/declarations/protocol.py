@@ -25,7 +25,7 @@ from modelcheck.model.proof import Axiom
 from modelcheck.model.settings import Settings
 from modelcheck.model.types import Nothing, Type
 from modelcheck.model.view import View
-from modelcheck.model.visit import dependence, walk
+from modelcheck.model.visit import read_in, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.assumptions import assumptions_in_force, is_true
 from modelcheck.resolve.declarations.fairness import fairness_of, make_process_fair, share_fairness
@@ -405,15 +405,17 @@ class Protocol:
             never = core.Truth(False, span=declared.rule.span)
             body = (stmt.Guard(never, span=never.span), *body)
         self.returns[name] = written.returns
+        at_most = self._bound(declared, module)
         return Action(
             name,
             declared.fault,
             binders,
             body,
             fairness_of(declared, binders, self.collector),
-            self._bound(declared, module),
+            at_most,
             None,
             *self._process(binders, body),
+            has_open_budget=self.terms.general and declared.at_most is not None and at_most is None,
             doc=declared.doc,
             span=declared.name.span,
         )
@@ -441,8 +443,8 @@ class Protocol:
             own = intervals.constant(elaborated.type)
             if own is None and self.terms.closed and not isinstance(elaborated.type, Nothing):
                 own = self.terms.constant_value(elaborated)
-                if not self.terms.settled(elaborated):
-                    self._reject_open_bound(declared, elaborated)
+                if self.terms.general and (read := read_in(elaborated)) is not None:
+                    self._reject_open_bound(declared, read)
             if own is not None and own < 0:
                 self.collector.error(
                     "negative-bound",
@@ -454,21 +456,15 @@ class Protocol:
             return self.budgets[declared.name.name]
         return own
 
-    def _reject_open_bound(self, declared: tree.Action, bound: core.Term) -> None:
-        name = dependence(bound)
+    def _reject_open_bound(self, declared: tree.Action, name: str) -> None:
         assert declared.at_most is not None
         self.collector.error(
             "for-any-fault-bound",
             f"the bound of `{declared.name.name}` depends on `{name}`, which has no fixed value "
             "in this proof",
             declared.at_most.span,
-            notes=(
-                "`at most` needs a known number, because the occurrences of the fault are counted",
-            ),
-            help=(
-                f"set `{name}` in the proof, or remove `at most` to prove the goals for any "
-                "number of faults",
-            ),
+            notes=("`at most` can depend on arbitrary numbers, but not on arbitrary sets or maps",),
+            help=(f"use a numeric parameter as the bound, or set `{name}` in the proof",),
         )
 
     # --- the model ------------------------------------------------------------------

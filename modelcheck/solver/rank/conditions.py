@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
+from itertools import islice, product
 from typing import TypeAlias
 
 from modelcheck.lazy_attrs import frozen
@@ -26,6 +27,7 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 from modelcheck.solver.formulas.choices import accepted, alternatives, bind_lets
+from modelcheck.solver.formulas.renaming import renamed_expr
 from modelcheck.solver.formulas.stuttering import stutters
 from modelcheck.solver.formulas.symbols import Sym, Unsupported, same
 from modelcheck.solver.formulas.system import System, Transition, equals
@@ -34,6 +36,9 @@ from modelcheck.solver.instances import allowed_state
 from modelcheck.solver.queries import Query, build_query
 
 State: TypeAlias = Sequence[Sym]
+
+_MOST_GUESSES = 4
+"""The most choices of a fair step's arguments that a query spells out for the solver."""
 
 
 @frozen(eq=False)
@@ -72,7 +77,8 @@ class Conditions:
     `system` has constants for the arguments of steps, and `possible` variables that a quantifier
     binds. `certain` is for expressions, which must be defined.
 
-    state  the symbolic state from which all queries start
+    state     the symbolic state from which all queries start
+    lowering  the actions of which every step is proved to reach the goal or lower the rank
     """
 
     def __init__(self, proof: Proof, ranking: Ranking, assumed: Sequence[Invariant]) -> None:
@@ -85,6 +91,7 @@ class Conditions:
         self.actions = {action.name: action for action in proof.model.actions}
         self.state = tuple(self.system.state("s"))
         self.names: dict[str, Sym] = {}
+        self.lowering: set[str] = set()
         self.helping = cache(self._helping)
         self.steps = cache(self._steps)
         self.start = [*self._allowed(self.state), *self._chosen()]
@@ -123,6 +130,8 @@ class Conditions:
                 return self._disabled(condition)
             case "in vain":
                 return self._in_vain(condition)
+            case "kept":
+                return self._some_step(condition, lambda step: self._keeps(step.after))
 
     # --- states ---
 
@@ -200,6 +209,10 @@ class Conditions:
         )
         return both(negated(reached), negated(pending))
 
+    def _keeps(self, after: State) -> Expr:
+        kept = self._change(self.state, after).kept[-1]
+        return both(kept, self._holds(self.ranking.pending, after))
+
     def _raises(self, after: State, reliable: Reliable) -> Expr:
         cases = (
             both(raised, negated(self._due([each for each in reliable if each[1] <= part])))
@@ -276,10 +289,35 @@ class Conditions:
 
     def _due(self, reliable: Sequence[tuple[str, int]]) -> Expr:
         return some(
-            exists(each.step.variables, each.helps[level])
+            exists(each.step.variables, case)
             for fair, level in reliable
             for each in self.helping(fair, False)
+            for case in self._with_guesses(each.step, self._helps(each, level))
         )
+
+    def _with_guesses(self, step: Transition, helps: Expr) -> Iterator[Expr]:
+        """Yield the formula that a step helps, then special cases of it with guessed arguments.
+
+        The cases add nothing to its meaning. But the solver does not find an argument that is only
+        compared, such as the `id` of `when id >= counter.next`. The guesses for an argument are
+        the variables of its type outside `each`.
+        """
+        yield helps
+        singles = [each for each in self.proof.model.variables if each.owner.key is None]
+        guesses = []
+        for binder, argument in zip(step.action.binders, step.arguments, strict=True):
+            values = [self.state[each.position] for each in singles if each.type == binder.type]
+            if values and any(argument is each for each in step.variables):
+                guesses.append([(argument, each) for each in values])
+        for guess in islice(product(*guesses), _MOST_GUESSES if guesses else 0):
+            yield renamed_expr(helps, guess)
+
+    def _helps(self, fair: _Fair, level: int) -> Expr:
+        """Return `fair.helps[level]`, or a simpler formula that is equal in reachable states."""
+        step = fair.step
+        if level == len(self.ranking.parts) and self.lowering.issuperset(step.action.fair_with):
+            return both(step.enabled, self._can_be_forced(step, self.state))
+        return fair.helps[level]
 
     def _disabled(self, condition: Condition) -> list[Expr]:
         assert condition.fair is not None

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from typing import Literal
 
-from attrs import Factory
+from attrs import Factory, evolve
 
 from modelcheck.analysis.members import is_unbounded
 from modelcheck.lazy_attrs import define, frozen
@@ -23,13 +24,10 @@ from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Situation
 from modelcheck.solver.instances import with_capacities
-from modelcheck.solver.queries import Answer, ProofOptions, Query, ask
+from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask
 from modelcheck.solver.rank.conditions import Conditions
 
 STUCK = Condition("stuck")
-
-_QUICK = 1.0
-"""Seconds for a query before small instances are tried. Some queries are expected to fail."""
 
 
 @frozen(eq=False)
@@ -80,17 +78,28 @@ class Prover:
         first += [Condition("dropped", action=each.name) for each in actions]
         if (unproved := self._first_unproved(first)) is not None:
             return unproved
+        # Most actions lower the rank with every step, which makes the later queries few and small.
+        unbounded = self._unbounded()
+        keeping, raising = self._suspected("kept"), self._suspected("raised")
+        self._conditions[None].lowering = {*unbounded} - {*keeping, *raising}
         # Most ranks need no level but the last.
-        self._rely(parts)
-        last = [*(Condition("raised", action=each) for each in self._unbounded()), STUCK]
-        remaining = [each for each in last if self._first_unproved([each], quickly=True)]
-        if remaining:
+        self._rely(parts, keeping)
+        if not raising and self._first_unproved([STUCK], quickly=True) is None:
+            return None
+        if raising or self.unreliable:  # a step that helps at any level helps at the last
             for level in range(parts):
-                self._rely(level)
-        return self._first_unproved(remaining)
+                self._rely(level, unbounded)
+        raised = [Condition("raised", action=each) for each in raising]
+        return self._first_unproved([*raised, STUCK])
+
+    def _suspected(self, kind: Literal["kept", "raised"]) -> list[str]:
+        """Return the actions but bounded faults for which a quick query leaves a condition open."""
+        conditions = {each: Condition(kind, action=each) for each in self._unbounded()}
+        return [name for name, e in conditions.items() if self._first_unproved([e], quickly=True)]
 
     def _unbounded(self) -> list[str]:
-        return [each.name for each in self.proof.model.actions if each.at_most is None]
+        actions = self.proof.model.actions
+        return [each.name for each in actions if each.at_most is None and not each.has_open_budget]
 
     def _first_unproved(
         self, all_: Sequence[Condition], *, quickly: bool = False
@@ -107,18 +116,22 @@ class Prover:
             self.answers.pop(condition, None)
             return True
         self.on_progress(f"{self.ranking.name}: {query.about}")
-        answer = ask(query, self.settings.each_within(_QUICK))
+        # Some queries are expected to fail, which a small instance shows sooner than the solver.
+        answer = ask(query, evolve(self.settings, effort=Effort.BOUNDED))
         if answer.status == "unknown" and not quickly and self.example(condition) is None:
             answer = ask(query, self.settings)
         self.answers[condition] = query, answer
         return answer.status == "unsat"
 
-    def _rely(self, level: int) -> None:
-        """Record the fair actions that are reliable at the level."""
+    def _rely(self, level: int, keeping: Sequence[str]) -> None:
+        """Record the fair actions that are reliable at the level.
+
+        keeping  all actions but bounded faults that may leave the rank unchanged up to that level
+        """
         for action in self.proof.model.actions:
             if action.fairness is not None and action.name == action.fair_with[0]:
                 try:
-                    why_not = self._why_unreliable(action, level)
+                    why_not = self._why_unreliable(action, level, keeping)
                 except Unsupported as unsupported:
                     why_not = f"the solver does not support {unsupported.what}"
                 if why_not is None:
@@ -126,7 +139,9 @@ class Prover:
                 elif level == len(self.ranking.parts):
                     self.unreliable[action.name] = why_not
 
-    def _why_unreliable(self, action: Action, level: int) -> Condition | str | None:
+    def _why_unreliable(
+        self, action: Action, level: int, keeping: Sequence[str]
+    ) -> Condition | str | None:
         assert action.fairness is not None
         fair = action.name
         sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
@@ -134,7 +149,7 @@ class Prover:
         is_strong = action.fairness.strong and all(map(self._has_finitely_many_instances, sharing))
         if is_strong and self._first_unproved([in_vain]) is None:
             return None
-        steps = [Condition("disabled", 0, each, fair, level) for each in self._unbounded()]
+        steps = [Condition("disabled", 0, each, fair, level) for each in keeping]
         return self._first_unproved(steps)
 
     def _has_finitely_many_instances(self, action: Action) -> bool:

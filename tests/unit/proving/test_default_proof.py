@@ -115,9 +115,10 @@ def test_a_size_at_which_a_check_expects_a_failure_stays_fixed() -> None:
 
 
 def test_a_size_that_cannot_be_open_stays_fixed() -> None:
-    proof = chosen(COUNTER.replace("at most 1", "at most MAX") + SMALL)
+    folded = "when (fold total = node.n for i in 1..MAX: total - i) < TOP"
+    proof = chosen(COUNTER.replace("limit node.n", f"{folded}\n  limit node.n") + SMALL)
     assert proof.general == ("Node",)
-    assert "MAX = 2 (a proof cannot leave it open: the bound of `reset`" in notes(proof)
+    assert "MAX = 2 (a proof cannot leave it open: a proof cannot use `fold`" in notes(proof)
 
 
 def test_a_parameter_that_an_axiom_describes_is_open_and_gets_no_other_axiom() -> None:

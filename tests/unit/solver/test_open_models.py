@@ -192,7 +192,9 @@ def test_what_only_a_proof_rejects_leaves_the_file_usable() -> None:
     assert ids(QUORUMS.replace("Low by k-induction 2", "Few by induction")) == []
     assert ids(QUORUMS.replace("  with LIMIT = 2\n", "")) == ["unset-in-proof"]
     without = QUORUMS.replace("WRITERS, HOME\n", "WRITERS, HOME, LIMIT\n")
-    assert ids(without.replace("  with LIMIT = 2\n", "")) == ["for-any-fault-bound"]
+    assert ids(without.replace("  with LIMIT = 2\n", "")) == []
+    by_set = QUORUMS.replace("at most LIMIT", "at most size(READERS)")
+    assert ids(by_set) == ["for-any-fault-bound"]
 
 
 def test_volatile_values_and_types_do_not_depend_on_sets_left_open() -> None:

@@ -22,7 +22,7 @@ from modelcheck.report.proofs.counterexamples import run_of
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.resolve.proof import open_proof, proof_instance
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
-from modelcheck.solver.queries import Answer, ProofOptions, Query, ask
+from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.source import Source
 from tests.differential.solver.cross_check import Agreement, Disagreement, cross_check
@@ -164,6 +164,27 @@ FAIRNESS = {
         "proved",
     ),
     "a bounded fault": (box(DOWN + UP.format(" at most 2")), "proved"),
+    "a fault with a budget of any size": (box(DOWN + UP.format(" at most MAX")), "proved"),
+    "a budget of any size, and a fault without one": (
+        box(DOWN + UP.format(" at most MAX") + UP.format("").replace("up", "again")),
+        "violated",
+    ),
+    "a lemma holds after any number of faults within a budget of any size": (
+        box(
+            GATED + "lemma On\n  box.on\nfault off at most MAX\n"
+            "  box.noted := true\n  box.on := not box.noted\n",
+            "box.x using On",
+            more="    noted: bool = false",
+        ),
+        "violated",
+    ),
+    "a guessed argument must satisfy the guard": (
+        box(
+            "type Level = 0..MAX\naction down(k in Level)\n  when k > box.x\n  box.x := 0\n"
+            "fair one of down"
+        ),
+        "violated",
+    ),
     "a fault without a bound": (box(DOWN + UP.format("")), "violated"),
     "a variable that is called like the count of a fault": (
         box(
@@ -388,7 +409,7 @@ def test_a_condition_that_is_not_decided_quickly_gets_the_full_time(
     patient = ProofOptions(seconds=1000.0, suggest=False, self_check=False)
 
     def slow(query: Query, settings: ProofOptions) -> Answer:
-        has_time = settings.seconds == patient.seconds
+        has_time = settings.effort is Effort.ALL
         return ask(query, settings) if has_time else Answer("unknown", 0.0, "timeout")
 
     monkeypatch.setattr("modelcheck.solver.rank.prover.ask", slow)

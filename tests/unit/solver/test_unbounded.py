@@ -139,7 +139,12 @@ proof Any
     ("text", "error"),
     [
         (CHECKED + "constraint forall n in Node: n.x < 5\n", "proof-under-constraint"),
-        (CHECKED + "fault reset(n in Node) at most MAX\n  n.x := 0\n", "for-any-fault-bound"),
+        (
+            CHECKED.replace("any Node, MAX", "any Node, MAX, WEAK")
+            + "param WEAK: set of Node = {}\n"
+            + "fault reset(n in Node) at most size(WEAK)\n  n.x := 0\n",
+            "for-any-fault-bound",
+        ),
         (CHECKED.replace("any Node, MAX", "any Node"), "unset-in-proof"),
     ],
     ids=lambda each: "" if "\n" in each else each,
