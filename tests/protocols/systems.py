@@ -48,6 +48,10 @@ or changed, and effects that happen *exactly once* at a sink.
 With *fencing*, a request or a marker with an old epoch cannot change a later transaction.
 With *read committed*, a consumer skips no committed record and gets no other.
 
+*Progress* means that the job finishes once faults stop: it reaches a state in which exactly once
+requires every effect to be there. It rests on *fairness*, the assumption that certain steps are not
+postponed forever. Each model says which part of its system takes these steps.
+
 *Checked* means that the search was exhaustive for the listed sizes, within the fault budgets and
 limits of the check. *Proved* means that the property holds for any value of the listed sizes, with
 the other parameters fixed as shown and under the listed assumptions. The header of each model says
@@ -62,6 +66,8 @@ their checks and proofs.
 """
 
 EXACTLY_ONCE = ("ExactlyOnce.OneEffect", "ExactlyOnce.NoLoss")
+
+PROGRESS = "The job finishes once faults stop"
 
 SECTIONS = {
     "One leader for each epoch": [
@@ -99,6 +105,13 @@ SECTIONS = {
         ("Flink's database sink", "streams/flink_2pc_db", EXACTLY_ONCE),
         ("Flink's Kafka sink", "streams/flink_2pc_kafka", EXACTLY_ONCE),
     ],
+    PROGRESS: [
+        ("Kafka transactions", "streams/kafka_transactions", ("Finishes",)),
+        ("Kafka Streams, `exactly_once_v2`", "streams/kafka_streams_v2", ("Finishes",)),
+        ("Spark Structured Streaming", "streams/spark_structured", ("AllDone",)),
+        ("Flink's database sink", "streams/flink_2pc_db", ("Finishes",)),
+        ("Flink's Kafka sink", "streams/flink_2pc_kafka", ("Finishes",)),
+    ],
 }
 """For each heading: the system, its model, and the properties that state the guarantee."""
 
@@ -108,6 +121,7 @@ SHORT_HEADINGS = {
     "Zombies are fenced": "fencing",
     "Consumers get only committed records": "read committed",
     "Exactly-once effects": "exactly once",
+    PROGRESS: "progress",
 }
 
 
@@ -134,7 +148,9 @@ def systems() -> list[System]:
     found: dict[str, System] = {}
     for heading, rows in SECTIONS.items():
         for title, model, properties in rows:
-            earlier = found.pop(model).guarantees if model in found else {}
+            earlier = found[model].guarantees if model in found else {}
+            if heading != PROGRESS:  # which leaves a system in its place
+                found.pop(model, None)
             found[model] = System(title, model, earlier | {SHORT_HEADINGS[heading]: properties})
     return list(found.values())
 
@@ -181,6 +197,9 @@ def _details(system: System) -> str:
         "**Checked** with:",
         _bullets(_checked_sizes(file, system.properties)),
     ]
+    for name in system.guarantees.get(SHORT_HEADINGS[PROGRESS], ()):
+        doc = file["correct"].model.property(name).doc or ""
+        paragraphs.append("**Progress:** " + " ".join(doc.partition("\n\n")[0].split()))
     paragraphs += _refined_stage(file)
     proved_by: dict[str, list[str]] = {}
     for guarantee, names in system.guarantees.items():
@@ -264,7 +283,7 @@ def _proofs(model: str, properties: tuple[str, ...]) -> list[Proof]:
     return [
         proof
         for proof in _opened(model).values()
-        if set(properties) <= {goal.name for line in proof.arguments for goal in line.goals}
+        if set(properties) <= {name for line in proof.arguments for name in line.names}
     ]
 
 

@@ -12,6 +12,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.proving.prove import prove
 from modelcheck.resolve.proof import check_models, instances, open_proof
 from tests import declared
+from tests.markers import nightly_if
 from tests.unit.solver import proof_checks
 from tests.unit.solver.proof_checks import SETTINGS, loaded, proofs
 
@@ -41,6 +42,8 @@ MANY_VARIANTS = ("flink_2pc_db", "flink_2pc_kafka")
 """Each broken variant of these takes about two minutes, so every sixth is tried."""
 RAFT = path_of("consensus/raft")
 """Only one line of its broken variant is tried: the later ones take minutes to give up."""
+PROGRESS = "Progress"
+"""The name of a system's proof by rank. It takes 15 seconds or more, so CI leaves it out."""
 
 
 def in_ci_if_system(path: Path) -> list[pytest.MarkDecorator]:
@@ -54,7 +57,10 @@ def nightly_if_sample(path: Path) -> pytest.MarkDecorator:
 
 
 @pytest.mark.timeout(1800)
-@pytest.mark.parametrize(("path", "name"), proofs(PROVED, in_ci_if_system))
+@pytest.mark.parametrize(
+    ("path", "name"),
+    nightly_if(lambda case: case.values[1] == PROGRESS, proofs(PROVED, in_ci_if_system)),
+)
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     proof_checks.is_proved(path, name)
 
@@ -104,7 +110,14 @@ def test_raft_with_a_volatile_vote_is_not_proved() -> None:
 
 
 @pytest.mark.release
-@pytest.mark.parametrize(("path", "name"), proofs(p for p in PROVED if p.stem not in SLOW + LONG))
+@pytest.mark.parametrize(
+    ("path", "name"),
+    [
+        case
+        for case in proofs(p for p in PROVED if p.stem not in SLOW + LONG)
+        if case.values[1] != PROGRESS  # its instances have many checkpoint IDs, and take too long
+    ],
+)
 def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
     path: Path, name: str
 ) -> None:
