@@ -30,7 +30,7 @@ from modelcheck.model.stopping import stopping_when
 from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, formula
-from modelcheck.solver.formulas.finite_sets import CHANGE, COSTLY, HALF
+from modelcheck.solver.formulas.finite_sets import CHANGE, COSTLY, CUT, HALF, SIZE
 from modelcheck.solver.formulas.sums import PROLIFIC
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.order import ordered
@@ -54,12 +54,13 @@ constants, so a model in the main context would change the solver's work on all 
 class Effort(Enum):
     """Which of the solver's strategies `ask` tries, as the start and end of a slice of them."""
 
-    LITTLE = 0, 11
-    """Those with a small limit on their work. Together they take under a second when they fail."""
-    BOUNDED = 0, 18
+    LITTLE = 0, 13
+    """Those with a small limit on their work. Together they take under a second when they fail,
+    or a few seconds if the query has a filtered sequence."""
+    BOUNDED = 0, 20
     """Those before the first long one. Together they take a few seconds when they fail."""
-    MORE = 11, 20
-    REST = 11, None
+    MORE = 13, 22
+    REST = 13, None
     ALL = 0, None
 
 
@@ -178,7 +179,12 @@ class _Strategy(NamedTuple):
     counting whether the facts about sizes and sums that differ in one element replace the prolific
              ones, since both together have too many instances. Such an attempt is skipped if the
              query has no such facts, and only its answer "unsat" counts
-    lean     like `counting`, but for any query, and without the facts about the size of a majority
+    lean     like `counting`, but for any query, and without the facts about the size of a majority.
+             With a filtered sequence, it has the same facts as `filters`
+    filters  whether the attempt is for a query with a filtered sequence, whose length is a size.
+             The facts about sizes name too many of its positions, and are left out. Other queries
+             skip the attempt, and only its answer "unsat" counts
+    cuts     with `filters`, whether it has the fact about filters that keep a prefix or a suffix
     at_most  an absolute time limit in seconds
     simple   whether Z3's preprocessing tactics are skipped. One of them, `ctx-simplify`, can use
              up the whole `rlimit` on the guard of a large action before the search begins. The
@@ -194,6 +200,8 @@ class _Strategy(NamedTuple):
     bare: bool = False
     counting: bool = False
     lean: bool = False
+    filters: bool = False
+    cuts: bool = False
     at_most: float | None = None
     simple: bool = False
     long: bool = False
@@ -223,6 +231,14 @@ _DEPTHS = (
     _shallow(4.0, 8.0, mbqi=True),
 )
 
+
+def _for_filters(work: int) -> tuple[_Strategy, _Strategy]:
+    """Return the attempts for a query with a filtered sequence: without its positions, and with."""
+    plain = _Strategy(1.0, {**_MATCHING, "rlimit": work}, filters=True, simple=True)
+    # With this `case_split`, Z3 follows the structure of the formulas, and finds the cut sooner.
+    return plain, plain._replace(options={**plain.options, "case_split": 3}, cuts=True)
+
+
 _FEW_MODELS = {"mbqi": True, "mbqi.max_iterations": 3}
 """Z3 options that try a few candidate models once E-matching has found all that it can."""
 
@@ -232,6 +248,8 @@ _SHARED = _Strategy(0.1, _shallow(5.0, 20.0, **_FEW_MODELS, rlimit=200_000), lea
 # Strategies that answer quickly or never are bounded by Z3's deterministic work limit, `rlimit`.
 _STRATEGIES = (
     _Strategy(0.1, {"rlimit": 100_000}),
+    # The hardest query of `consensus/zab` needs about half of this, and gets more further down.
+    *_for_filters(3_000_000),
     _Strategy(0.2, _shallow(5.0, 20.0, rlimit=200_000), simple=True),
     _Strategy(0.2, {**_MATCHING, **_FEW_MODELS, "rlimit": 600_000}, counting=True),
     _Strategy(0.2, _shallow(3.0, 8.0, rlimit=500_000), simple=True),
@@ -246,6 +264,7 @@ _STRATEGIES = (
     _Strategy(1.0, _shallow(3.0, 8.0, rlimit=5_000_000), long=True),
     _Strategy(0.2, {}, order=True),
     _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
+    *(each._replace(long=True) for each in _for_filters(12_000_000)),
     _Strategy(0.05, _shallow(2.0, 2.0, mbqi=True)),
     _Strategy(0.15, {"random_seed": 17}, costly=True),
     _Strategy(0.15, {"random_seed": 17}, order=True, costly=True),
@@ -375,7 +394,7 @@ def ask_briefly(query: Query, settings: ProofOptions) -> Answer:
 
 def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
     """Try to solve a query in two short attempts, and in a third if it counts elements."""
-    return _ask(query, settings, _STRATEGIES[:3], None)
+    return _ask(query, settings, [each for each in _STRATEGIES if not each.filters][:3], None)
 
 
 def ask_with_little_work(query: Query, settings: ProofOptions) -> Answer:
@@ -438,7 +457,7 @@ def _ask(
             return Answer("unsat", time.monotonic() - started)
         if outcome.is_repeatable:
             memory.attempts[key] = outcome
-        if strategy.bare or strategy.counting:
+        if strategy.bare or strategy.counting or strategy.filters:
             continue  # any other answer is about a different query
         if outcome.status != z3.sat:
             reason = outcome.reason
@@ -506,9 +525,15 @@ def _chosen(strategy: _Strategy, kinds: Sequence[str | None]) -> list[int] | Non
         left_out = {COSTLY, PROLIFIC, HALF}
     if strategy.counting:
         left_out = {COSTLY, PROLIFIC}
+    if strategy.filters or (strategy.lean and CUT in kinds):
+        left_out = {CHANGE, COSTLY, PROLIFIC, SIZE}
+    if not strategy.cuts:
+        left_out.add(CUT)
     if strategy.bare:
         left_out = {each for each in kinds if each is not None}
     if not left_out or (strategy.counting and CHANGE not in kinds):
+        return None
+    if strategy.filters and CUT not in kinds:
         return None
     return [i for i, each in enumerate(kinds) if each not in left_out] or None
 

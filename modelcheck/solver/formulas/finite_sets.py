@@ -62,6 +62,10 @@ CHANGE = "change"
 """The facts that give a size or a sum after one element has changed."""
 HALF = "half"
 """The facts that relate a majority to a size. In a count of majorities they have no end."""
+SIZE = "size"
+"""The other facts about sizes, and about the positions in a filtered sequence."""
+CUT = "cut"
+"""The fact that gives those positions if the filter keeps a prefix or a suffix."""
 
 _MOST_CHANGED = 4
 """The number of choices of a set's arguments that are tried as the element that a step changes."""
@@ -185,14 +189,22 @@ class FiniteSets:
         self.facts["sum", sort.name()] = sums.facts(sorts)
         return sums.sum_of(self._used(schema, applied(schema.name, sort, schema.arguments), bound))
 
-    def ascending(self, variable: Any, has: Expr) -> Callable[[Expr], Any]:
+    def ascending(self, variable: Any, has: Expr, whole: Whole | None) -> Callable[[Expr], Any]:
         """Return a function that builds the k-th smallest integer that satisfies `has`.
 
         It counts from 1, and its result is arbitrary beyond the `size` of the same set.
+
+        whole  a universe that contains all these integers, whatever the other inputs of `has` are
         """
         schema = self._schema([variable], has)
         members = self._defined(schema)
         self.facts["ascending", schema.name] = _of_ascending(schema, members.sort())
+        if whole is not None and whole.first is not None and whole.last is not None:
+            schema = self._schema([variable], has, whole.first, whole.last)
+            inside, *ends = schema.formulas
+            part = self._set(schema.elements, inside)
+            is_part = always(schema.places, _is_part(part, *ends), _size(part))
+            self.facts[CUT, schema.name] = [is_part, _of_cuts()]
         return lambda k: _kth(k, members)
 
     def _take_from(self, variables: Sequence[Any], has: Expr, whole: Whole) -> None:
@@ -361,6 +373,11 @@ def _is_whole(members: Any) -> Any:
     return applied(f"whole {members.sort().name()}", TRUTH, [members])
 
 
+def _is_part(members: Any, first: Any, last: Any) -> Any:
+    """Build the formula that a set of integers is a subset of `first..last`."""
+    return applied("part of", TRUTH, [members, first, last])
+
+
 def _kth(k: Expr, members: Any) -> Any:
     return applied("member at", NUMBER, [k, members])
 
@@ -380,10 +397,39 @@ def _of_ascending(schema: _Schema, sort: Any) -> list[Any]:
     increases = implied(both(j >= 1, j < k, k <= size), at_j < at_k)
     is_listed = both(index(x) >= 1, index(x) <= size, _kth(index(x), members) == x)
     return [
-        always([*schema.places, k], is_member, at_k),
-        always([*schema.places, j, k], increases, at_j, at_k),
-        always(schema.places, for_all([x], implied(inside, is_listed)), size),
+        always([*schema.places, k], is_member, at_k, name=SIZE),
+        always([*schema.places, j, k], increases, at_j, at_k, name=SIZE),
+        always(schema.places, for_all([x], implied(inside, is_listed)), size, name=SIZE),
     ]
+
+
+@cache
+def _of_cuts() -> Any:
+    """State where the members of a set are if they are the first, or the last, of `first..last`.
+
+    This gives the positions after a filter that keeps a prefix or a suffix of a sequence. The other
+    facts imply it only by induction. It names the numbers on both sides of the cut, so that the
+    solver tests the filter there.
+    """
+    s = z3.Const("s", _sets_of((NUMBER,)))
+    first, last, kept, dropped, k = z3.Ints("first last kept dropped k")
+    size, at_k = _size(s), _kth(k, s)
+
+    def has(number: Any) -> Any:
+        return _is_in([number], s)
+
+    def unless_one_is_dropped(where: Expr, least: Any, inner: Any, outer: Any) -> Expr:
+        skips = exists([dropped, kept], both(where, negated(has(dropped)), has(kept)))
+        counts_up = implied(both(k >= 1, k <= size), both(at_k == least + k - 1, has(at_k)))
+        cut = both(negated(has(outer)), implied(size != 0, has(inner)))
+        return some([both(always([k], counts_up, at_k), cut), skips])
+
+    end, start = first + size - 1, last - size + 1
+    prefix = unless_one_is_dropped(both(first <= dropped, dropped < kept), first, end, end + 1)
+    suffix = unless_one_is_dropped(both(kept < dropped, dropped <= last), start, start, start - 1)
+    is_part = _is_part(s, first, last)
+    fact = implied(is_part, both(size >= 0, prefix, suffix))
+    return always([s, first, last], fact, is_part, name=CUT)
 
 
 def _of_changes(
@@ -459,7 +505,7 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
     differ = sums.differ(x, y)
     n = _size
 
-    def compared(more: list[Any], fewer: list[Any], name: str = "") -> Any:
+    def compared(more: list[Any], fewer: list[Any], name: str = SIZE) -> Any:
         """State that if the sizes of `more` add up to more, some element is in more of them."""
         sets = list(dict.fromkeys([*more, *fewer]))
         larger = total(map(n, more)) > total(map(n, fewer))
@@ -471,12 +517,12 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
     one_lost, one_gained = exists(y, _only_in(y, t, s)), exists(x, _only_in(x, s, t))
     two_gained = exists([*x, *y], both(_only_in(x, s, t), _only_in(y, s, t), differ))
     return [
-        always([s], both(n(s) >= 0, (n(s) > 0) == exists(x, _is_in(x, s))), n(s)),
-        always([s], (n(s) > 1) == exists([*x, *y], two), n(s)),
+        always([s], both(n(s) >= 0, (n(s) > 0) == exists(x, _is_in(x, s))), n(s), name=SIZE),
+        always([s], (n(s) > 1) == exists([*x, *y], two), n(s), name=SIZE),
         compared([s], [t]),
         # One member more or less.
-        always([s, t], implied(both(n(s) >= n(t), one_lost), one_gained), n(s), n(t)),
-        always([s, t], implied(n(s) > n(t) + 1, two_gained), n(s), n(t)),
+        always([s, t], implied(both(n(s) >= n(t), one_lost), one_gained), n(s), n(t), name=SIZE),
+        always([s, t], implied(n(s) > n(t) + 1, two_gained), n(s), n(t), name=SIZE),
         # Quorums meet: two; two outside a third set, such as the faulty; three.
         compared([s, t], [u], sums.PROLIFIC),
         compared([s, t], [u, r], sums.PROLIFIC),

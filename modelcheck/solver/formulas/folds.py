@@ -94,7 +94,7 @@ def _comprehension(
     sets = frame.space.open_sets(binder.type, "a sequence comprehension")
     kept = both(option.condition, fits)
     length = sets.size([variable], kept, option.whole, reach.bound)
-    kth = sets.ascending(variable, kept)
+    kth = sets.ascending(variable, kept, option.whole)
     return Indexed(head.type, length, lambda k: renamed(value, [(variable, kth(k))]))
 
 

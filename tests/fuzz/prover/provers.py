@@ -23,6 +23,7 @@ _STRATEGIES = (
     queries._Strategy(1.0, {"rlimit": 20_000}, order=True),
     queries._Strategy(1.0, queries._shallow(5.0, 20.0, rlimit=20_000), simple=True),
     queries._Strategy(1.0, {**queries._MATCHING, "rlimit": 20_000}, counting=True),
+    *queries._for_filters(20_000),
 )
 """Limited by the solver's count of its work, so that the load of the machine does not matter."""
 

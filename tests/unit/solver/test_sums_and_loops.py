@@ -7,11 +7,16 @@ It must not prove the second, which a search refutes.
 from __future__ import annotations
 
 import re
+from itertools import product
+from typing import Any
 
 import pytest
+import z3
 
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.solver.formulas import finite_sets
+from modelcheck.solver.formulas.choices import subsets_of
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 
@@ -130,6 +135,22 @@ CASES = {
         APPEND + "[x | x in v.log ++ [i] where x > «0|1»]",
         "forall x in v.log: x == 0 or x in v.copy",
     ),
+    "a filter keeps a prefix": file(
+        "x: seq of int = []",
+        "(n in Event); v.x := [i | i in 1..N where i «<=|!=» n]",
+        "forall j in 1..len(v.x): v.x[j] == j",
+    ),
+    "a filter keeps a suffix": file(
+        "x: seq of int = []",
+        "(n in Event); v.x := [i | i in 1..N where i «>|!=» n]",
+        "forall j in 1..len(v.x): v.x[j] == N - len(v.x) + j",
+    ),
+    "a prefix and a suffix make up the sequence": file(
+        "x: seq of int = []; y: seq of int = []",
+        "(n in Event); v.x := [i | i in 1..N where i <= n] ++ [i | i in 1..N where i «>|>=» n]; "
+        "v.y := [i | i in 1..N]",
+        "v.x == v.y",
+    ),
     "a set of numbers is listed in ascending order": file(
         "seen: set of Event = {}; copy: seq of int = []",
         "(e in Event); v.seen += e; v.copy := [x | x in v.seen]",
@@ -194,6 +215,34 @@ def test_the_facts_about_sums_and_order_are_consistent(kept: str) -> None:
     proof = open_proof(opened(text).resolved, "Any")
     (query,) = Induction(proof, proof.arguments[0]).base_queries(0)
     assert ask(query, ProofOptions(0.5)).status != "unsat"
+
+
+def expanded(formula: Any, numbers: range) -> Any:
+    """The formula with each quantifier written out for these numbers."""
+    if z3.is_quantifier(formula):
+        choices = product(map(z3.IntVal, numbers), repeat=formula.num_vars())
+        cases = [z3.substitute_vars(formula.body(), *each) for each in choices]
+        return z3.And(cases) if formula.is_forall() else z3.Or(cases)
+    if z3.is_and(formula) or z3.is_or(formula) or z3.is_implies(formula):
+        return formula.decl()(*(expanded(each, numbers) for each in formula.children()))
+    return formula
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("first", "last"), [(1, 4), (-1, 1), (2, 2), (3, 1)])
+def test_the_fact_about_prefixes_and_suffixes_holds_of_every_set(first: int, last: int) -> None:
+    fact, window = finite_sets._of_cuts(), range(-2, 6)
+    members = z3.Const("members", fact.var_sort(0))
+    instance = z3.substitute_vars(fact.body(), z3.IntVal(last), z3.IntVal(first), members)
+    is_false = z3.Not(expanded(instance, window))
+    for numbers in subsets_of(tuple(range(first, last + 1))):
+        solver = z3.SimpleSolver()
+        solver.add(*(finite_sets._is_in([x], members) == (x in numbers) for x in window))
+        solver.add(finite_sets._size(members) == len(numbers))
+        solver.add(*(finite_sets._kth(k, members) == x for k, x in enumerate(numbers, 1)))
+        assert solver.check() == z3.sat
+        solver.add(is_false)
+        assert solver.check() == z3.unsat, numbers
 
 
 def test_a_variant_that_a_value_cannot_have_does_not_make_a_set_infinite() -> None:
