@@ -3,6 +3,8 @@
 The variants come from the files: each check that expects `OneEffect` or `NoLoss` to fail names the
 rules and parameters that these properties need. This tests the answer that users get, which comes
 from a search. `test_proofs.py` gives broken variants to the solver instead.
+
+For Zab, the solver gets the one query that each named rule is needed for.
 """
 
 from __future__ import annotations
@@ -15,11 +17,16 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.model.model import ExpectProperty
+from modelcheck.api.settings import as_overrides
+from modelcheck.model.model import ExpectProperty, Invariant
+from modelcheck.model.settings import Settings
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.results.query_subject import InductiveStep
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.queries import ProofOptions, ask_with_little_work
 from tests import declared
 
 from .mechanisms import ROOT, load
@@ -87,3 +94,54 @@ def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> Non
         if met.name in EXACTLY_ONCE:
             line = met.model.property(met.name).parts[met.line]  # type: ignore[union-attr]
             assert not Semantics(met.model).evaluate(line, met.trace.states[-1])
+
+
+ZAB = "consensus/zab"
+ZAB_RULES = {
+    "ranks_by_epoch": ("CommitsAreKept", 1, "select_history"),
+    "best_history": ("CommitsAreKept", 1, "select_history"),
+    "keeps_promise": ("OnePromisePerEpoch", 0, "crash"),
+    "promises_once": ("OnePromisePerEpoch", 3, "ack_epoch"),
+    "tells_joiners": ("FollowersCopyLeaders", 1, "propose"),
+    "reloads": ("LogsAreWrittenInOrder", 1, "time_out"),
+    "synchronises": ("CommitsAreKept", 0, "commit_new_leader"),
+    "disk_first": ("LogsAreWrittenInOrder", 0, "ack_new_leader"),
+    "log_first": ("CommitsAreKept", 4, "write_epoch"),
+}
+"""For each rule, a lemma, the index of a line, and the action that breaks it without the rule."""
+
+
+@pytest.mark.nightly
+def test_no_rule_of_zab_is_overlooked() -> None:
+    assert {rule for each in loaded(ZAB).checks for rule in each.settings.rules} == set(ZAB_RULES)
+
+
+@pytest.mark.nightly
+@pytest.mark.parametrize("rule", ZAB_RULES)
+def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
+    """A check shows each of these variants to be broken. Here no search answers for the solver."""
+    lemma, line, action = ZAB_RULES[rule]
+    without = as_overrides(Settings(rules={rule: False})).settings
+    proof = open_proof(loaded(ZAB).resolved, "AnySize", without)
+    known: list[Invariant] = []
+    for argument in proof.arguments:
+        induction = Induction(proof, argument, tuple(known))
+        if any(each.name == lemma for each in induction.invariants):
+            break
+        known += induction.invariants
+
+    situation = induction.situation_of(InductiveStep(action), lemma, line)
+
+    assert situation is not None
+    assert ask_with_little_work(situation.query, ProofOptions()).status != "unsat"
+
+
+@pytest.mark.nightly
+def test_the_proof_of_zab_is_violated_if_a_leader_selects_any_history() -> None:
+    without = Settings(rules={"best_history": False})
+
+    (result,) = api.prove(loaded(ZAB), "AnySize", settings=without)
+
+    assert result.verdict is ProofVerdict.VIOLATED
+    runs = {met.name: met for each in result.lines for met in each.counterexamples}
+    assert replay(runs["NoCommittedLoss"].model, runs["NoCommittedLoss"].trace) is None

@@ -42,6 +42,8 @@ MANY_VARIANTS = ("flink_2pc_db", "flink_2pc_kafka")
 """Each broken variant of these takes about two minutes, so every sixth is tried."""
 RAFT = path_of("consensus/raft")
 """Only one line of its broken variant is tried: the later ones take minutes to give up."""
+ZAB = path_of("consensus/zab")
+"""For the same reason, `test_needed_rules.py` asks one query of each of its broken variants."""
 PROGRESS = "Progress"
 """The name of a system's proof by rank. It takes 15 seconds or more, so CI leaves it out."""
 
@@ -85,7 +87,12 @@ def test_the_examples_that_the_guides_name_use_their_method(
 
 
 @pytest.mark.parametrize(
-    "path", [pytest.param(p, id=p.stem, marks=nightly_if_sample(p)) for p in PROVED if p != RAFT]
+    "path",
+    [
+        pytest.param(p, id=p.stem, marks=nightly_if_sample(p))
+        for p in PROVED
+        if p not in (RAFT, ZAB)
+    ],
 )
 def test_broken_variants_are_not_proved(path: Path) -> None:
     broken = proof_checks.broken_variants(path)
