@@ -49,6 +49,7 @@ nav:
       - Histories: docs/reference/histories.md
       - Logs: docs/reference/logs.md
       - Recorded histories: docs/reference/recorded-histories.md
+      - Audits: docs/reference/audit.md
       - Proofs: docs/reference/proofs.md
       - Driving a system: docs/reference/drive.md
       - Overlapping and interrupted calls: docs/reference/overlaps.md
