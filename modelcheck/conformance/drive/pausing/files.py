@@ -4,38 +4,56 @@ from __future__ import annotations
 
 import io
 import os
+import re
 import stat
 import subprocess
+import sys
+from abc import ABCMeta
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import IO, Any
 from weakref import WeakKeyDictionary
 
 from modelcheck.conformance.drive.pausing.patches import Function, Method
-from modelcheck.conformance.drive.pausing.pauses import Contact
+from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.stage import contact, current_watch, is_in_system
 from modelcheck.conformance.drive.pausing.watch import Watch
-from modelcheck.conformance.drive.pausing.wire import quoted
+from modelcheck.conformance.drive.pausing.wire import hidden, quoted
 
 _CHANGES = (
     *("rename", "replace", "link", "symlink", "remove", "unlink", "mkdir", "rmdir", "truncate"),
-    *("fsync", "fdatasync", "ftruncate", "write", "pwrite", "writev", "sendfile", "open"),
+    *("fsync", "fdatasync", "ftruncate", "write", "pwrite", "writev", "pwritev", "open"),
+    *("sendfile", "splice", "copy_file_range", "posix_fallocate", "mkfifo", "mknod", "utime"),
+    *("chmod", "fchmod", "lchmod", "chown", "fchown", "lchown", "chflags", "lchflags"),
+    *("setxattr", "removexattr"),
 )
-_READS = ("stat", "listdir", "scandir")
-_ORIGINALS = {name: getattr(os, name) for name in (*_CHANGES, *_READS) if hasattr(os, name)}
+_READS = (
+    *("stat", "lstat", "fstat", "statvfs", "fstatvfs", "access", "readlink", "listdir", "scandir"),
+    *("read", "readinto", "pread", "readv", "preadv", "lseek", "getxattr", "listxattr"),
+)
+_WITH_TWO_PATHS = ("rename", "replace", "link", "symlink")
+_STARTS = ("system", "posix_spawn", "posix_spawnp", "fork")
+_ORIGINALS = {n: getattr(os, n) for n in (*_CHANGES, *_READS, *_STARTS) if hasattr(os, n)}
+_UNLOCK: int | None = None
+if sys.platform != "win32":
+    import fcntl
+
+    _ORIGINALS |= {name: getattr(fcntl, name) for name in ("flock", "lockf", "fcntl", "ioctl")}
+    _UNLOCK = fcntl.LOCK_UN
 _OPEN = open
-_SYSTEM = os.system
+_FILE_IO = io.FileIO
 
 _open_files: WeakKeyDictionary[IO[Any], Watch | None] = WeakKeyDictionary()
-"""The files that are open for writing, each with the watch of the call that has opened it."""
+"""The files that are open, each with the watch of the call that has opened it."""
 
 
 def file_patches() -> Iterator[Function | Method]:
-    """Yield the replacements for `open`, for functions of `os`, and for `subprocess.Popen`."""
+    """Yield the replacements for `open`, `FileIO`, `Popen`, and functions of `os` and `fcntl`."""
     yield Function(_OPEN, _Builtin(_OPEN, _open))
+    yield Function(_FILE_IO, _File)
     for name, original in _ORIGINALS.items():
-        yield Function(original, _Builtin(original, _operation(name)))
-    yield Function(_SYSTEM, _Builtin(_SYSTEM, _starting(_SYSTEM)))
+        replacement = _starting(original) if name in _STARTS else _operation(name)
+        yield Function(original, _Builtin(original, replacement))
     yield Method(subprocess.Popen, "__init__", _starting(subprocess.Popen.__init__))
 
 
@@ -67,8 +85,37 @@ class _Builtin:
         return hash(self._original)
 
 
-class _File(io.FileIO):
-    """The layer below Python's buffers, so that a contact is where data leaves the process."""
+class _FileType(ABCMeta):
+    """Keeps `isinstance(file, io.FileIO)` true for all files while `_File` has that name."""
+
+    def __instancecheck__(cls, instance: object) -> bool:
+        return issubclass(type(instance), _FILE_IO if cls is _File else cls)
+
+
+class _File(io.FileIO, metaclass=_FileType):
+    """The layer below Python's buffers, so that a contact is where data enters or leaves."""
+
+    def __init__(self, file: Any, mode: str = "r", *arguments: Any, **keywords: Any) -> None:
+        if not isinstance(file, int):
+            _reach(Contact.WRITE if set(mode) & set("wax+") else Contact.READ, "open", file)
+        super().__init__(file, mode, *arguments, **keywords)
+
+    def read(self, size: Any = -1, /) -> bytes:
+        _reach(Contact.READ, "read", self.name)
+        return super().read(size)
+
+    def readall(self) -> bytes:
+        _reach(Contact.READ, "read", self.name)
+        return super().readall()
+
+    def readinto(self, buffer: Any, /) -> int:
+        _reach(Contact.READ, "read", self.name)
+        return super().readinto(buffer)
+
+    def seek(self, offset: int, whence: int = os.SEEK_SET, /) -> int:
+        if whence == os.SEEK_END:  # that reads the size
+            _reach(Contact.READ, "seek", self.name)
+        return super().seek(offset, whence)
 
     def write(self, data: Any, /) -> int:
         if (watch := current_watch()) is not None and watch.is_killed:
@@ -91,17 +138,15 @@ def _open(
     closefd: bool = True,
     opener: Any = None,
 ) -> Any:
-    is_writing = any(each in mode for each in "wax+")
-    if not isinstance(file, int):
-        file = os.fspath(file)
-        _reach(Contact.WRITE if is_writing else Contact.READ, "open", file)
+    file = file if isinstance(file, int) else os.fspath(file)
     is_invalid = (encoding or errors or newline) if "b" in mode else buffering == 0
-    if not is_writing or is_invalid or not _is_file(file):
+    if is_invalid or not _is_file(file):
         return _OPEN(file, mode, buffering, encoding, errors, newline, closefd, opener)
     stream: Any = _File(file, mode.replace("t", ""), closefd, opener)
     if buffering:
         size = buffering if buffering > 1 else io.DEFAULT_BUFFER_SIZE
-        stream = (io.BufferedRandom if "+" in mode else io.BufferedWriter)(stream, size)
+        one_way: Any = io.BufferedReader if "r" in mode else io.BufferedWriter
+        stream = (io.BufferedRandom if "+" in mode else one_way)(stream, size)
     if "b" not in mode:
         stream = io.TextIOWrapper(stream, encoding, errors, newline, line_buffering=buffering == 1)
         stream.mode = mode
@@ -113,10 +158,12 @@ def _operation(name: str) -> Callable[..., Any]:
     def operate(*arguments: Any, **keywords: Any) -> Any:
         flags = arguments[1] if len(arguments) > 1 else keywords.get("flags", 0)
         is_read = name == "open" and not flags & (os.O_WRONLY | os.O_RDWR | os.O_CREAT)
-        if name in _READS or is_read:
-            _reach(Contact.READ, name, *arguments[:1])
-        elif "sync" in name or all(map(_is_file, arguments[:1])):
-            _reach(Contact.WRITE, name, *arguments[: 1 if "write" in name else 2])
+        kind = Contact.READ if name in _READS or is_read else Contact.WRITE
+        try:
+            _reach(kind, name, *arguments[: 2 if name in _WITH_TWO_PATHS else 1])
+        except Killed:
+            if (name, flags) != ("flock", _UNLOCK):  # the death of a process releases its locks
+                raise
         return _ORIGINALS[name](*arguments, **keywords)
 
     return operate
@@ -132,14 +179,26 @@ def _starting(original: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def _is_file(operand: object) -> bool:
-    """Return false for the descriptor of a pipe, a socket or a terminal."""
-    return not isinstance(operand, int) or stat.S_ISREG(os.fstat(operand).st_mode)
+    """Return false for the descriptor of a pipe, a socket or a terminal, or an invalid one."""
+    try:
+        mode = _ORIGINALS["fstat"](operand).st_mode if isinstance(operand, int) else stat.S_IFREG
+    except OSError:
+        return False
+    return stat.S_ISREG(mode) or stat.S_ISDIR(mode)
 
 
-def _reach(kind: Contact, name: str, *operands: object) -> None:
-    def describe() -> str:
-        paths = (each for each in operands if isinstance(each, str | bytes | os.PathLike))
-        names = ", ".join(os.path.basename(os.fsdecode(each)) for each in paths)
-        return f"before {quoted(f'{name}({names})')}"
+def _reach(kind: Contact, name: str, *operands: Any) -> None:
+    files = [each.fileno() if hasattr(each, "fileno") else each for each in operands]
+    if all(map(_is_file, files)):
+        contact(kind, name, lambda: "before " + quoted(f"{name}({', '.join(map(_name, files))})"))
 
-    contact(kind, name, describe)
+
+def _name(file: object) -> str:
+    """Return the name of a file, or only its start if it may be a token; "" if it is unknown."""
+    if isinstance(file, int):
+        with suppress(OSError, KeyError):  # only Linux has this folder
+            file = _ORIGINALS["readlink"](f"/proc/self/fd/{file}")
+    if not isinstance(file, str | bytes | os.PathLike):
+        return ""
+    name = os.path.basename(os.fsdecode(file))
+    return name if hidden(name) == name else re.sub(r"([\w+-]{6})[\w+-]{14,}", r"\1...", name)
