@@ -237,7 +237,7 @@ def _snapshot(value: object, *, is_field: bool = False) -> str:
         return f"[{', '.join(map(part, value))}]"
     kind: Any = type(value)
     if kind.__repr__ is object.__repr__:  # it would show only an address, which hides the contents
-        fields = {} if is_field else getattr(value, "__dict__", {})
+        fields = {} if is_field else object.__getstate__(value) or {}  # with the `__slots__`
         return f"{kind.__name__}({_snapshot(fields, is_field=True)})"
     return re.sub(r" at 0x[0-9a-fA-F]+", "", repr(value))
 
