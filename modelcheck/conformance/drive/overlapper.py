@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+import traceback
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeAlias
@@ -15,7 +16,14 @@ from modelcheck.conformance.drive.pausing.pauses import Contact, Interruption, P
 from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.waits import Waits
 from modelcheck.conformance.drive.pausing.watch import Hold, Watch
-from modelcheck.conformance.drive.schedule import CallRecord, Ending, Input, Phase, StopRecord
+from modelcheck.conformance.drive.schedule import (
+    CallRecord,
+    Ending,
+    Input,
+    Phase,
+    Raised,
+    StopRecord,
+)
 from modelcheck.conformance.tracking.patterns import Entries, Fact
 from modelcheck.results.caveats import Caveats, Gap
 
@@ -171,8 +179,12 @@ class Overlapper:
             elif failure.aborted and may_abort:
                 ending = Ending.ABORTED
             elif self._errors_are_replies:
-                reply = failure.__cause__.__class__
+                reply = raised(failure)
             else:
+                if may_abort and failure.__cause__ is not None:
+                    help = "if it reports a conflict and has no effect, list it in `may_abort`"
+                    helps = (*failure.diagnostic.help, help)
+                    failure.diagnostic = evolve(failure.diagnostic, help=helps)
                 raise
         activity = call.job.activity
         if is_interrupted:
@@ -359,6 +371,12 @@ class Overlapper:
 
     def _note(self, key: str, action: str) -> None:
         self._notes.setdefault(key, {})[action] = None
+
+
+def raised(failure: AdapterFailure) -> Raised:
+    """Return the exception of a call as its reply, with the first line of its message."""
+    summary = traceback.format_exception_only(failure.__cause__)[0].splitlines()[0]
+    return Raised(type(failure.__cause__), summary.partition(": ")[2])
 
 
 def _waits_for_lock(call: _Started) -> bool:

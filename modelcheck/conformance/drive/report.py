@@ -71,10 +71,10 @@ def verdict(result: DriveResult) -> str:
     """Describe the result in one phrase."""
     if result.replay is not None:
         return _replay_verdict(result, result.replay)
-    if len(result.races) > 1:
-        return f"{len(result.races):,} races: {', '.join(each.pair for each in result.races)}"
     if result.failure is not None:
-        return _headline(result.failure)
+        pairs = f"{len(result.races):,} races: {', '.join(each.pair for each in result.races)}"
+        found = pairs if len(result.races) > 1 else _headline(result.failure)
+        return "; ".join([found, *(gap.description for gap in result.gaps if result.races)])
     unit = "step" if result.model_steps is None else "event"
     runs = f"{plural(result.runs, 'run')}, {plural(result.steps, unit)}"
     if result.reason:
@@ -171,7 +171,9 @@ def _failure_text(result: DriveResult, failure: FailedRun, width: int, is_comman
     if result.replay is not None:
         parts.append(paragraph(failure.notes))
     else:
-        parts.append(paragraph([*failure.notes, _origin(result, failure)]))
+        # A waiver would accept all races of the pair, so narrower advice takes its place.
+        origin = [] if failure.pair and failure.notes else [_origin(result, failure)]
+        parts.append(paragraph([*failure.notes, *origin]))
         parts.append(_rerun_text(failure.schedule, width, is_command) if failure.schedule else "")
     return "\n\n".join(filter(None, parts))
 

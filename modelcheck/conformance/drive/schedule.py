@@ -8,12 +8,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 
-from attrs import Factory
+from attrs import Factory, field
 
 from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption, Point, Stop
 from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.lazy_attrs import define
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.values import Value
 from modelcheck.text import clipped
 
@@ -109,6 +109,14 @@ class Ending(Enum):
     RETURNED = auto()
     INTERRUPTED = auto()
     ABORTED = auto()
+
+
+@frozen
+class Raised:
+    """An exception as a reply. Its message is not compared, since it may contain an id."""
+
+    kind: type
+    message: str = field(eq=False)
 
 
 @define

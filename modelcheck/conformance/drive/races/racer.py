@@ -17,6 +17,13 @@ from modelcheck.results.caveats import Caveats, Gap
 
 MOST_PAUSES = 2
 
+_BOUNDS = (
+    "no race needs more than 2 calls during a pause, or 2 in a later state than the nearest of "
+    "its kind",
+    "no race needs a pause in C code (extensions, `ctypes`, `mmap`)",
+)
+_PARTIAL = "the further overlaps that were not run have no race (set `steps` higher to run them)"
+
 _STOPS_PER_NUMBER = 3
 """A contact whose text is new in each run is left behind after this many stops."""
 
@@ -50,12 +57,14 @@ class Racer(ABC):
     must_stop  is asked before each run
     retries    the overlaps in which the stop has led the call onto a route that it does not take
                alone, as a retry is, each with its plan. Simpler races are looked for first
+    is_partial true if some of the optional overlaps were not run
     """
 
     def __init__(self, system: System) -> None:
         self.system = system
         self.must_stop: Callable[[], bool] = bool
         self.retries: deque[tuple[Plan, CallRecord]] = deque()
+        self.is_partial = False
         self._retried: list[tuple[Plan, CallRecord]] = []
         self._is_thorough = False
         self._alone: dict[Hashable, Sequence[Point]] = {}
@@ -141,6 +150,9 @@ class Racer(ABC):
                 f"no race needs more than {MOST_PAUSES} pauses of one call, the second where the "
                 f"first has changed its contacts ({', '.join(kinds)})"
             )
+            assumptions += _BOUNDS
+        if self.is_partial:
+            assumptions.append(_PARTIAL)
         theirs = overlapper.caveats(interface.atomic)
         ours = list(self._gaps(tested, has_faults=has_faults))
         named = {each.name for each in theirs.gaps}

@@ -16,6 +16,7 @@ from attrs import evolve
 
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.options import DEFAULT_OVERLAP_STEPS, DriveOptions
+from modelcheck.conformance.drive.overlapper import raised
 from modelcheck.conformance.drive.pausing.pauses import Stop, route_of
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.planning.orders import orders
@@ -36,6 +37,7 @@ from modelcheck.conformance.drive.schedule import (
     Input,
     Overlap,
     Phase,
+    Raised,
     calls_of,
     invalid_entry,
     read_entry,
@@ -106,11 +108,13 @@ class SerialSearch(Racer):
             reason = "`timeout` expired"
         races = self._races()
         result = DriveResult(None, name, self.system.runs, self.system.overlapper.steps, 0)
-        if races or hung:
-            failure_found = races[0] if races else hung
-            return evolve(
-                result, failure=failure_found, races=races, reason="" if races else reason
-            )
+        if races:
+            limit = "timeout" if hung else "seconds" if self._deadline.has_expired else "steps"
+            gap = Gap(None, f"the search was cut short by `{limit}`, so other pairs may race too")
+            gaps = (gap,) if reason or self.is_partial else ()
+            return evolve(result, failure=races[0], races=races, gaps=gaps)
+        if hung:
+            return evolve(result, failure=hung, reason=reason)
         return self._summary(evolve(result, reason=reason, coverage=tuple(self._coverage)))
 
     def attempt(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
@@ -161,14 +165,17 @@ class SerialSearch(Racer):
             for phase in self._phases(plan.overlap.stopped)
             if len(both := plan.overlap.others + phase.others) == 2
         ]
+        further.sort(key=self._rank)
         end = self.system.overlapper.steps + DEFAULT_OVERLAP_STEPS
         end = end if self._options.steps is None else self._options.steps
         self.must_stop = lambda: self.system.overlapper.steps >= end or self._deadline.has_expired
+        self.is_partial = True
         with suppress(OutOfBudget):
             self._race_all("further overlaps", further, is_required=False)
             self._race_retries()
             with self.repeating_retries():
                 self._race_retries()
+            self.is_partial = False
 
     def _explore(self) -> None:
         """Find a shortest series of calls for each of the first states, breadth first."""
@@ -176,6 +183,8 @@ class SerialSearch(Racer):
         queue: list[tuple[Input, ...]] = [()]
         for prefix in queue:
             for longer in ((*prefix, call) for call in self._calls):
+                if self._is_over_budget():
+                    raise OutOfBudget
                 state = self._serial(longer).state
                 has_room = len(longer) <= _DEPTH and len(queue) < _MOST_STATES
                 if has_room and self._prefixes.setdefault(state, longer) == longer:
@@ -191,15 +200,28 @@ class SerialSearch(Racer):
 
     def _goal(self, prefix: tuple[Input, ...], call: Input, phase: Phase) -> Hashable:
         """Return a key of the replies, routes and effects that the calls have in both orders."""
-        kinds: list[Hashable] = [phase.stop, bool(prefix)]
-        for order in (call, *phase.others), (*phase.others, call):
-            state = self._serial(prefix).state
-            for each in order:
-                if state in self._prefixes:
-                    (*_, last), after = self._serial((*self._prefixes[state], each))
-                    kinds.append((each.action, last.reply, route_of(last.points), after == state))
-                    state = after
-        return tuple(kinds)
+        both = (call, *phase.others), (*phase.others, call)
+        return phase.stop, bool(prefix), *(k for each in both for k in self._kinds(prefix, each))
+
+    def _rank(self, plan: Plan) -> tuple[int, int]:
+        """Sort further overlaps: calls without an effect last, and two calls before one.
+
+        One call repeats a kind of pair that was tried. Two may undo each other, which is new.
+        """
+        stopped, others = plan.overlap.stopped, plan.overlap.others
+        kinds = (*self._kinds(plan.prefix, [stopped]), *self._kinds(plan.prefix, others))
+        return sum(is_idle for _, is_idle in kinds), -len(others)
+
+    def _kinds(
+        self, prefix: tuple[Input, ...], calls: Sequence[Input]
+    ) -> Iterator[tuple[Hashable, bool]]:
+        """Yield what each of some serial calls does, and whether it leaves the state as it is."""
+        state = self._serial(prefix).state
+        for each in calls:
+            if state in self._prefixes:
+                (*_, last), after = self._serial((*self._prefixes[state], each))
+                yield (each.action, last.reply, route_of(last.points)), after == state
+                state = after
 
     def _race_all(self, name: str, plans: Sequence[Plan], *, is_required: bool) -> None:
         done = 0
@@ -255,8 +277,6 @@ class SerialSearch(Racer):
 
     def _serial(self, entries: tuple[Entry, ...]) -> _Transcript:
         if entries not in self._known:
-            if self._is_over_budget():
-                raise OutOfBudget
             self._known[entries] = self._transcript(entries)
         return self._known[entries]
 
@@ -277,7 +297,7 @@ class SerialSearch(Racer):
             except AdapterFailure as failure:
                 if failure.fatal or failure.invalid or not records or not records[-1].stops:
                     raise
-                state = (type(failure.__cause__),)  # a race may have left unreadable data
+                state = (raised(failure),)  # a race may have left unreadable data
         return _Transcript(records[: len(entries)], state)
 
     def _orders(self, plan: Plan, found: _Transcript) -> Iterator[RejectedOrder]:
@@ -318,11 +338,28 @@ class SerialSearch(Racer):
             again = self._transcript((*plan.prefix, record.entry))
             if all(each.reason for each in self._orders(plan, again)):
                 rejected = tuple(self._orders(plan, found))
-                return evolve(self._failed(found.records), orders=rejected, pair=pair)
+                notes = tuple(self._advice(plan, again))
+                return evolve(self._failed(found.records), orders=rejected, pair=pair, notes=notes)
         description = (
             f"no serial order explained `{record.entry}` once, but that did not come again"
         )
         return Gap(pair, description, "the code may have a race that depends on timing")
+
+    def _advice(self, plan: Plan, found: _Transcript) -> Iterator[str]:
+        """Suggest `may_abort` if that would explain a run. Changes the endings in its records."""
+        record = found.records[-1]
+        names: set[str] = set()
+        calls = [record, *(other for each in record.stops for other in each.others)]
+        for call in calls:
+            if isinstance(call.reply, Raised):
+                call.ending = Ending.ABORTED
+                names.add(call.reply.kind.__name__)
+        has_winner = any(each.ending is Ending.RETURNED for each in calls)
+        if has_winner and not all(each.reason for each in self._orders(plan, found)):
+            yield (
+                "the call that raises has no effect; if callers expect that in a conflict, declare "
+                f"it in the adapter: `may_abort = ({', '.join(sorted(names))},)`"
+            )
 
     def _failed(self, records: Sequence[CallRecord]) -> FailedRun:
         entries = [each.entry for each in records]
@@ -353,7 +390,7 @@ class SerialSearch(Racer):
         operations = list(self.system.interface.inputs)
         for name in operations:
             replies = [each.reply for each in records if each.input.action == name]
-            if replies and all(isinstance(each, type) for each in replies):
+            if replies and all(isinstance(each, Raised) for each in replies):
                 gaps.append(Gap(name, f"`{name}` always {_phrase(replies[0], '', 'raised')}"))
         if len(self._prefixes) == 1 and not result.reason:
             help = "return what the caller learns from each method, or add `observe`"
@@ -370,7 +407,8 @@ def _outcome(reply: object) -> str:
 
 
 def _phrase(reply: object, returns: str, raises: str) -> str:
-    """Put one of two verbs before a reply, which is the class of an exception or a text."""
-    if isinstance(reply, type):
-        return f"{raises} {reply.__name__}"
+    """Put one of two verbs before a reply, which is an exception or a text."""
+    if isinstance(reply, Raised):
+        message = f" ({clipped(hidden(reply.message), _LONGEST_VALUE)})" if reply.message else ""
+        return f"{raises} {reply.kind.__name__}{message}"
     return f"{returns} {clipped(hidden(str(reply)), _LONGEST_VALUE)}"

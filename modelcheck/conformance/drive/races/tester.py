@@ -61,12 +61,13 @@ class OverlapTester(Racer):
 
     def run_optional(self, must_stop: Callable[[], bool]) -> None:
         """Run the further plans, group by group and the shortest first."""
-        self.must_stop = must_stop
+        self.must_stop, self.is_partial = must_stop, True
         with suppress(OutOfBudget):
             for group in self._plans.optional:
                 self._run_all(group.values())
             with self.repeating_retries():
                 self._run_all(())
+            self.is_partial = False
         self.retries.clear()
 
     def attempt(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
@@ -155,6 +156,7 @@ class OverlapTester(Racer):
         taken = {interface.inputs.get(name) for name in self._session.taken}
         inputs = dict.fromkeys(interface.inputs.values())
         requests = [name for name in inputs if name in taken and not actions[name].fault]
+        self.is_partial |= any(c.covered != c.total for c in self.coverage() if not c.required)
         theirs = self.caveats_of_calls(requests, has_faults=any(actions[n].fault for n in inputs))
         lists = {
             "calls with the same first argument never overlap": plans.kept_apart,

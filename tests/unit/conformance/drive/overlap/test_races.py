@@ -197,6 +197,7 @@ def test_a_deferred_transaction_fails_unless_the_adapter_lets_it_abort(drive, tm
 
     result = drive(COUNTER, Transactions, tmp_path / "db", "begin", journal)
     assert "database is locked" in result.failure.diagnostic.headline
+    assert "`may_abort`" in result.failure.diagnostic.help[-1]
     assert drive(COUNTER, MayAbort, tmp_path / "db", "begin", journal)
 
 
@@ -238,7 +239,7 @@ def test_an_atomic_rename_still_needs_a_lock(drive, tmp_path):
     pytest.importorskip("fcntl")
     result = drive(COUNTER, InFile, tmp_path, False)
     assert is_race(result)
-    assert "`open(counter.c1" in result.failure.timeline[0].detail
+    assert "`read(counter)`" in result.failure.timeline[0].detail
     assert drive(COUNTER, InFile, tmp_path, True)
 
 

@@ -15,6 +15,8 @@ import pytest
 
 import modelcheck
 from modelcheck import SpecError, Status
+from modelcheck.conformance.drive.adapters.python_adapter import _snapshot
+from modelcheck.conformance.drive.races import serial
 
 from .test_races import Awaiting
 
@@ -77,6 +79,54 @@ def test_a_pass_claims_only_what_was_tried(drive_alone):
     )
 
 
+def test_a_pass_names_the_overlaps_that_it_has_skipped_and_what_it_cannot_see(drive_alone):
+    sampled, complete = (drive_alone(Settings, True, steps=each) for each in (None, 100_000))
+    assert sampled and "further overlaps that were not run" in " ".join(sampled.assumptions)
+    assert "not run" not in (text := " ".join(complete.assumptions))
+    assert "more than 2 calls during a pause" in text and "`ctypes`" in text
+
+
+def test_two_calls_that_both_have_an_effect_are_tried_early(drive_alone, monkeypatch):
+    class Leases:
+        """A late `check` revokes the lease that was given after another `check`."""
+
+        atomic = ("get", "expire", "look")
+        _lease = "free"
+
+        def get(self, c):
+            self._lease = "held" if self._lease == "free" else self._lease
+
+        def expire(self):
+            self._lease = "expired" if self._lease == "held" else self._lease
+
+        def look(self, c):
+            return self._lease
+
+        def check(self, c):
+            if self._lease == "expired":
+                modelcheck.pause()
+                self._lease = "free"
+
+        def observe(self):
+            return self._lease
+
+    monkeypatch.setattr(serial, "DEFAULT_OVERLAP_STEPS", 20)
+    assert drive_alone(Leases).status is Status.FAIL
+
+
+def test_a_failure_says_if_the_search_was_cut_short(drive_alone, monkeypatch):
+    whole = drive_alone(WithCounter)
+    assert "cut short" not in str(whole)
+    cut = drive_alone(WithCounter, steps=whole.steps * 3 // 4)
+    assert "cut short by `steps`, so other pairs may race too" in " ".join(str(cut).split())
+    # The time is up as soon as there is a race.
+    monkeypatch.setattr(serial.Deadline, "has_expired", False)
+    monkeypatch.setattr(
+        serial, "timeline", lambda *_: setattr(serial.Deadline, "has_expired", True) or ()
+    )
+    assert "cut short by `seconds`" in " ".join(str(drive_alone(WithCounter)).split())
+
+
 def test_each_pair_is_reported_once_and_can_be_accepted(drive_alone):
     def pairs(*waive):
         return sorted(each.pair for each in drive_alone(WithCounter, waive=waive).races)
@@ -135,6 +185,16 @@ def test_the_fields_of_an_object_without_a_repr_are_compared(drive_alone, wrap):
     assert drive_alone(Bank).status is Status.FAIL
 
 
+def test_the_slots_of_an_object_are_compared_too():
+    class Account:
+        __slots__ = ("balance",)
+
+        def __init__(self, balance):
+            self.balance = balance
+
+    assert _snapshot(Account(1)) == _snapshot(Account(1)) != _snapshot(Account(2))
+
+
 def test_a_schedule_is_a_regression_test(drive_alone):
     schedule = ["read [pause 7] write(w1)"]  # a fix may have moved the pause
     assert drive_alone(Settings, schedule=schedule).status is Status.FAIL
@@ -157,9 +217,9 @@ def test_an_exception_is_a_reply(drive_alone):
                 raise RuntimeError("a unique constraint")
             self._owner = u
 
-    assert "would raise KeyError, but raised RuntimeError" in " ".join(
-        str(drive_alone(Unique)).split()
-    )
+    text = " ".join(str(drive_alone(Unique)).split())
+    assert "would raise KeyError ('u1'), but raised RuntimeError (a unique constraint)" in text
+    assert "`may_abort = (RuntimeError,)`" in text and "waive" not in text
     assert drive_alone(type("Aborting", (Unique,), {"may_abort": RuntimeError}))
 
 
