@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import lru_cache
-from typing import TypeAlias
+from typing import Any, TypeAlias
 
-from modelcheck.interpreter.frame import Failed
+from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of
 from modelcheck.model.error_text import overflow_failure
 from modelcheck.model.failure import Failure
+from modelcheck.model.model import Operation
+from modelcheck.model.statements import Effect
 from modelcheck.model.subtypes import always_fits
+from modelcheck.model.terms import Function, Term
 from modelcheck.model.types import (
     Range,
     Type,
@@ -17,37 +20,54 @@ from modelcheck.model.types import (
 from modelcheck.model.values import Value, misfit
 from modelcheck.source import Span
 
-BoundsChecker: TypeAlias = Callable[[Value], None]
 Fits: TypeAlias = Callable[[Type, Value], bool]
 
 _FITTING = 4096
 """The size of the cache of checked values, per location in the source."""
 
 
-def bounds_checker(type_: Type, what: str, verb: str, span: Span | None) -> BoundsChecker | None:
-    """Build a function that raises Failed for a value outside a type's bounds.
-
-    Returns None if every value fits.
+def bounded(evaluate: Evaluator, type_: Type, what: str, verb: str, span: Span | None) -> Evaluator:
+    """Wrap an evaluator so that it raises Failed for a value outside a type's bounds.
 
     The error message begins with `what` and `verb`: "`token` of `Write`", "would be".
     """
     if always_fits(type_):
-        return None
+        return evaluate
+    if isinstance(type_, Range):
+        fits: Callable[[Any], bool] = range(type_.low, type_.high + 1).__contains__
+    else:
+        fits = lru_cache(_FITTING)(lambda value: misfit(type_, value) is None)
 
-    def raise_misfit(value: Value) -> None:
-        failure = misfit_failure(type_, value, what, verb, span)
-        if failure is not None:
+    def checked(frame: Frame) -> Any:
+        value = evaluate(frame)
+        if not fits(value) and (failure := misfit_failure(type_, value, what, verb, span)):
             raise Failed(failure)
+        return value
 
-    if not isinstance(type_, Range):
-        return lru_cache(_FITTING)(raise_misfit)
-    low, high = type_.low, type_.high
+    return checked
 
-    def check_number(value: Value) -> None:
-        if not low <= value <= high:  # type: ignore[operator]
-            raise_misfit(value)
 
-    return check_number
+def passed(argument: Term, name: str, type_: Type, owner: str, of: Of) -> Evaluator:
+    """Build the checked evaluator of the value for the parameter or field `name` of `owner`."""
+    return bounded(of(argument), type_, f"`{name}` of `{owner}`", "would be", argument.span)
+
+
+def argument_binder(
+    callee: Function | Effect | Operation, arguments: Sequence[Term], of: Of
+) -> Callable[[Frame], dict[str, Value]]:
+    """Build a function that evaluates and checks a call's arguments, by their parameters' names."""
+    pairs = zip(callee.parameters, arguments, strict=True)
+    parameters = [
+        (name, passed(each, name, type_, callee.name, of)) for (name, type_), each in pairs
+    ]
+
+    def bind(frame: Frame) -> dict[str, Value]:
+        names = {}
+        for name, argument in parameters:
+            names[name] = argument(frame)
+        return names
+
+    return bind
 
 
 def fit_test() -> Fits:

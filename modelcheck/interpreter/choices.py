@@ -11,10 +11,11 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.analysis.members import is_unordered
-from modelcheck.interpreter.bounds import bounds_checker
+from modelcheck.interpreter.bounds import bounded
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of
 from modelcheck.model.error_text import not_unique_failure
 from modelcheck.model.failure import Failure
+from modelcheck.model.model import Initial
 from modelcheck.model.stopping import poll, polling
 from modelcheck.model.terms import (
     Binder,
@@ -27,7 +28,6 @@ from modelcheck.model.terms import (
     Interval,
     Subsets,
     Sum,
-    Term,
     The,
     Values,
 )
@@ -87,11 +87,21 @@ def selected_values(binder: Binder, of: Of) -> Callable[[Frame, Selector | None]
     return values
 
 
+def initial_values(first: Initial, of: Of) -> list[Value]:
+    """Return the possible initial values of a variable (for one member), ascending."""
+    nowhere = Frame((), {})
+    if first.value is not None:
+        return [of(first.value)(nowhere)]
+    assert first.choice is not None, "a variable has an initial value"
+    return sorted(domain_values(first.choice, of)(nowhere))
+
+
 def _domain_values(domain: Domain, of: Of, occurrences: bool) -> Evaluator:
     match domain:
         case Values(term):
             repeats = isinstance(term.type, Bag | Seq) and not occurrences
-            return _distinct(of(term)) if repeats else of(term)
+            collection = of(term)
+            return (lambda frame: dict.fromkeys(collection(frame))) if repeats else collection
         case Interval(low, high):
             first, last = of(low), of(high)
             return lambda frame: range(first(frame), last(frame) + 1)
@@ -100,10 +110,6 @@ def _domain_values(domain: Domain, of: Of, occurrences: bool) -> Evaluator:
             return lambda frame: subsets(members(frame))
         case _:
             assert_never(domain)
-
-
-def _distinct(collection: Evaluator) -> Evaluator:
-    return lambda frame: dict.fromkeys(collection(frame))
 
 
 def subsets(members: tuple[Value, ...]) -> Iterator[tuple[Value, ...]]:
@@ -151,8 +157,6 @@ def acceptance(binder: Binder, of: Of) -> Evaluator | None:
     """
     where = None if binder.where is None else of(binder.where)
     lets = [(name, of(value)) for name, value in binder.lets]
-    if where is None and not lets:
-        return None
     if not lets:
         return where
 
@@ -178,19 +182,15 @@ def quantified_evaluator(term: Quantified, of: Of) -> Evaluator:
         case Exists():
             return decider(term.binders, of(term.body), True, of)
         case Count() | Sum():  # true counts as 1
-            return _sum(choices(term.binders, of, occurrences=True), of(term.body))
+            walk, body = choices(term.binders, of, occurrences=True), of(term.body)
+            return lambda frame: sum(body(frame) for _ in walk(frame))
         case Collect():
             walk, head = choices(term.binders, of), of(term.head)
-            return lambda frame: make_set(_each(walk, head, frame))
+            return lambda frame: make_set(head(frame) for _ in walk(frame))
         case The():
             return _the(term, choices([term.binder], of), of(term.body))
         case _:
             assert_never(term)
-
-
-def _each(walk: Choices, body: Evaluator, frame: Frame) -> Iterable[Any]:
-    for _ in walk(frame):
-        yield body(frame)
 
 
 def decider(binders: Sequence[Binder], body: Evaluator, deciding: bool, of: Of) -> Evaluator:
@@ -225,16 +225,6 @@ def decider(binders: Sequence[Binder], body: Evaluator, deciding: bool, of: Of) 
     return decides
 
 
-def _sum(walk: Choices, body: Evaluator) -> Evaluator:
-    def total(frame: Frame) -> int:
-        number = 0
-        for _ in walk(frame):
-            number += body(frame)
-        return number
-
-    return total
-
-
 def _the(term: The, walk: Choices, body: Evaluator) -> Evaluator:
     name = term.binder.name
     type_ = term.binder.type
@@ -254,20 +244,10 @@ def fold_evaluator(term: Fold, of: Of) -> Evaluator:
     name = term.name
     walk = choices([term.binder], of, occurrences=True)
 
-    def checked(part: Term) -> Evaluator:
-        evaluate = of(part)
-        fit = bounds_checker(term.type, f"`{name}`", "would be", part.span)
-        if fit is None:
-            return evaluate
-
-        def fitting(frame: Frame) -> Any:
-            value = evaluate(frame)
-            fit(value)
-            return value
-
-        return fitting
-
-    initial, body = checked(term.initial), checked(term.body)
+    initial, body = (
+        bounded(of(part), term.type, f"`{name}`", "would be", part.span)
+        for part in (term.initial, term.body)
+    )
 
     def fold(frame: Frame) -> Any:
         accumulator = initial(frame)

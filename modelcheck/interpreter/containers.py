@@ -35,28 +35,14 @@ from modelcheck.model.terms import (
 from modelcheck.model.types import Map
 from modelcheck.model.values import key_positions, make_bag, make_set, values_of
 
-_Literal: TypeAlias = SetOf | BagOf | AsBag | SeqOf | MapOf
-_Query: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
-_Sequence: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
-Container: TypeAlias = _Literal | _Query | _Sequence
+Container: TypeAlias = (
+    SetOf | BagOf | AsBag | SeqOf | MapOf | In | Subset | Combine | Size | IsEmpty | Extreme
+    | Majority | At | Slice | End | Rest | Concat | Lookup | Multiplicity
+)  # fmt: skip
 
 
 def container_evaluator(term: Container, of: Of) -> Evaluator:
     """Build the evaluator of an expression that constructs, queries or indexes a collection."""
-    match term:
-        case SetOf() | BagOf() | AsBag() | SeqOf() | MapOf():
-            return _literal(term, of)
-        case In() | Subset() | Combine() | Size() | IsEmpty() | Extreme() | Majority():
-            return _query(term, of)
-        case (
-            At() | Slice() | End() | Rest() | Concat() | Lookup() | Multiplicity()
-        ):  # fmt: skip
-            return _part(term, of)
-        case _:
-            assert_never(term)
-
-
-def _literal(term: _Literal, of: Of) -> Evaluator:
     match term:
         case SetOf():
             return _items(make_set, [of(each) for each in term.items])
@@ -68,6 +54,39 @@ def _literal(term: _Literal, of: Of) -> Evaluator:
             return _items(tuple, [of(each) for each in term.items])
         case MapOf():
             return _map(term, of(term.body))
+        case In():
+            element, collection = of(term.element), of(term.collection)
+            return lambda frame: element(frame) in collection(frame)
+        case Subset():
+            left, right = of(term.left), of(term.right)
+            return lambda frame: set(left(frame)).issubset(right(frame))
+        case Combine():
+            return _combine(term, of)
+        case Size():
+            collection = of(term.collection)
+            return lambda frame: len(collection(frame))
+        case IsEmpty():
+            collection = of(term.collection)
+            return lambda frame: not collection(frame)
+        case Extreme():
+            return _extreme(term, of(term.collection))
+        case Majority():
+            members, universe = of(term.members), frozenset(values_of(term.of))
+            return lambda frame: 2 * len(universe.intersection(members(frame))) > len(universe)
+        case At():
+            return _at(term, of)
+        case Slice():
+            return _slice(term, of)
+        case End() | Rest():
+            return _end(term, of(term.sequence))
+        case Concat():
+            left, right = of(term.left), of(term.right)
+            return lambda frame: left(frame) + right(frame)
+        case Lookup():
+            return _lookup(term, of)
+        case Multiplicity():
+            bag, item = of(term.bag), of(term.item)
+            return lambda frame: bag(frame).count(item(frame))
         case _:
             assert_never(term)
 
@@ -88,31 +107,6 @@ def _map(term: MapOf, body: Evaluator) -> Evaluator:
         return tuple(values)
 
     return each
-
-
-def _query(term: _Query, of: Of) -> Evaluator:
-    match term:
-        case In():
-            element, collection = of(term.element), of(term.collection)
-            return lambda frame: element(frame) in collection(frame)
-        case Subset():
-            left, right = of(term.left), of(term.right)
-            return lambda frame: set(left(frame)).issubset(right(frame))
-        case Combine():
-            return _combine(term, of)
-        case Size():
-            collection = of(term.collection)
-            return lambda frame: len(collection(frame))
-        case IsEmpty():
-            collection = of(term.collection)
-            return lambda frame: not collection(frame)
-        case Extreme():
-            return _extreme(term, of(term.collection))
-        case Majority():
-            members, universe = of(term.members), frozenset(values_of(term.of))
-            return lambda frame: 2 * len(universe.intersection(members(frame))) > len(universe)
-        case _:
-            assert_never(term)
 
 
 def _combine(term: Combine, of: Of) -> Evaluator:
@@ -138,26 +132,6 @@ def _extreme(term: Extreme, collection: Evaluator) -> Evaluator:
         return choose(numbers)
 
     return extreme
-
-
-def _part(term: _Sequence, of: Of) -> Evaluator:
-    match term:
-        case At():
-            return _at(term, of)
-        case Slice():
-            return _slice(term, of)
-        case End() | Rest():
-            return _end(term, of(term.sequence))
-        case Concat():
-            left, right = of(term.left), of(term.right)
-            return lambda frame: left(frame) + right(frame)
-        case Lookup():
-            return _lookup(term, of)
-        case Multiplicity():
-            bag, item = of(term.bag), of(term.item)
-            return lambda frame: bag(frame).count(item(frame))
-        case _:
-            assert_never(term)
 
 
 def _at(term: At, of: Of) -> Evaluator:

@@ -10,7 +10,7 @@ from typing import Protocol, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.interpreter.bounds import bounds_checker
+from modelcheck.interpreter.bounds import argument_binder
 from modelcheck.interpreter.frame import Failed, Frame, Of
 from modelcheck.interpreter.next_state import Execution, Written
 from modelcheck.model.error_text import RETURNS_TWICE
@@ -18,7 +18,6 @@ from modelcheck.model.events import Abandoned, Answer, Called, Caller, Event, Re
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Claim
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
-from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.source import Span
 
@@ -70,19 +69,11 @@ def marker_execution(
 def _call(statement: CallOperation, of: Of, tracker: Tracker) -> Execution:
     claim, number = tracker.position(statement.object, statement.operation)
     operation = tracker.claims[claim].object.operations[number]
-    parameters = []
-    for (name, type_), argument in zip(operation.parameters, statement.arguments, strict=True):
-        fit = bounds_checker(type_, f"`{name}` of `{operation.name}`", "would be", argument.span)
-        parameters.append((of(argument), fit))
+    bind = argument_binder(operation, statement.arguments, of)
     who, kind = of(statement.caller), tracker.kind(statement.caller.type)
 
     def call(frame: Frame, written: Written) -> None:
-        arguments = []
-        for argument, fit in parameters:
-            arguments.append(argument(frame))
-            if fit is not None:
-                fit(arguments[-1])
-        event = Called(claim, number, tuple(arguments), Caller(kind, who(frame)))
+        event = Called(claim, number, tuple(bind(frame).values()), Caller(kind, who(frame)))
         _follow(event, statement.span, tracker, frame, written)
 
     return call
@@ -97,7 +88,7 @@ def _return(
     caller_kind = -1
     if tracker is not None and statement.caller is not None:
         who, caller_kind = of(statement.caller), tracker.kind(statement.caller.type)
-        kind = _kind(statement.value, tracker)
+        kind = -1 if statement.value is None else tracker.kind(statement.value.type)
 
     def give_back(frame: Frame, written: Written) -> None:
         answer: Answer = () if value is None else (value(frame),)
@@ -116,10 +107,6 @@ def _return(
             returned.add(holder)
 
     return give_back
-
-
-def _kind(value: Term | None, tracker: Tracker) -> int:
-    return -1 if value is None else tracker.kind(value.type)
 
 
 def _abandon(statement: AbandonOperation, of: Of, tracker: Tracker) -> Execution:

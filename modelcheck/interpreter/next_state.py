@@ -97,9 +97,7 @@ def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
     variable = write.place.variable
     if not write.path:
         return _Target(variable.position, write.slot, ()), variable.type
-    value: Any = base[variable.position]
-    if write.slot is not None:
-        value = value[write.slot]
+    value = _get(base, _Target(variable.position, write.slot, ()))
     type_, path = variable.type, []
     for at, step in zip(write.place.path, write.path, strict=True):
         index, type_ = _enter(type_, value, at, step, write.place.span or write.span)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, assert_never
 
-from modelcheck.interpreter.bounds import bounds_checker, fit_test
+from modelcheck.interpreter.bounds import argument_binder, fit_test
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Evaluator, Frame, Of, slot
 from modelcheck.interpreter.markers import Tracker, marker_execution
@@ -27,15 +27,12 @@ from modelcheck.model.statements import (
     Guard,
     Invoke,
     Lose,
-    Place,
     Repeat,
     ReturnOperation,
     Statement,
 )
 from modelcheck.model.subtypes import always_fits
-from modelcheck.model.terms import Term
 from modelcheck.model.types import Sort
-from modelcheck.source import Span
 
 
 class Statements:
@@ -74,12 +71,8 @@ class Statements:
                 raise ValueError("a guard stands before every update, and in no block")
             case Bind():
                 return _bind(statement.name, of(statement.value))
-            case Assign():
-                return _write(":=", statement.place, statement.value, statement.span, of)
-            case Change():
-                return _write(
-                    statement.operator, statement.place, statement.value, statement.span, of
-                )
+            case Assign() | Change():
+                return _write(statement, of)
             case Choice():
                 then, otherwise = self.block(statement.then), self.block(statement.otherwise)
                 return _choice(of(statement.condition), then, otherwise)
@@ -104,25 +97,9 @@ class Statements:
         return repeat
 
     def _invoke(self, statement: Invoke) -> Execution:
-        effect, body = statement.effect, self._effect(statement.effect)
-        parameters = [
-            (
-                name,
-                self._evaluators.of(argument),
-                bounds_checker(type_, f"`{name}` of `{effect.name}`", "would be", argument.span),
-            )
-            for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True)
-        ]
-
-        def invoke(frame: Frame, written: Written) -> None:
-            names = {}
-            for name, argument, fit in parameters:
-                names[name] = value = argument(frame)
-                if fit is not None:
-                    fit(value)
-            body(Frame(frame.state, names), written)
-
-        return invoke
+        body = self._effect(statement.effect)
+        bind = argument_binder(statement.effect, statement.arguments, self._evaluators.of)
+        return lambda frame, written: body(Frame(frame.state, bind(frame)), written)
 
 
 def guard_evaluator(statement: Statement, evaluators: Evaluators) -> Evaluator:
@@ -176,10 +153,12 @@ def _lose(statement: Lose, of: Of) -> Execution:
     return lose
 
 
-def _write(operator: str, place: Place, value: Term, span: Span | None, of: Of) -> Execution:
+def _write(statement: Assign | Change, of: Of) -> Execution:
+    operator = statement.operator if isinstance(statement, Change) else ":="
+    place, span = statement.place, statement.span
     variable = place.variable
     owner = place.variable.owner
-    evaluate = of(value)
+    evaluate = of(statement.value)
     fits = None if always_fits(place.type) else fit_test()
     index = None if place.index is None else of(place.index)
     index_type = None if place.index is None else place.index.type

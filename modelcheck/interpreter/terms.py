@@ -12,12 +12,12 @@ This file covers variables, unions, connectives and numbers. `interpreter/contai
 from __future__ import annotations
 
 import operator
-from typing import Any, TypeAlias, assert_never
+from typing import Any, assert_never
 
 from modelcheck.analysis.shared_calls import is_shared
-from modelcheck.interpreter.bounds import BoundsChecker, bounds_checker
-from modelcheck.interpreter.choices import fold_evaluator, quantified_evaluator
-from modelcheck.interpreter.containers import container_evaluator
+from modelcheck.interpreter.bounds import argument_binder, bounded, passed
+from modelcheck.interpreter.choices import Quantified, fold_evaluator, quantified_evaluator
+from modelcheck.interpreter.containers import Container, container_evaluator
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, no_key, undefined
 from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_message, no_field_message
 from modelcheck.model.failure import Failure
@@ -26,37 +26,20 @@ from modelcheck.model.terms import (
     Absent,
     And,
     Arithmetic,
-    AsBag,
-    At,
-    BagOf,
     Call,
-    Collect,
-    Combine,
     Compare,
-    Concat,
-    Count,
-    End,
     Equal,
-    Exists,
-    Extreme,
     ExtremeOfTwo,
     Fold,
-    Forall,
     Function,
     Get,
     If,
     Implies,
-    In,
-    IsEmpty,
     IsForm,
     IsPresent,
     Item,
     Let,
-    Lookup,
-    Majority,
     Make,
-    MapOf,
-    Multiplicity,
     Name,
     Next,
     Not,
@@ -66,16 +49,8 @@ from modelcheck.model.terms import (
     Present,
     Read,
     Replace,
-    Rest,
     Result,
-    SeqOf,
-    SetOf,
-    Size,
-    Slice,
-    Subset,
-    Sum,
     Term,
-    The,
     Truth,
     Universe,
 )
@@ -112,7 +87,8 @@ class Evaluators:
         return known[1]
 
     def _build_function(self, function: Function) -> Evaluator:
-        body = _function(function, self.of)
+        what, span = f"`{function.name}`", function.body.span
+        body = bounded(self.of(function.body), function.result, what, "would return", span)
         return self._build_shared(body) if is_shared(function) else body
 
     def _build_shared(self, body: Evaluator) -> Evaluator:
@@ -139,74 +115,85 @@ class Evaluators:
         return once
 
     def _build(self, term: Term) -> Evaluator:
+        if isinstance(term, Container):
+            return container_evaluator(term, self.of)
+        if isinstance(term, Quantified):
+            return quantified_evaluator(term, self.of)
+        of = self.of
         match term:
-            case Truth() | Number() | Absent() | Parameter() | Universe():
-                return _constant(term)
-            case Name() | Read() | Next() | Result() | Let():
-                return _reading(term, self.of)
+            case Truth() | Number():
+                value = term.value
+                return lambda frame: value
+            case Absent():
+                return lambda frame: NONE
+            case Universe():
+                universe = values_of(term.of)
+                return lambda frame: universe
+            case Parameter():
+                raise ValueError(f"the parameter {term.name} is not set: the model is not closed")
+            case Name():
+                name = term.name
+                return lambda frame: frame.names[name]
+            case Read():
+                return _read(term, of)
+            case Next():
+                return _next(of(term.term))
+            case Result():
+                return _result(term)
+            case Let():
+                return _let(term.name, of(term.value), of(term.body))
             case Call():
-                return _call(term, self.of, self.of_function(term.function))
-            case Make() | Present() | IsPresent() | Item() | IsForm() | Get() | Replace():
-                return _union(term, self.of)
-            case Not() | And() | Or() | Implies() | If():
-                return _connective(term, self.of)
-            case Equal() | Compare() | Arithmetic() | ExtremeOfTwo():
-                return _relation(term, self.of)
-            case (
-                SetOf() | BagOf() | AsBag() | SeqOf() | MapOf() | In() | Subset() | Combine()
-                | Size() | IsEmpty() | Extreme() | Majority() | At() | Slice() | End() | Rest()
-                | Concat() | Lookup() | Multiplicity()
-            ):  # fmt: skip
-                return container_evaluator(term, self.of)
-            case Collect() | Forall() | Exists() | Count() | Sum() | The():
-                return quantified_evaluator(term, self.of)
+                return _call(term, of, self.of_function(term.function))
+            case Make():
+                return _make(term, of)
+            case Present():
+                item = of(term.item)
+                return lambda frame: (item(frame),)
+            case IsPresent():
+                option = of(term.option)
+                return lambda frame: option(frame) != NONE
+            case Item():
+                return _item(term, of)
+            case IsForm():
+                subject, form = of(term.subject), term.form
+                return lambda frame: subject(frame)[0] == form
+            case Get():
+                return _get(term, of)
+            case Replace():
+                return _replace(term, of)
+            case Not():
+                operand = of(term.operand)
+                return lambda frame: not operand(frame)
+            case And():
+                return _and([of(each) for each in term.operands])
+            case Or():
+                return _or([of(each) for each in term.operands])
+            case Implies():
+                left, right = of(term.left), of(term.right)
+                return lambda frame: not left(frame) or right(frame)
+            case If():
+                condition = of(term.condition)
+                then = of(term.then)
+                otherwise = of(term.otherwise)
+                return lambda frame: then(frame) if condition(frame) else otherwise(frame)
+            case Equal():
+                left, right = of(term.left), of(term.right)
+                return lambda frame: left(frame) == right(frame)
+            case Compare():
+                return _compare(term, of)
+            case Arithmetic():
+                return _arithmetic(term, of)
+            case ExtremeOfTwo():
+                extreme = min if term.which == "min" else max
+                left, right = of(term.left), of(term.right)
+                return lambda frame: extreme(left(frame), right(frame))
             case Fold():
-                return fold_evaluator(term, self.of)
+                return fold_evaluator(term, of)
             case _:
                 assert_never(term)
 
 
-_Constant: TypeAlias = Truth | Number | Absent | Parameter | Universe
-_Reading: TypeAlias = Name | Read | Next | Result | Let
-_Union: TypeAlias = Make | Present | IsPresent | Item | IsForm | Get | Replace
-_Connective: TypeAlias = Not | And | Or | Implies | If
-_Relation: TypeAlias = Equal | Compare | Arithmetic | ExtremeOfTwo
-
-
-def _constant(term: _Constant) -> Evaluator:
-    match term:
-        case Truth() | Number():
-            value = term.value
-            return lambda frame: value
-        case Absent():
-            return lambda frame: NONE
-        case Universe():
-            universe = values_of(term.of)
-            return lambda frame: universe
-        case Parameter():
-            raise ValueError(f"the parameter {term.name} is not set: the model is not closed")
-        case _:
-            assert_never(term)
-
-
 # --- reading -----------------------------------------------------------------------
-
-
-def _reading(term: _Reading, of: Of) -> Evaluator:
-    match term:
-        case Name():
-            name = term.name
-            return lambda frame: frame.names[name]
-        case Read():
-            return _read(term, of)
-        case Next():
-            return _next(of(term.term))
-        case Result():
-            return _result(term)
-        case Let():
-            return _let(term.name, of(term.value), of(term.body))
-        case _:
-            assert_never(term)
 
 
 def _read(term: Read, of: Of) -> Evaluator:
@@ -259,66 +246,17 @@ def _let(name: str, value: Evaluator, body: Evaluator) -> Evaluator:
     return let
 
 
-def _function(function: Function, of: Of) -> Evaluator:
-    body = of(function.body)
-    fit = bounds_checker(function.result, f"`{function.name}`", "would return", function.body.span)
-    if fit is None:
-        return body
-
-    def checked(frame: Frame) -> Any:
-        value = body(frame)
-        fit(value)
-        return value
-
-    return checked
-
-
 def _call(term: Call, of: Of, body: Evaluator) -> Evaluator:
-    parameters = [
-        (
-            name,
-            of(argument),
-            bounds_checker(type_, f"`{name}` of `{term.function.name}`", "would be", argument.span),
-        )
-        for (name, type_), argument in zip(term.function.parameters, term.arguments, strict=True)
-    ]
+    bind = argument_binder(term.function, term.arguments, of)
 
     def call(frame: Frame) -> Any:
         poll()  # a chain of `let`s may double the work with each link
-        names = {}
-        for name, argument, fit in parameters:
-            names[name] = value = argument(frame)
-            if fit is not None:
-                fit(value)
-        return body(Frame(frame.state, names, frame.after, frame.result, frame.calls))
+        return body(Frame(frame.state, bind(frame), frame.after, frame.result, frame.calls))
 
     return call
 
 
 # --- unions, options ---------------------------------------------------------------
-
-
-def _union(term: _Union, of: Of) -> Evaluator:
-    match term:
-        case Make():
-            return _make(term, of)
-        case Present():
-            item = of(term.item)
-            return lambda frame: (item(frame),)
-        case IsPresent():
-            option = of(term.option)
-            return lambda frame: option(frame) != NONE
-        case Item():
-            return _item(term, of)
-        case IsForm():
-            subject, form = of(term.subject), term.form
-            return lambda frame: subject(frame)[0] == form
-        case Get():
-            return _get(term, of)
-        case Replace():
-            return _replace(term, of)
-        case _:
-            assert_never(term)
 
 
 def _make(term: Make, of: Of) -> Evaluator:
@@ -327,34 +265,9 @@ def _make(term: Make, of: Of) -> Evaluator:
     if not form.fields:
         value = (number,)
         return lambda frame: value
-    fields = [
-        (of(argument), field_checker(form, field.name, argument))
-        for field, argument in zip(form.fields, term.arguments, strict=True)
-    ]
-
-    def make(frame: Frame) -> Any:
-        made = [number]
-        for argument, fit in fields:
-            value = argument(frame)
-            if fit is not None:
-                fit(value)
-            made.append(value)
-        return tuple(made)
-
-    return make
-
-
-def field_checker(form: Form, name: str, value: Term) -> BoundsChecker | None:
-    """Build the bounds check for a value assigned to a variant's field.
-
-    Returns None if the variant has no such field, or if every value fits.
-    """
-    index = form.position(name)
-    if index is None:
-        return None
-    return bounds_checker(
-        form.fields[index].type, f"`{name}` of `{form.name}`", "would be", value.span
-    )
+    pairs = zip(form.fields, term.arguments, strict=True)
+    fields = [passed(argument, field.name, field.type, form.name, of) for field, argument in pairs]
+    return lambda frame: (number, *[field(frame) for field in fields])
 
 
 def _item(term: Item, of: Of) -> Evaluator:
@@ -367,16 +280,6 @@ def _item(term: Item, of: Of) -> Evaluator:
         return value[0]
 
     return item
-
-
-def position_in(union: Union, name: str) -> list[int | None]:
-    """Return, for each variant of a union, the tuple index of its field `name`, or None."""
-
-    def place(form: Form) -> int | None:
-        index = form.position(name)
-        return None if index is None else index + 1
-
-    return [place(form) for form in union.forms]
 
 
 def _get(term: Get, of: Of) -> Evaluator:
@@ -400,48 +303,31 @@ def _get(term: Get, of: Of) -> Evaluator:
 def _replace(term: Replace, of: Of) -> Evaluator:
     subject, union = of(term.subject), term.type
     assert isinstance(union, Union)
-    fields = [(position_in(union, name), name, of(value)) for name, value in term.fields]
-    checkers = [
-        [field_checker(form, name, value) for name, value in term.fields] for form in union.forms
+
+    def change(form: Form, name: str, value: Term) -> tuple[int, Evaluator] | None:
+        index = form.position(name)
+        if index is None:
+            return None
+        return index + 1, passed(value, name, form.fields[index].type, form.name, of)
+
+    changes = [
+        [(name, change(form, name, value)) for name, value in term.fields] for form in union.forms
     ]
 
     def replace(frame: Frame) -> Any:
         old = subject(frame)
         form, new = old[0], list(old)
-        for (places, name, evaluate), fit in zip(fields, checkers[form], strict=True):
-            place = places[form]
-            if place is None:
+        for name, found in changes[form]:
+            if found is None:
                 raise undefined(no_field_message(name, union.forms[form].name), term.span)
-            new[place] = value = evaluate(frame)
-            if fit is not None:
-                fit(value)
+            place, evaluate = found
+            new[place] = evaluate(frame)
         return tuple(new)
 
     return replace
 
 
 # --- connectives, numbers ----------------------------------------------------------
-
-
-def _connective(term: _Connective, of: Of) -> Evaluator:
-    match term:
-        case Not():
-            operand = of(term.operand)
-            return lambda frame: not operand(frame)
-        case And():
-            return _and([of(each) for each in term.operands])
-        case Or():
-            return _or([of(each) for each in term.operands])
-        case Implies():
-            left, right = of(term.left), of(term.right)
-            return lambda frame: not left(frame) or right(frame)
-        case If():
-            condition = of(term.condition)
-            then = of(term.then)
-            otherwise = of(term.otherwise)
-            return lambda frame: then(frame) if condition(frame) else otherwise(frame)
-        case _:
-            assert_never(term)
 
 
 def _and(operands: list[Evaluator]) -> Evaluator:
@@ -462,23 +348,6 @@ def _or(operands: list[Evaluator]) -> Evaluator:
         return False
 
     return disjunction
-
-
-def _relation(term: _Relation, of: Of) -> Evaluator:
-    match term:
-        case Equal():
-            left, right = of(term.left), of(term.right)
-            return lambda frame: left(frame) == right(frame)
-        case Compare():
-            return _compare(term, of)
-        case Arithmetic():
-            return _arithmetic(term, of)
-        case ExtremeOfTwo():
-            extreme = min if term.which == "min" else max
-            left, right = of(term.left), of(term.right)
-            return lambda frame: extreme(left(frame), right(frame))
-        case _:
-            assert_never(term)
 
 
 _COMPARISONS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}

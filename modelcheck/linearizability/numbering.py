@@ -15,7 +15,6 @@ multiplied by the operations that each caller has pending.
 from __future__ import annotations
 
 import threading
-from collections.abc import Iterator
 from itertools import starmap
 from typing import Any, NamedTuple, TypeAlias
 from weakref import WeakKeyDictionary
@@ -189,7 +188,7 @@ class Tracker:
                 tuple(o.renamed(each, self.kinds, event.name) for o, each in pairs)
             )
         try:
-            return self._numbered(tuple(self._after(self.history(number), event)))
+            return self._numbered(self._after(self.history(number), event))
         except Failed as failed:
             return failed.failure
 
@@ -207,31 +206,20 @@ class Tracker:
 
     # --- events ---
 
-    def _after(self, history: tuple[Possible, ...], event: Event) -> Iterator[Possible]:
-        holder = _holder(history, event.caller)
-        match event:
-            case Called():
-                if holder is not None:
-                    raise Failed(Failure("undefined", STILL_OPEN.format(self.shown(event.caller))))
-                concerned = event.claim
-            case Returned():
-                if holder is None:
-                    reason = NOTHING_OPEN.format(self.shown(event.caller))
-                    raise Failed(Failure("undefined", reason))
-                concerned = holder
-            case Abandoned():
-                concerned = -1 if holder is None else holder
-        for number, (each, orders) in enumerate(zip(history, self._orders, strict=True)):
-            yield self._next(orders, each, event) if number == concerned else each
-
-    def _next(self, orders: Orders, before: Possible, event: Event) -> Possible:
-        match event:
-            case Called():
-                return orders.called(before, event)
-            case Returned(_, kind):
-                return orders.returned(before, event, self.kinds[kind] if kind >= 0 else None)
-            case Abandoned():
-                return orders.abandoned(before, event)
+    def _after(self, history: tuple[Possible, ...], event: Event) -> tuple[Possible, ...]:
+        holder, after = _holder(history, event.caller), list(history)
+        if isinstance(event, Called):
+            if holder is not None:
+                raise Failed(Failure("undefined", STILL_OPEN.format(self.shown(event.caller))))
+            after[event.claim] = self._orders[event.claim].called(history[event.claim], event)
+        elif isinstance(event, Returned):
+            if holder is None:
+                raise Failed(Failure("undefined", NOTHING_OPEN.format(self.shown(event.caller))))
+            type_ = self.kinds[event.kind] if event.kind >= 0 else None
+            after[holder] = self._orders[holder].returned(history[holder], event, type_)
+        elif holder is not None:
+            after[holder] = self._orders[holder].abandoned(history[holder], event)
+        return tuple(after)
 
 
 def _holder(history: tuple[Possible, ...], caller: Caller) -> int | None:

@@ -8,15 +8,15 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.interpreter.bounds import bounds_checker
-from modelcheck.interpreter.choices import domain_values
-from modelcheck.interpreter.frame import Evaluator, Failed, Frame
+from modelcheck.interpreter.bounds import misfit_failure
+from modelcheck.interpreter.choices import initial_values
+from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.next_state import Written, write_all
 from modelcheck.interpreter.statements import Statements, guard_evaluator
 from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.events import Answer
 from modelcheck.model.failure import Failure
-from modelcheck.model.model import Claim, Initial, Operation, SequentialObject
+from modelcheck.model.model import Claim, Operation, SequentialObject
 from modelcheck.model.statements import (
     Assign,
     Change,
@@ -36,7 +36,7 @@ class Sequential:
         self.declared = declared
         evaluators = Evaluators()
         self._operations = [_Operation(each, evaluators) for each in declared.operations]
-        self._initial = [_first_values(each, evaluators) for each in declared.initial]
+        self._initial = [initial_values(each, evaluators.of) for each in declared.initial]
 
     def first(self) -> Iterator[State]:
         """Yield the sequential object's initial states."""
@@ -64,10 +64,7 @@ class _Operation:
         self.names = [name for name, _ in operation.parameters]
         self.guards = [guard_evaluator(each, evaluators) for each in operation.guards]
         self.updates = Statements(evaluators).block(operation.updates)
-        self.fits = None
-        if operation.result is not None:
-            what = f"the result of `{operation.name}`"
-            self.fits = bounds_checker(operation.result, what, "would be", operation.span)
+        self.operation = operation
 
     def at(self, state: State, arguments: tuple[Value, ...]) -> Effect:
         """Execute the operation; return the new state and result, or None if it is disabled."""
@@ -78,18 +75,12 @@ class _Operation:
         self.updates(frame, written)
         after = write_all(state, written.writes)
         answer = written.returned[0][0] if written.returned else ()
-        if self.fits is not None and answer:
-            self.fits(answer[0])
+        result, span = self.operation.result, self.operation.span
+        if result is not None and answer:
+            what = f"the result of `{self.operation.name}`"
+            if failure := misfit_failure(result, answer[0], what, "would be", span):
+                raise Failed(failure)
         return after, answer
-
-
-def _first_values(first: Initial, evaluators: Evaluators) -> list[Value]:
-    frame = Frame((), {})
-    if first.value is not None:
-        return [evaluators.of(first.value)(frame)]
-    assert first.choice is not None, "a variable has an initial value"
-    domain: Evaluator = domain_values(first.choice, evaluators.of)
-    return sorted(domain(frame))
 
 
 class Effects:

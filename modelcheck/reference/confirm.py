@@ -17,7 +17,7 @@ from modelcheck.reference.lasso import lasso_violates
 from modelcheck.reference.replay import instance_of, replay
 from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.graph import Edge, Graph
+from modelcheck.results.graph import Graph
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.reasons import IN_INIT, Evaluated, Where
 from modelcheck.results.trace import Trace
@@ -119,8 +119,7 @@ def _see_last_step(semantics: Semantics, safety: Safety, graph: Graph, trace: Tr
     if instance.after is None:
         safety.see_failure(graph, source, instance, 0)
     else:
-        edge = Edge(0, instance.arguments, 0, instance.process, 0, instance.result)
-        safety.see_step(graph, source, step.action.name, edge)
+        safety.see_step(graph, source, step.action.name, instance.edge(0, 0))
 
 
 def _see_expansion(semantics: Semantics, safety: Safety, graph: Graph, number: int) -> None:

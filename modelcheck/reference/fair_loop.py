@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from modelcheck.model.model import Action, Model
+from modelcheck.model.model import Action, Model, fair_number
 from modelcheck.model.stuttering import counts_for_fairness
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Semantics
@@ -50,9 +50,8 @@ def loop_fairness(semantics: Semantics, trace: Trace) -> tuple[LoopFairness, ...
 
 def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
     """Return the fairness instances that are enabled in the state."""
-    numbers = {action.name: number for number, action in enumerate(semantics.model.actions)}
     return frozenset(
-        (numbers[each.action.fair_with[0]], _fair_arguments(each.action, each.arguments))
+        _key(semantics.model, each.action, each.arguments)
         for each in semantics.successors(state)
         if each.after is not None
         and counts_for_fairness(semantics.model, each.action, state, each.after)
@@ -61,17 +60,15 @@ def _enabled(semantics: Semantics, state: State) -> frozenset[_Key]:
 
 def _taken(model: Model, trace: Trace) -> dict[_Key, int]:
     """Map each fairness instance that the loop takes to the first step that takes it."""
-    numbers = {action.name: number for number, action in enumerate(model.actions)}
     taken: dict[_Key, int] = {}
     assert trace.loop is not None
     for number in range(trace.loop, len(trace.steps)):
         step = trace.steps[number]
         if counts_for_fairness(model, step.action, trace.states[number], trace.states[number + 1]):
-            key = (numbers[step.action.fair_with[0]], _fair_arguments(step.action, step.arguments))
-            taken.setdefault(key, number + 1)
+            taken.setdefault(_key(model, step.action, step.arguments), number + 1)
     return taken
 
 
-def _fair_arguments(action: Action, arguments: tuple[Value, ...]) -> tuple[Value, ...]:
+def _key(model: Model, action: Action, arguments: tuple[Value, ...]) -> _Key:
     assert action.fairness is not None
-    return tuple(arguments[position] for position in action.fairness.per)
+    return fair_number(model.actions, action), tuple(arguments[at] for at in action.fairness.per)

@@ -11,21 +11,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from attrs import evolve
+
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Frame, Of
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Liveness, Obligation
-from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.model.values import Binding, State, Value
 from modelcheck.reference.fairness import fair_components, with_fairness
 from modelcheck.reference.pending import PendingGraph, pending_graph
 from modelcheck.reference.possible import can_reach
 from modelcheck.reference.search import Exploration
-from modelcheck.reference.shortest import Path, shortest_path, step_of, trace_of
-from modelcheck.reference.targets import Target, Targets
+from modelcheck.reference.shortest import path_to_nearest, trace_of
 from modelcheck.reference.vacuity import coverage_of
-from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.lasso import fair_loop
 from modelcheck.results.obligations import Broken, liveness_result
 from modelcheck.results.outcome import PropertyResult, Verdict
@@ -124,14 +123,8 @@ def _claims(run: Exploration, obligation: Obligation, view: View) -> Iterator[_C
 
 def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) -> list[bool] | None:
     """Evaluate a predicate in every state; if undefined anywhere, record that and return None."""
-    holds, graph = view.of(term), run.graph
-    truth: list[bool] = []
-    for number, state in polling(enumerate(view.states)):
-        frame = Frame(state, names)
-        answer = run.safety.errors.ask(holds, frame, graph, number, view.where)
-        if answer is not None:
-            truth.append(answer)
-    return truth if len(truth) == len(view.states) else None
+    frames = (Frame(state, names) for state in view.states)
+    return run.safety.errors.ask_everywhere(view.of(term), frames, run.graph, view.where)
 
 
 # --- blocks ------------------------------------------------------------------------
@@ -143,13 +136,9 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
     if len(open_) == len(run.graph.states):
         return None
     product = claim.product(run)
-    targets = Targets()
-    for number, base in enumerate(product.base):
-        if product.pending[number] and base not in open_:
-            targets.add(product.graph.depths[number], Target(number))
-    if not targets:
+    stuck = (n for n, base in enumerate(product.base) if product.pending[n] and base not in open_)
+    if (path := path_to_nearest(product.graph, stuck)) is None:
         return None
-    path = shortest_path(product.graph, targets)
     trace = trace_of(product.graph, path, run.semantics.model.actions, loop=len(path.edges))
     return claim.broken(Verdict.BLOCKS, len(path.edges), trace)
 
@@ -174,31 +163,16 @@ def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
         components = fair_components(
             fair, [n for n, is_pending in enumerate(product.pending) if is_pending]
         )
-    if not components:
-        return None
     home: dict[int, frozenset[int]] = {}
     for component in components:
         home |= dict.fromkeys(component, frozenset(component))
-    targets = Targets()
-    for state in polling(sorted(home)):
-        targets.add(product.graph.depths[state], Target(state))
-    stem = shortest_path(product.graph, targets)
+    if (stem := path_to_nearest(product.graph, sorted(home))) is None:
+        return None
     entry = stem.states[-1]
     must = None if must_visit is None else must_visit.__contains__
     loop = fair_loop(fair, home[entry].__contains__, entry, must)
-    return _lasso(run, claim, product.graph, stem, loop)
-
-
-def _lasso(
-    run: Exploration, claim: _Claim, graph: Graph, stem: Path, loop: Sequence[Edge]
-) -> Broken:
-    actions = run.semantics.model.actions
     states = (*stem.states, *(edge.target for edge in loop))
-    edges = (*stem.edges, *loop)
-    trace = Trace(
-        tuple(graph.states[state] for state in states),
-        tuple(step_of(edge, actions) for edge in edges),
-        len(stem.edges),
-    )
-    steps = len(edges) - 1 if loop else len(edges)  # the last step of a loop returns
+    lasso = evolve(stem, states=states, edges=(*stem.edges, *loop))
+    trace = trace_of(product.graph, lasso, run.semantics.model.actions, loop=len(stem.edges))
+    steps = len(lasso.edges) - bool(loop)  # the last step of a loop returns
     return claim.broken(Verdict.LIVELOCKS, steps, trace)

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from functools import partial
 
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.model import AlwaysPossible
 from modelcheck.model.stopping import polling
 from modelcheck.reference.safety import all_of
 from modelcheck.reference.search import Exploration
-from modelcheck.reference.shortest import shortest_path, trace_of
-from modelcheck.reference.targets import Target, Targets
+from modelcheck.reference.shortest import path_to_nearest, trace_of
 from modelcheck.results.graph import Graph
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import Reason, Undecided, in_property
@@ -25,33 +25,22 @@ def check_always_possible(
     reachable through states outside the constraint, so if there are any, a property that does not
     fail is undecided.
     """
+    result = partial(PropertyResult, each.name, "always possible")
     if why_open is not None:
-        return PropertyResult(each.name, "always possible", Verdict.UNDECIDED, reason=why_open)
+        return result(Verdict.UNDECIDED, reason=why_open)
     graph, holds = run.graph, all_of(each.parts, run.semantics)
-    goals, everywhere = [], True
-    for number, state in polling(enumerate(graph.states)):
-        frame = Frame(state, {})
-        answer = run.safety.errors.ask(holds, frame, graph, number, in_property(each.name))
-        everywhere = everywhere and answer is not None
-        if answer or not graph.inside[number]:
-            goals.append(number)
-    if not everywhere:
-        return PropertyResult(
-            each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.NO_VALUE
-        )
-    possible = can_reach(graph, goals)
-    targets = Targets()
-    for number, depth in enumerate(graph.depths):
-        if number not in possible:
-            targets.add(depth, Target(number))
-    if not targets and run.outside:
-        return PropertyResult(
-            each.name, "always possible", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED
-        )
-    if not targets:
-        return PropertyResult(each.name, "always possible", Verdict.HOLDS)
-    trace = trace_of(graph, shortest_path(graph, targets), run.semantics.model.actions)
-    return PropertyResult(each.name, "always possible", Verdict.FAILS, targets.steps, trace)
+    frames = (Frame(state, {}) for state in graph.states)
+    truth = run.safety.errors.ask_everywhere(holds, frames, graph, in_property(each.name))
+    if truth is None:
+        return result(Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+    numbers = range(len(graph.states))
+    possible = can_reach(graph, (n for n in numbers if truth[n] or not graph.inside[n]))
+    if (path := path_to_nearest(graph, (n for n in numbers if n not in possible))) is not None:
+        trace = trace_of(graph, path, run.semantics.model.actions)
+        return result(Verdict.FAILS, len(path.edges), trace)
+    if run.outside:
+        return result(Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
+    return result(Verdict.HOLDS)
 
 
 def can_reach(graph: Graph, goals: Iterable[int]) -> set[int]:

@@ -9,15 +9,15 @@ is not a step.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cache, partial
 from typing import Any
 
 from attrs import evolve
 
 from modelcheck.interpreter.bounds import misfit_failure
-from modelcheck.interpreter.choices import domain_values
-from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Initial, Liveness, Model, Refinement
+from modelcheck.interpreter.choices import initial_values
+from modelcheck.interpreter.frame import Failed
+from modelcheck.model.model import Liveness, Model, Refinement
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value, show, values_of
 from modelcheck.model.variables import Variable
@@ -139,59 +139,41 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
     """The nearest states and steps that the abstract model does not allow."""
     model = abstract.model
     targets = Targets()
-    misfits: dict[State, MappedOutside | None] = {}
+    misfit = cache(partial(mapped_misfit, model))
     successors: dict[State, frozenset[State]] = {}
-    starts = _Initial(abstract)
     for number, state in enumerate(mapped):
         depth = graph.depths[number]
         if targets.steps is not None and depth > targets.steps:
             break
-        if state not in misfits:
-            misfits[state] = mapped_misfit(model, state)
-        if misfits[state] is not None:
-            targets.add(depth, Target(number, reason=misfits[state]))
+        if misfit(state) is not None:
+            targets.add(depth, Target(number, reason=misfit(state)))
             continue  # an ill-typed abstract state has no steps to compare with
-        if depth == 0 and not starts.has(state):
+        if depth == 0 and not _is_initial(abstract, state):
             targets.add(0, Target(number, reason=NotInitial(model.name)))
         for edge in graph.edges[number]:
             after = mapped[edge.target]
             if after == state:
                 continue
-            if after not in misfits:
-                misfits[after] = mapped_misfit(model, after)
             if state not in successors:
                 steps = (instance.after for instance in abstract.successors(state))
                 successors[state] = frozenset(s for s in steps if s is not None)
-            if misfits[after] is None and after not in successors[state]:
+            if misfit(after) is None and after not in successors[state]:
                 targets.add(depth, Target(number, edge, reason=NotAStep(model.name)))
     return targets
 
 
-@frozen(eq=False)
-class _Initial:
-    """A membership test for the abstract model's initial states, which may be too many to list."""
-
-    abstract: Semantics
-
-    def has(self, state: State) -> bool:
-        """Return true if a state, whose values fit their types, is an abstract initial state."""
-        model, nowhere = self.abstract.model, Frame((), {})
-        for variable, begins, entry in zip(model.variables, model.initial, state, strict=True):
-            first = self._first_values(begins, nowhere)
-            copies: Any = [entry] if variable.owner.key is None else entry
-            if any(copy not in first for copy in copies):
-                return False
-        try:
-            return all(self.abstract.evaluate(term, state) for term in model.init)
-        except Failed:
+def _is_initial(abstract: Semantics, state: State) -> bool:
+    """Return true if a state whose values fit their types is initial, without listing those."""
+    model = abstract.model
+    for variable, begins, entry in zip(model.variables, model.initial, state, strict=True):
+        first = initial_values(begins, abstract.evaluators.of)
+        copies: Any = [entry] if variable.owner.key is None else entry
+        if any(copy not in first for copy in copies):
             return False
-
-    def _first_values(self, begins: Initial, nowhere: Frame) -> Any:
-        of = self.abstract.evaluators.of
-        if begins.value is not None:
-            return (of(begins.value)(nowhere),)
-        assert begins.choice is not None
-        return tuple(domain_values(begins.choice, of)(nowhere))
+    try:
+        return abstract.is_initial(state)
+    except Failed:
+        return False
 
 
 # --- liveness ----------------------------------------------------------------------

@@ -7,9 +7,9 @@ depth are kept.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame
@@ -27,6 +27,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
+from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Instance, Semantics
@@ -39,13 +40,8 @@ from modelcheck.results.reasons import IN_CONSTRAINT, IN_STOPS, Evaluated, Where
 class Errors:
     """The nearest occurrences of each kind of runtime error; `probed` is `Model.probed`."""
 
-    kinds: dict[str, Targets]
-    probed: Probed = ()
-
-    @classmethod
-    def none(cls, probed: Probed = ()) -> Errors:
-        """Create an empty collection of runtime errors."""
-        return cls({kind: Targets() for kind in ERROR_KINDS}, probed)
+    probed: Probed
+    kinds: dict[str, Targets] = Factory(lambda: {kind: Targets() for kind in ERROR_KINDS})
 
     def add(self, depth: int, target: Target) -> None:
         """Record the runtime error of `target`, whose state is at `depth`."""
@@ -79,6 +75,13 @@ class Errors:
             self.add(graph.depths[state], Target(state, step, failed.failure, where))
             return None
 
+    def ask_everywhere(
+        self, holds: Evaluator, frames: Iterable[Frame], graph: Graph, where: Where
+    ) -> list[bool] | None:
+        """Do as `ask` in one frame for each state; return None if it is undefined in any."""
+        answers = [self.ask(holds, each, graph, n, where) for n, each in polling(enumerate(frames))]
+        return None if None in answers else list(map(bool, answers))
+
 
 class Safety:
     """Checks safety properties during the reference search, and collects the nearest violations.
@@ -89,7 +92,7 @@ class Safety:
     """
 
     def __init__(self, semantics: Semantics) -> None:
-        self.errors = Errors.none(semantics.model.probed)
+        self.errors = Errors(semantics.model.probed)
         self.deadlocks = Targets()
         self.unclear: set[str] = set()
         self.violated: dict[str, Targets] = {}
@@ -190,16 +193,7 @@ class Safety:
         """Record the runtime error that an action instance raised in its guards or updates."""
         step, where = None, None
         if instance.enabled:
-            fault = int(instance.action.fault)
-            step = Edge(
-                action,
-                instance.arguments,
-                fault,
-                instance.process,
-                NOT_TAKEN,
-                (),
-                instance.collective,
-            )
+            step = instance.edge(action, NOT_TAKEN)
         else:
             where = Where(Evaluated.GUARD, instance.action.call(instance.arguments))
         self.errors.add(graph.depths[source], Target(source, step, instance.failure, where))

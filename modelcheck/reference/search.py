@@ -22,7 +22,7 @@ from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.values import State
 from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.graph import Edge, Graph
+from modelcheck.results.graph import Graph
 from modelcheck.results.outcome import Stats
 from modelcheck.results.progress import Progress, Reports, Snapshot
 
@@ -217,16 +217,7 @@ class _Search:
                 found.safety.see_failure(graph, number, instance, action)
                 continue
             target = self._discover(instance.after, depth + 1)
-            fault = int(instance.action.fault)
-            edge = Edge(
-                action,
-                instance.arguments,
-                fault,
-                instance.process,
-                target,
-                instance.result,
-                instance.collective,
-            )
+            edge = instance.edge(action, target)
             edges.append(edge)
             self._end_if_unchecked()  # only now: the trace of a violation there needs the edge
             found.safety.see_step(graph, number, instance.action.name, edge)

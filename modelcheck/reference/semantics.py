@@ -20,7 +20,12 @@ from attrs import evolve
 
 from modelcheck.analysis.collective import is_collective
 from modelcheck.analysis.equations import least_value
-from modelcheck.interpreter.choices import Selector, acceptance, domain_values, selected_values
+from modelcheck.interpreter.choices import (
+    Selector,
+    acceptance,
+    initial_values,
+    selected_values,
+)
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.memo import MemoizingEvaluators
 from modelcheck.interpreter.next_state import Written, reset, write_all
@@ -35,6 +40,7 @@ from modelcheck.model.stuttering import is_stuttering
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value, cardinality, key_positions, misfit
 from modelcheck.model.variables import Owner, Variable
+from modelcheck.results.graph import NOT_TAKEN, Edge
 from modelcheck.results.trace import Process, Step
 
 
@@ -62,6 +68,11 @@ class Instance(NamedTuple):
     def step(self) -> Step:
         """The instance as a step of a trace."""
         return Step(self.action, self.arguments, self.process, self.result)
+
+    def edge(self, action: int, target: int) -> Edge:
+        """Return the instance as an edge, given the numbers of its action and of its next state."""
+        fault, result = int(self.action.fault), () if target == NOT_TAKEN else self.result
+        return Edge(action, self.arguments, fault, self.process, target, result, self.collective)
 
 
 class Semantics:
@@ -185,10 +196,7 @@ class Semantics:
         """Return the possible initial values of a variable (for one member), ascending."""
         if any(each.variable == variable for each in self.model.equations):
             return [least_value(variable.type)]
-        if first.value is not None:
-            return [self.evaluators.of(first.value)(Frame((), {}))]
-        assert first.choice is not None, f"{variable.full_name} has no initial value"
-        return sorted(domain_values(first.choice, self.evaluators.of)(Frame((), {})))
+        return initial_values(first, self.evaluators.of)
 
     # --- steps ---
 
@@ -251,10 +259,7 @@ class Semantics:
 
     def events(self, state: State, step: Step) -> list[Event]:
         """Return the operation calls and returns that one step of a trace performs, in order."""
-        for steps in self._actions:
-            if steps.action.name == step.action.name:
-                return steps.events(state, step.arguments)
-        raise KeyError(step.action.name)
+        return self._by_name[step.action.name].events(state, step.arguments)
 
     def after(self, state: State, written: Written) -> State:
         """Apply a step's resets, writes and history, but not its fault count. Raises Failed."""
@@ -267,8 +272,7 @@ class Semantics:
         slots = _slots(lose.owner, member)
         for variable, first in zip(self.model.variables, self.model.initial, strict=True):
             if lose.resets(variable):
-                assert first.value is not None, "a volatile variable has one initial value"
-                initial = self.evaluators.of(first.value)(Frame((), {}))
+                (initial,) = initial_values(first, self.evaluators.of)
                 state = reset(state, variable.position, slots, initial)
         return state
 

@@ -11,7 +11,7 @@ cheapest steps.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import TypeAlias
 
 from modelcheck.lazy_attrs import frozen
@@ -53,6 +53,14 @@ def shortest_path(graph: Graph, targets: Targets) -> Path:
             last_steps.setdefault(target.state, []).append((target.step, target))
     costs = _costs(graph, graph.levels(steps), ends, last_steps)
     return _walk(graph, costs, ends, last_steps, steps)
+
+
+def path_to_nearest(graph: Graph, states: Iterable[int]) -> Path | None:
+    """Return the canonical shortest path to one of the states; None if there are none."""
+    targets = Targets()
+    for state in polling(states):
+        targets.add(graph.depths[state], Target(state))
+    return shortest_path(graph, targets) if targets else None
 
 
 _Steps: TypeAlias = dict[int, list[tuple[Edge, Target]]]
@@ -143,11 +151,6 @@ def trace_of(graph: Graph, path: Path, actions: Sequence[Action], loop: int | No
     """Convert a path in the state graph to a trace of states and named steps."""
     return Trace(
         tuple(graph.states[state] for state in path.states),
-        tuple(step_of(edge, actions) for edge in path.edges),
+        tuple(Step(actions[e.action], e.arguments, e.process, e.result) for e in path.edges),
         loop,
     )
-
-
-def step_of(edge: Edge, actions: Sequence[Action]) -> Step:
-    """Convert an edge of the state graph to a step of a trace."""
-    return Step(actions[edge.action], edge.arguments, edge.process, edge.result)

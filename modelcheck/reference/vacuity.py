@@ -18,7 +18,6 @@ from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.reference.safety import step_frame
 from modelcheck.reference.search import Exploration
-from modelcheck.results.graph import Edge
 from modelcheck.results.outcome import Coverage
 
 _Frames: TypeAlias = Callable[[], Iterable[Frame]]
@@ -74,8 +73,4 @@ def _steps(run: Exploration, each: StepProperty) -> Iterator[Frame]:
             if each.reads_result and not edge.result:
                 continue
             for event in events[edge.action]:
-                yield _frame(run, source, edge, event)
-
-
-def _frame(run: Exploration, source: int, edge: Edge, event: Event | None) -> Frame:
-    return step_frame(run.graph.states[source], edge, run.graph.states[edge.target], event)
+                yield step_frame(graph.states[source], edge, graph.states[edge.target], event)

@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import assert_never
 
+from attrs import evolve
+
 from modelcheck.interpreter.frame import Frame
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
@@ -31,6 +33,7 @@ from modelcheck.reference.refinement import check_refinement
 from modelcheck.reference.safety import first_violated, step_frame
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import Path, shortest_path, trace_of
+from modelcheck.reference.targets import Targets
 from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.conclude import why_open
 from modelcheck.results.outcome import KINDS, Coverage, PropertyKind, PropertyResult, Verdict
@@ -47,10 +50,6 @@ class Case:
 
     run: Exploration
     why_open: Reason | None
-
-    def trace(self, path: Path) -> Trace:
-        """Convert a path in the search's graph to a trace."""
-        return trace_of(self.run.graph, path, self.run.semantics.model.actions)
 
 
 def find_all(case: Case) -> tuple[PropertyResult, ...]:
@@ -104,10 +103,8 @@ def _without_time(case: Case, name: str, kind: PropertyKind) -> PropertyResult:
 
 def _of_property(case: Case, each: Property) -> PropertyResult:
     match each:
-        case Invariant():
-            return _of_safety(case, each, "invariant")
-        case StepProperty():
-            return _of_safety(case, each, "step")
+        case Invariant() | StepProperty():
+            return _of_safety(case, each)
         case Reachable():
             return _of_reachable(case, each)
         case AlwaysPossible():
@@ -116,40 +113,46 @@ def _of_property(case: Case, each: Property) -> PropertyResult:
             return check_liveness(case.run, each, case.why_open)
         case Refinement():
             return check_refinement(case.run, each, case.why_open)
-        case Linearizable():
-            return _of_claim(case, each, "linearizable")
-        case SequentiallyConsistent():
-            return _of_claim(case, each, "sequentially consistent")
+        case Linearizable() | SequentiallyConsistent():
+            return _of_claim(case, each)
         case _:
             assert_never(each)
 
 
-def _of_safety(case: Case, each: Invariant | StepProperty, kind: PropertyKind) -> PropertyResult:
-    targets = case.run.safety.violated[each.name]
-    coverage = coverage_of(case.run, each)
+def _violation(
+    case: Case, name: str, kind: PropertyKind, targets: Targets
+) -> tuple[PropertyResult, Path | None]:
+    """Return the result of something that fails at the targets, and the path of its trace."""
+    run = case.run
     if not targets:
-        reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
+        reason = Undecided.NO_VALUE if name in run.safety.unclear else case.why_open
         verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
-        return PropertyResult(each.name, kind, verdict, reason=reason, coverage=coverage)
-    path = shortest_path(case.run.graph, targets)
-    part = first_violated(each.parts, case.run.semantics, _frame_at_end(case, each, path))
-    return PropertyResult(
-        each.name, kind, Verdict.FAILS, targets.steps, case.trace(path), part, coverage=coverage
+        return PropertyResult(name, kind, verdict, reason=reason), None
+    path = shortest_path(run.graph, targets)
+    trace = trace_of(run.graph, path, run.semantics.model.actions)
+    failure, why = path.target.failure, path.target.reason
+    result = PropertyResult(name, kind, Verdict.FAILS, targets.steps, trace)
+    return evolve(result, failure=failure, reason=why), path
+
+
+def _of_safety(case: Case, each: Invariant | StepProperty) -> PropertyResult:
+    coverage = coverage_of(case.run, each)
+    result, path = _violation(
+        case, each.name, KINDS[type(each)], case.run.safety.violated[each.name]
     )
+    if path is not None:
+        frame = _frame_at_end(case, each, path)
+        result = evolve(result, part=first_violated(each.parts, case.run.semantics, frame))
+    return evolve(result, coverage=coverage)
 
 
-def _of_claim(case: Case, each: Claim, kind: PropertyKind) -> PropertyResult:
-    targets = case.run.safety.violated[each.name]
+def _of_claim(case: Case, each: Claim) -> PropertyResult:
     semantics = case.run.semantics
     assert semantics.tracker is not None, "a model with a claim has a history"
     claims = semantics.tracker.claims
     returned = any(claims[number].name == each.name for number in semantics.statements.returned)
-    coverage = (Coverage(chosen=True, triggered=returned, needed=True),)
-    if not targets:
-        verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
-        return PropertyResult(each.name, kind, verdict, reason=case.why_open, coverage=coverage)
-    trace = case.trace(shortest_path(case.run.graph, targets))
-    return PropertyResult(each.name, kind, Verdict.FAILS, targets.steps, trace, coverage=coverage)
+    result, _ = _violation(case, each.name, KINDS[type(each)], case.run.safety.violated[each.name])
+    return evolve(result, coverage=(Coverage(chosen=True, triggered=returned, needed=True),))
 
 
 def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Frame:
@@ -162,21 +165,14 @@ def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Fra
 
 
 def _of_reachable(case: Case, each: Reachable) -> PropertyResult:
-    targets = case.run.safety.witnessed[each.name]
-    if targets:
-        trace = case.trace(shortest_path(case.run.graph, targets))
-        return PropertyResult(each.name, "reachable", Verdict.HOLDS, targets.steps, trace)
-    reason = Undecided.NO_VALUE if each.name in case.run.safety.unclear else case.why_open
-    verdict = Verdict.FAILS if reason is None else Verdict.UNDECIDED
-    return PropertyResult(each.name, "reachable", verdict, reason=reason)
+    """Return the opposite verdict of the invariant that the state is never reached."""
+    result, _ = _violation(case, each.name, "reachable", case.run.safety.witnessed[each.name])
+    opposite = {Verdict.HOLDS: Verdict.FAILS, Verdict.FAILS: Verdict.HOLDS}
+    return evolve(result, verdict=opposite.get(result.verdict, result.verdict))
 
 
 def _of_deadlock(case: Case) -> PropertyResult:
-    targets = case.run.safety.deadlocks
-    if not targets:
-        return _absent(case, "deadlock")
-    trace = case.trace(shortest_path(case.run.graph, targets))
-    return PropertyResult("deadlock", "deadlock", Verdict.FAILS, targets.steps, trace)
+    return _violation(case, "deadlock", "deadlock", case.run.safety.deadlocks)[0]
 
 
 def _of_error(case: Case, kind: ErrorKind) -> PropertyResult:
@@ -187,21 +183,4 @@ def _of_error(case: Case, kind: ErrorKind) -> PropertyResult:
             return PropertyResult(
                 kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT
             )
-    targets = case.run.safety.errors.kinds[kind]
-    if not targets:
-        return _absent(case, kind)
-    path = shortest_path(case.run.graph, targets)
-    return PropertyResult(
-        kind,
-        kind,
-        Verdict.FAILS,
-        targets.steps,
-        case.trace(path),
-        failure=path.target.failure,
-        reason=path.target.reason,
-    )
-
-
-def _absent(case: Case, kind: PropertyKind) -> PropertyResult:
-    verdict = Verdict.HOLDS if case.why_open is None else Verdict.UNDECIDED
-    return PropertyResult(kind, kind, verdict, reason=case.why_open)
+    return _violation(case, kind, kind, case.run.safety.errors.kinds[kind])[0]
