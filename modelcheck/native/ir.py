@@ -14,7 +14,7 @@ beforehand, so none of them overflows.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import TypeAlias
+from typing import TypeAlias, TypeVar
 
 from modelcheck.native.budget import current_budget
 from modelcheck.native.layout import Unsupported
@@ -24,6 +24,8 @@ Operand: TypeAlias = int | str
 
 Flag: TypeAlias = bool | str
 """An LLVM i1 operand: a constant, or the name of an SSA value."""
+
+T = TypeVar("T")
 
 WORD = 64
 MASK = (1 << WORD) - 1
@@ -181,6 +183,12 @@ class Function:
         self._allocas.append(f"  {name} = alloca {kind}, align 8")
         return name
 
+    def cell(self, first: Operand, hint: str = "cell") -> str:
+        """Reserve one word in the stack frame, and emit a store of its first value."""
+        name = self.alloca(hint=hint)
+        self.store(first, name)
+        return name
+
     def countdown(self) -> str:
         """Return the stack cell that counts down to the next cancellation poll; 0 on entry."""
         if self._countdown is None:
@@ -214,6 +222,24 @@ class Function:
             self.jump(then if condition else otherwise)
         else:
             self._end(f"br i1 {condition}, label %{then}, label %{otherwise}", then, otherwise)
+
+    def leave_if(self, condition: Flag, label: str) -> None:
+        """Emit a jump to `label` if the condition is true. The next code runs otherwise."""
+        further = self.label("further")
+        self.branch(condition, label, further)
+        self.begin(further)
+
+    def leave_unless(self, condition: Flag, label: str) -> None:
+        """Emit a jump to `label` if the condition is false. The next code runs otherwise."""
+        further = self.label("further")
+        self.branch(condition, further, label)
+        self.begin(further)
+
+    def leave_with(self, value: T, arms: list[tuple[T, str]], label: str) -> None:
+        """Jump to `label`, and add the current block's value to the arms of a phi node there."""
+        if self.reachable:
+            arms.append((value, self.block))
+        self.jump(label)
 
     def switch(self, value: Operand, cases: Sequence[tuple[int, str]], otherwise: str) -> None:
         """End the current block with a jump to the case for `value`, or else to `otherwise`."""
@@ -271,10 +297,7 @@ class Function:
         arms: list[tuple[Operand, str]] = []
         for label, side in ((yes, then), (no, otherwise)):
             self.begin(label)
-            value = side()
-            if self.reachable:
-                arms.append((value, self.block))
-            self.jump(end)
+            self.leave_with(side(), arms, end)
         self.begin(end)
         return self.phi(arms)
 
@@ -292,9 +315,8 @@ class Function:
         """Emit an i1 phi node from (flag, block) pairs. Only reachable blocks may be listed."""
         if not arms or not self.reachable:
             return False
-        if len({value for value, _ in arms}) == 1 and isinstance(arms[0][0], bool):
-            return arms[0][0]
-        if len(arms) == 1:
+        values = {value for value, _ in arms}
+        if len(values) == 1 and (isinstance(arms[0][0], bool) or len(arms) == 1):
             return arms[0][0]
         listed = ", ".join(f"[ {constant(value)}, %{block} ]" for value, block in arms)
         return self.value(f"phi i1 {listed}", "c")
@@ -303,13 +325,11 @@ class Function:
         self, low: Operand, high: Operand, body: Callable[[str], None], hint: str = "i"
     ) -> None:
         """Emit a loop that runs `body(i)` for `low <= i < high` (signed)."""
-        head, inside, end = self.label("head"), self.label("body"), self.label("done")
-        cell = self.alloca(hint=hint)
-        self.store(low, cell)
+        head, end = self.label("head"), self.label("done")
+        cell = self.cell(low, hint)
         self.begin(head)
         index = self.load(cell, hint)
-        self.branch(self.icmp("slt", index, high), inside, end)
-        self.begin(inside)
+        self.leave_unless(self.icmp("slt", index, high), end)
         body(index)
         self.store(self.add(index, 1), cell)
         self.jump(head)
@@ -318,8 +338,7 @@ class Function:
     def loop_through(self, first: Operand, last: Operand, body: Callable[[str], None]) -> None:
         """Emit a loop that runs `body(i)` for `first <= i <= last`; `last` may be the top i64."""
         inside, end = self.label("body"), self.label("done")
-        cell = self.alloca(hint="n")
-        self.store(first, cell)
+        cell = self.cell(first, "n")
         self.branch(self.icmp("sle", first, last), inside, end)
         self.begin(inside)
         index = self.load(cell, "n")

@@ -42,7 +42,7 @@ from modelcheck.model.types import (
     Type,
     Union,
 )
-from modelcheck.model.values import State, Value, cardinality, values_of
+from modelcheck.model.values import State, Value, cardinality, key_positions, values_of
 from modelcheck.source import Span
 
 WORD = 64
@@ -207,6 +207,12 @@ def entry_offset(map_: Map, index: int) -> int:
     return part(width(map_), index * bits, bits)
 
 
+def stride_of(type_: Set | Bag | Seq | Map) -> int:
+    """Return the bits from one element or entry to the next; negative in a small value."""
+    bits = width(type_.value if isinstance(type_, Map) else type_.element)
+    return -bits if is_small(type_) else bits
+
+
 def contains_sequence(type_: Type) -> bool:
     """Return true if the type contains a collection or map, so its codes do not sort as values."""
     match type_:
@@ -312,12 +318,7 @@ def _cut(code: int, offset: int, bits: int) -> int:
 
 def rank(type_: Type, value: Any) -> int:
     """Return the position of a value in the canonical order of all values of its type."""
-    return _ranks(type_)[value]
-
-
-@lru_cache(maxsize=4096)
-def _ranks(type_: Type) -> dict[Value, int]:
-    return {value: position for position, value in enumerate(values_of(type_))}
+    return key_positions(type_)[value]
 
 
 # --- states ------------------------------------------------------------------------
@@ -396,20 +397,14 @@ class Layout:
     def _entries(self, code: int) -> Iterator[Value]:
         for entry, known in zip(self.entries, self._known, strict=True):
             if entry.copies is None:
-                yield _unpacked(entry, known, _cut(code, entry.offset, entry.stride))
+                yield _unpacked(entry, known, code, 0)
             else:
-                yield tuple(
-                    [
-                        _unpacked(
-                            entry, known, _cut(code, entry.offset + i * entry.stride, entry.stride)
-                        )
-                        for i in range(entry.copies)
-                    ]
-                )
+                yield tuple([_unpacked(entry, known, code, i) for i in range(entry.copies)])
 
 
-def _unpacked(entry: Entry, known: dict[int, Value], code: int) -> Value:
-    """Decode one value of an entry, with a cache: variables take few values, each many times."""
+def _unpacked(entry: Entry, known: dict[int, Value], state: int, copy: int) -> Value:
+    """Decode one copy of an entry, with a cache: variables take few values, each many times."""
+    code = _cut(state, entry.offset + copy * entry.stride, entry.stride)
     value = known.get(code)
     if value is None:
         value = unpack(entry.type, code)

@@ -51,6 +51,16 @@ def from_code(c: Context, type_: Type, code: Operand) -> Word:
             return Word(type_, code)
 
 
+def to_operand(c: Context, value: Word) -> Operand:
+    """Emit a value in a register as an i64, for a call or a stack cell. It is not packed."""
+    return c.f.widen(value.flag) if isinstance(value.type, Bool) else value.operand
+
+
+def from_operand(c: Context, type_: Type, operand: Operand) -> Word:
+    """Emit the inverse of `to_operand`."""
+    return Word(type_, c.f.truth(operand) if isinstance(type_, Bool) else operand)
+
+
 def constant_value(c: Context, type_: Type, value: Plain) -> Value:
     """Convert a Python value that is known at compile time into a lowered constant."""
     bits = width(type_)
@@ -132,8 +142,7 @@ def over_words(
         for index in range(words):
             result = step(index, result)
         return result
-    cell = f.alloca(hint="result")
-    f.store(first, cell)
+    cell = f.cell(first, "result")
     f.loop(0, words, lambda index: f.store(step(index, f.load(cell)), cell))
     return f.load(cell)
 
@@ -347,6 +356,13 @@ class Cells:
         self.words = 1 if isinstance(placeholder(c, type_), Word) else width(type_) // WORD + 2
         self._base = c.f.alloca(rows * self.words, "kept")
 
+    @classmethod
+    def holding(cls, c: Context, value: Value) -> Cells:
+        """Allocate one row for values of a value's type, and emit a store of this value."""
+        cells = cls(c, value.type)
+        cells.put(value)
+        return cells
+
     def _row(self, row: Operand) -> str:
         return self.c.f.word(self._base, self.c.f.mul(row, self.words))
 
@@ -354,20 +370,14 @@ class Cells:
         """Emit a store of a value into the given row."""
         c = self.c
         to = self._row(row)
-        if isinstance(value, Word) and not isinstance(value.type, Bool):
-            c.f.store(value.operand, to)
-        elif isinstance(value, Word):
-            c.f.store(c.f.widen(value.flag), to)
+        if isinstance(value, Word):
+            c.f.store(to_operand(c, value), to)
         else:
             write_value(c, to, 0, value)
 
     def get(self, row: Operand = 0) -> Value:
         """Emit a load of the value in the given row."""
-        c = self.c
-        type_ = self.type
-        base = self._row(row)
-        empty = placeholder(c, type_)
-        if not isinstance(empty, Word):
-            return read_value(c, base, 0, type_)
-        code = c.f.load(base)
-        return Word(type_, c.f.truth(code) if isinstance(type_, Bool) else code)
+        c, base = self.c, self._row(row)
+        if isinstance(placeholder(c, self.type), Word):
+            return from_operand(c, self.type, c.f.load(base))
+        return read_value(c, base, 0, self.type)

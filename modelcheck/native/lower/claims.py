@@ -179,9 +179,8 @@ def _mapped(c: Context, layout: Layout, function: str) -> Iterator[str]:
     own = c.layout
     state = f.alloca(layout.words + 1, "mapped")
     f.store(0, f.word(state, layout.words))
-    mapped, end = f.label("mapped"), f.label("no.state")
-    f.branch(f.icmp("eq", f.value(f"call i64 {function}(ptr %s, ptr {state})"), 0), mapped, end)
-    f.begin(mapped)
+    end = f.label("no.state")
+    f.leave_unless(f.icmp("eq", f.value(f"call i64 {function}(ptr %s, ptr {state})"), 0), end)
     c.layout = layout
     yield state
     c.layout = own

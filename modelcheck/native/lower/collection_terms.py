@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, assert_never
+from typing import TypeAlias, assert_never
 
 from modelcheck.model.error_text import (
     empty_message,
-    index_failure,
 )
 from modelcheck.model.terms import (
     AsBag,
@@ -31,8 +30,6 @@ from modelcheck.model.terms import (
     Universe,
 )
 from modelcheck.model.types import (
-    INT,
-    NOTHING,
     Bag,
     Map,
     Range,
@@ -43,7 +40,6 @@ from modelcheck.model.types import (
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.ir import Flag, Operand
 from modelcheck.native.layout import (
-    capacity,
     is_bit_set,
 )
 from modelcheck.native.lower.bits import constant_value, new_buffer, placeholder
@@ -59,7 +55,6 @@ from modelcheck.native.lower.collections import (
     finish_list,
     insert_sorted,
     is_empty,
-    length_type,
     most_of,
     multiplicity,
     seq_of,
@@ -69,7 +64,7 @@ from modelcheck.native.lower.collections import (
 from modelcheck.native.lower.context import Context, dry_run
 from modelcheck.native.lower.domains import each_choice, each_member, evaluate_number
 from modelcheck.native.lower.enumeration import rank_of, unrank
-from modelcheck.native.lower.failures import slot_of, undefined_if
+from modelcheck.native.lower.failures import position_in, slot_of, undefined_if
 from modelcheck.native.lower.parts import (
     bit_count,
     bits_value,
@@ -83,17 +78,20 @@ from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.values import (
     WRITTEN_OUT,
     if_fits,
-    join,
+    join_all,
     map_of,
     retype,
     set_type,
 )
 from modelcheck.source import Span
 
-# --- containers ---
+Container: TypeAlias = (
+    SetOf | BagOf | AsBag | SeqOf | MapOf | Collect | Combine | Size | Extreme | Lookup
+    | Multiplicity | At | Slice | End | Rest | Concat
+)  # fmt: skip
 
 
-def container_term(c: Context, term: Any, scope: Scope) -> Value:
+def container_term(c: Context, term: Container, scope: Scope) -> Value:
     """Emit code that evaluates an expression that builds or queries a collection or a map."""
     match term:
         case SetOf(items) | BagOf(items) | SeqOf(items):
@@ -109,7 +107,7 @@ def container_term(c: Context, term: Any, scope: Scope) -> Value:
             return combine(c, operator, a, c.evaluate(c, right, scope))
         case Size(collection):
             value = c.evaluate(c, collection, scope)
-            return Word(length_type(value.type), count_of(c, value))
+            return Word(Range(0, most_of(value.type)), count_of(c, value))
         case Extreme(which, collection):
             value = c.evaluate(c, collection, scope)
             empty = is_empty(c, value)
@@ -127,9 +125,7 @@ def container_term(c: Context, term: Any, scope: Scope) -> Value:
 
 def _literal(c: Context, term: SetOf | BagOf | SeqOf, items: Sequence[Term], scope: Scope) -> Value:
     values = [c.evaluate(c, item, scope) for item in items]
-    element: Type = NOTHING
-    for value in values:
-        element = join(element, value.type)
+    element = join_all(value.type for value in values)
     match term:
         case SetOf():
             return set_of(c, element, values)
@@ -155,9 +151,7 @@ def _map_of(c: Context, term: MapOf, scope: Scope) -> Value:
     entries: list[Value] = []
     for k in values_of(key):
         entries.append(c.evaluate(c, term.body, scope.bind(term.name, constant_value(c, key, k))))
-    value_type: Type = NOTHING
-    for value in entries:
-        value_type = join(value_type, value.type)
+    value_type = join_all(value.type for value in entries)
     return map_of(c, Map(key, value_type), lambda i: retype(c, entries[int(i)], value_type))
 
 
@@ -199,8 +193,7 @@ def is_majority(c: Context, term: Majority, scope: Scope) -> Flag:
     assert isinstance(members.type, Set | Bag | Seq)
     if members.type == Set(term.of):
         return f.icmp("sgt", f.shl(bit_count(c, members), 1), total)
-    count = f.alloca(hint="members")
-    f.store(0, count)
+    count = f.cell(0, "members")
 
     def one(element: Value) -> None:
         f.store(f.add(if_fits(c, element, term.of, lambda _: 1), f.load(count)), count)
@@ -249,21 +242,11 @@ def _sequence(c: Context, term: At | Slice | End | Rest | Concat, scope: Scope) 
 
 def _at(c: Context, sequence: Value, index: Operand, scope: Scope, span: Span | None) -> Value:
     """Emit `sequence[index]`, counted from 1, which is undefined outside the sequence."""
-    f = c.f
-    length = length_of(c, sequence)
-    outside = f.icmp("uge", f.sub(index, 1), length)
-    undefined_if(
-        c,
-        outside,
-        scope,
-        lambda shown: index_failure(shown[0], shown[1]),
-        span,
-        [Word(INT, index), Word(INT, length)],
-    )
+    position = position_in(c, sequence, index, scope, span)
     assert isinstance(sequence.type, Seq)
-    if capacity(sequence.type) == 0 or not f.reachable:
+    if not c.f.reachable:
         return placeholder(c, sequence.type.element)
-    return element_at(c, sequence, f.sub(index, 1))
+    return element_at(c, sequence, position)
 
 
 def _not_empty(c: Context, sequence: Value, word: str, scope: Scope, span: Span | None) -> None:

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Literal
 
-from modelcheck.model.types import Bag, Range, Seq, Set, Type
+from modelcheck.model.types import Bag, Seq, Set, Type
 from modelcheck.model.values import cardinality
 from modelcheck.native.ir import Flag, Operand, low_bits
 from modelcheck.native.layout import (
@@ -67,23 +67,16 @@ def insert_sorted(
     distinct  skip the insertion if the element is already present
     """
     f = c.f
-    at = c.f.alloca(hint="at")
     length = f.load(count)
-    f.store(0, at)
-    head, ask, further, found, end = (
-        f.label(hint) for hint in ("head", "ask", "further", "place", "inserted")
-    )
+    at = f.cell(0, "at")
+    head, found, end = f.label("head"), f.label("place"), f.label("inserted")
     f.begin(head)
     index = f.load(at)
-    f.branch(f.icmp("slt", index, length), ask, found)
-    f.begin(ask)
+    f.leave_unless(f.icmp("slt", index, length), found)
     here = element_in(c, base, to, index)
     if distinct:
-        other = f.label("other")
-        f.branch(are_equal(c, here, element), end, other)
-        f.begin(other)
-    f.branch(precedes(c, element, here), found, further)
-    f.begin(further)
+        f.leave_if(are_equal(c, here, element), end)
+    f.leave_if(precedes(c, element, here), found)
     f.store(f.add(index, 1), at)
     f.jump(head)
     f.begin(found)
@@ -113,10 +106,7 @@ def element_in(c: Context, base: str, to: Set | Bag | Seq, index: Operand) -> Va
 
 def empty_list(c: Context, to: Set | Bag | Seq) -> tuple[str, str]:
     """Allocate an empty list to build; return its buffer and the cell that holds its length."""
-    base = new_buffer(c, to)
-    count = c.f.alloca(hint="count")
-    c.f.store(0, count)
-    return base, count
+    return new_buffer(c, to), c.f.cell(0, "count")
 
 
 def finish_list(c: Context, base: str, count: str, to: Set | Bag | Seq) -> Value:
@@ -199,14 +189,10 @@ def contains(c: Context, collection: Value, element: Value) -> Flag:
     assert isinstance(type_, Set | Bag | Seq)
     if isinstance(type_, Set) and is_bit_set(type_):
         return _has_bit(c, collection, type_, element)
-    cell = f.alloca(hint="found")
-    end = f.label("found")
-    f.store(1, cell)
+    cell, end = f.cell(1, "found"), f.label("found")
 
     def compare(i: str) -> None:
-        further = f.label("further")
-        f.branch(are_equal(c, element_at(c, collection, i), element), end, further)
-        f.begin(further)
+        f.leave_if(are_equal(c, element_at(c, collection, i), element), end)
 
     f.loop(0, length_of(c, collection), compare)
     f.store(0, cell)
@@ -249,8 +235,7 @@ def is_empty(c: Context, collection: Value) -> Flag:
 def multiplicity(c: Context, bag: Value, item: Value) -> Operand:
     """Emit the number of occurrences of an item in a bag or another list."""
     f = c.f
-    cell = c.f.alloca(hint="times")
-    f.store(0, cell)
+    cell = f.cell(0, "times")
 
     def compare(i: str) -> None:
         same = f.widen(are_equal(c, element_at(c, bag, i), item))
@@ -294,10 +279,9 @@ def _extreme_of_seq(
     c: Context, which: Literal["min", "max"], collection: Value, type_: Seq
 ) -> Value:
     f = c.f
-    cell = c.f.alloca(hint="extreme")
     first = element_at(c, collection, 0)
     assert isinstance(first, Word)
-    f.store(first.operand, cell)
+    cell = f.cell(first.operand, "extreme")
     predicate = "slt" if which == "min" else "sgt"
 
     def compare(i: str) -> None:
@@ -337,14 +321,10 @@ def is_subset(c: Context, a: Value, b: Value) -> Flag:
 
 def _all_in(c: Context, left: Value, right: Value) -> Flag:
     f = c.f
-    cell = f.alloca(hint="all")
-    end = f.label("all")
-    f.store(0, cell)
+    cell, end = f.cell(0, "all"), f.label("all")
 
     def ask(i: str) -> None:
-        further = f.label("further")
-        f.branch(contains(c, right, element_at(c, left, i)), further, end)
-        f.begin(further)
+        f.leave_unless(contains(c, right, element_at(c, left, i)), end)
 
     f.loop(0, length_of(c, left), ask)
     f.store(1, cell)
@@ -408,8 +388,7 @@ def bag_change(c: Context, to: Bag, old: Value, removed: list[Value], added: lis
     def keep(i: str) -> None:
         element = element_at(c, old, i)
         # Removals take the first occurrences: keep this one if enough equal ones precede it.
-        before = f.alloca(hint="before")
-        f.store(0, before)
+        before = f.cell(0, "before")
 
         def earlier(j: str) -> None:
             same = f.widen(are_equal(c, element_at(c, old, j), element))
@@ -491,11 +470,6 @@ def most_of(collection: Type) -> int:
         count = cardinality(collection.element)
         return count if collection.bound is None else min(count, collection.bound)
     return capacity(collection)
-
-
-def length_type(collection: Type) -> Range:
-    """Return the integer range of the possible sizes of a collection type."""
-    return Range(0, most_of(collection))
 
 
 _OPERATIONS: dict[str, Callable[[Context, Operand, Operand], Operand]] = {

@@ -14,12 +14,12 @@ from modelcheck.model.terms import Binder, Domain, Interval, Subsets, Term, Univ
 from modelcheck.model.types import INT, Bag, Range, Seq, Set, Type
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.ir import Operand, signed
-from modelcheck.native.layout import WORD, Unsupported, capacity, is_bit_set, is_dense, is_small
+from modelcheck.native.layout import WORD, Unsupported, capacity, is_bit_set, is_small
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.code_size import most_iterations
 from modelcheck.native.lower.collections import as_bag, bit_at, elements_at, most_of
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.enumeration import looked_up, unrank
+from modelcheck.native.lower.enumeration import at_rank, unrank
 from modelcheck.native.lower.parts import each_rank, element_at, length_of
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.scope import Scope, Value, Word
@@ -37,6 +37,13 @@ def evaluate_number(c: Context, term: Term, scope: Scope) -> Operand:
     value = c.evaluate(c, term, scope)
     assert isinstance(value, Word)
     return value.operand
+
+
+def require(c: Context, condition: Term, scope: Scope, otherwise: str) -> None:
+    """Emit a jump to `otherwise` if a condition is false. The next code runs if it holds."""
+    holds = c.f.label("holds")
+    c.branch_on(c, condition, scope, holds, otherwise)
+    c.f.begin(holds)
 
 
 def each_choice(
@@ -80,9 +87,7 @@ def apply_where(c: Context, binder: Binder, scope: Scope, otherwise: str) -> Sco
     Control jumps to `otherwise` if the filter is false.
     """
     if binder.where is not None:
-        holds = c.f.label("where")
-        c.branch_on(c, binder.where, scope, holds, otherwise)
-        c.f.begin(holds)
+        require(c, binder.where, scope, otherwise)
     for name, term in binder.lets:
         scope = scope.bind(name, c.evaluate(c, term, scope))
     return scope
@@ -141,9 +146,11 @@ def _each_number(
     f = c.f
     first = low.operand
     last = high.operand
-    bounds = _number_bounds(c, low.type, high.type)
+    bounds = None
     if isinstance(first, int) and isinstance(last, int):
         bounds = Range(first, last)
+    elif isinstance(low.type, Range) and isinstance(high.type, Range):
+        bounds = Range(low.type.low, max(low.type.low - 1, high.type.high))
     type_ = INT if bounds is None else bounds
     if bounds is not None and _is_unrolled(c, bounds.high - bounds.low + 1, weight):
         for number in range(bounds.low, bounds.high + 1):
@@ -151,12 +158,6 @@ def _each_number(
             f.when(inside, lambda number=number: body(Word(type_, number)))  # type: ignore[misc]
         return
     f.loop_through(first, last, lambda i: body(Word(type_, i)))
-
-
-def _number_bounds(c: Context, low: Type, high: Type) -> Range | None:
-    if isinstance(low, Range) and isinstance(high, Range):
-        return Range(low.low, max(low.low - 1, high.high))
-    return None
 
 
 def each_member(
@@ -205,19 +206,15 @@ def _jump_if_earlier(
     """Emit a jump to `seen` if an equal element occurs before position `index`."""
     f = c.f
     if isinstance(collection.type, Bag):
-        before = f.label("before")
         first = f.label("first")
-        f.branch(f.icmp("sgt", index, 0), before, first)
-        f.begin(before)
+        f.leave_unless(f.icmp("sgt", index, 0), first)
         other = element_at(c, collection, f.sub(index, 1)) if index != 0 else element
         f.branch(are_equal(c, other, element), seen, first)
         f.begin(first)
         return
 
     def compare(j: Operand) -> None:
-        further = f.label("further")
-        f.branch(are_equal(c, element_at(c, collection, j), element), seen, further)
-        f.begin(further)
+        f.leave_if(are_equal(c, element_at(c, collection, j), element), seen)
 
     if isinstance(index, int):
         for j in range(index):
@@ -241,15 +238,13 @@ def _each_bit_member(
             here = f.truth(bit_at(c, collection, index))
             f.when(here, lambda m=member: body(constant_value(c, element, m)))  # type: ignore[misc]
         return
-    value_of = partial(unrank if is_dense(element) else looked_up, c)
-    each_rank(c, collection, lambda i: body(value_of(element, i)))
+    each_rank(c, collection, lambda i: body(at_rank(c, element, i)))
 
 
 # --- subsets ---
 
 
 def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight: int) -> None:
-    f = c.f
     type_ = whole.type
     assert isinstance(type_, Set)
     if not (is_bit_set(type_) and is_small(type_)):
@@ -263,9 +258,7 @@ def _each_subset(c: Context, whole: Value, body: Callable[[Value], None], weight
         if _is_unrolled(c, 1 << len(bits), weight):
             sizes = range(len(bits) + 1)
             for chosen in sorted(each for k in sizes for each in combinations(bits, k)):
-                code = signed(sum(1 << i for i in chosen))
-                inside = f.icmp("eq", f.and_(whole.operand, code), code)
-                f.when(inside, lambda code=code: body(Word(to, code)))  # type: ignore[misc]
+                body(Word(to, signed(sum(1 << i for i in chosen))))
             return
     _loop_over_subsets(c, whole.operand, to, body)
 
@@ -298,21 +291,18 @@ def _loop_over_subsets(c: Context, whole: Operand, to: Set, body: Callable[[Valu
     advances the one before.
     """
     f = c.f
-    cell = f.alloca(hint="subset")
-    f.store(0, cell)
-    head, grow, back, onward, end = (f.label(h) for h in ("head", "grow", "back", "onward", "done"))
+    cell = f.cell(0, "subset")
+    head, back, end = f.label("head"), f.label("back"), f.label("done")
     f.begin(head)
     subset = f.load(cell)
     body(Word(to, subset))
     greater = f.and_(whole, _above(c, subset))
-    f.branch(f.icmp("ne", greater, 0), grow, back)
-    f.begin(grow)
+    f.leave_unless(f.icmp("ne", greater, 0), back)
     f.store(f.or_(subset, f.and_(greater, f.sub(0, greater))), cell)
     f.jump(head)
     f.begin(back)
     shorter = f.and_(subset, f.xor(_top(c, subset), -1))
-    f.branch(f.icmp("ne", shorter, 0), onward, end)
-    f.begin(onward)
+    f.leave_unless(f.icmp("ne", shorter, 0), end)
     last = _top(c, shorter)
     following = f.and_(whole, _above(c, shorter))
     following = f.and_(following, f.sub(0, following))

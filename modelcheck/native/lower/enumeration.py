@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import lru_cache
 from itertools import accumulate
+from math import prod
 
 from modelcheck.model.types import Bag, Form, Map, Nothing, Option, Seq, Set, Type, Union
 from modelcheck.model.values import cardinality, values_of
@@ -25,6 +26,7 @@ from modelcheck.native.layout import (
     is_dense,
     is_small,
     pack,
+    stride_of,
     width,
 )
 from modelcheck.native.lower.bits import (
@@ -32,6 +34,7 @@ from modelcheck.native.lower.bits import (
     constant_value,
     from_code,
     new_buffer,
+    offset_of,
     placeholder,
     read_value,
     write_value,
@@ -114,9 +117,8 @@ def _by_form(c: Context, value: Value, of: Callable[[int], Operand]) -> Operand:
 
 def _rank_of_map(c: Context, value: Value, type_: Map) -> Operand:
     f = c.f
-    cell = c.f.alloca(hint="rank")
+    cell = f.cell(0, "rank")
     count = cardinality(type_.value)
-    f.store(0, cell)
 
     def add(index: str) -> None:
         rank = rank_of(c, entry_at(c, value, index))
@@ -129,8 +131,7 @@ def _rank_of_map(c: Context, value: Value, type_: Map) -> Operand:
 def _rank_of_list(c: Context, value: Value, type_: Set | Bag | Seq) -> Operand:
     f = c.f
     lists = _Lists(c, type_)
-    rank = f.alloca(hint="rank")
-    f.store(0, rank)
+    rank = f.cell(0, "rank")
 
     def add(element: Operand) -> None:
         before = f.sub(lists.before(element), lists.before(f.load(lists.least)))
@@ -174,7 +175,7 @@ def unrank(c: Context, type_: Type, index: Operand) -> Value:
                 code = f.select(f.icmp("uge", index, base), made, code)
             return from_code(c, type_, code)
         case _:
-            return looked_up(c, type_, index)
+            return _looked_up(c, type_, index)
 
 
 def _unrank_form(c: Context, union: Union, number: int, index: Operand) -> Operand:
@@ -189,7 +190,12 @@ def _unrank_form(c: Context, union: Union, number: int, index: Operand) -> Opera
     return code_of(c, make_form(c, union, number, fields[::-1]))
 
 
-def looked_up(c: Context, type_: Type, index: Operand) -> Value:
+def at_rank(c: Context, type_: Type, rank: Operand) -> Value:
+    """Emit the value at a position among its type's values, from a table if that is faster."""
+    return (unrank if is_dense(type_) else _looked_up)(c, type_, rank)
+
+
+def _looked_up(c: Context, type_: Type, index: Operand) -> Value:
     """Emit the value at position `index` of a type, from a lookup table if the type is small."""
     if cardinality(type_) > _MOST_IN_TABLE:
         match type_:
@@ -215,17 +221,14 @@ def looked_up(c: Context, type_: Type, index: Operand) -> Value:
 def _unrank_map(c: Context, type_: Map, index: Operand) -> Value:
     f = c.f
     base = new_buffer(c, type_)
-    left = c.f.alloca(hint="left")
     keys, count = cardinality(type_.key), cardinality(type_.value)
-    first = entry_offset(type_, 0)
-    step = entry_offset(type_, 1) - entry_offset(type_, 0)
-    f.store(index, left)
+    left = f.cell(index, "left")
 
     def put(back: str) -> None:
         digits = f.load(left)
         key = f.sub(keys - 1, back)
         entry = unrank(c, type_.value, f.urem(digits, count))
-        write_value(c, base, f.add(f.mul(key, step), first), entry)
+        write_value(c, base, offset_of(c, entry_offset(type_, 0), stride_of(type_), key), entry)
         f.store(f.udiv(digits, count), left)
 
     f.loop(0, keys, put)
@@ -236,12 +239,10 @@ def _unrank_list(c: Context, type_: Set | Bag | Seq, index: Operand) -> Value:
     f = c.f
     lists = _Lists(c, type_)
     base = new_buffer(c, type_)
-    left = f.alloca(hint="left")
-    f.store(index, left)
-    head, longer, end = f.label("head"), f.label("longer"), f.label("listed")
+    left = f.cell(index, "left")
+    head, end = f.label("head"), f.label("listed")
     f.begin(head)
-    f.branch(f.icmp("ne", f.load(left), 0), longer, end)
-    f.begin(longer)
+    f.leave_unless(f.icmp("ne", f.load(left), 0), end)
     smaller = lists.before(f.load(lists.least))
     wanted = f.add(f.sub(f.load(left), 1), smaller)
     element = lists.last_within(wanted)
@@ -274,9 +275,7 @@ class _Lists:
         if isinstance(type_, Set):
             self._longest = min(self._longest, self._elements)
         self._table = c.module.table(_smaller(type_, self._elements, self._longest))
-        self.length, self.least = f.alloca(hint="length"), f.alloca(hint="least")
-        f.store(0, self.length)
-        f.store(0, self.least)
+        self.length, self.least = f.cell(0, "length"), f.cell(0, "least")
 
     def before(self, element: Operand) -> Operand:
         """Emit the number of lists that continue the prefix with a rank below `element`."""
@@ -326,13 +325,8 @@ def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, 
 
 def _bases(forms: tuple[Form, ...]) -> list[int]:
     """Return the rank of each variant's first value, followed by the total number of values."""
-    bases = [0]
-    for form in forms:
-        count = 1
-        for field in form.fields:
-            count *= cardinality(field.type)
-        bases.append(bases[-1] + count)
-    return bases
+    counts = (prod(cardinality(field.type) for field in form.fields) for form in forms)
+    return list(accumulate(counts, initial=0))
 
 
 @lru_cache(maxsize=64)

@@ -7,11 +7,14 @@ from typing import Any, Literal
 
 from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.model.error_text import (
+    index_failure,
     no_key_message,
     overflow_failure,
 )
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import ErrorKind
+from modelcheck.model.statements import Effect
+from modelcheck.model.terms import Function, Term
 from modelcheck.model.types import (
     INT,
     Set,
@@ -20,6 +23,7 @@ from modelcheck.model.types import (
 from modelcheck.native.ir import Flag, Operand
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.enumeration import rank_of
+from modelcheck.native.lower.parts import length_of
 from modelcheck.native.lower.scope import Describe, Scope, Site, Value, Word, most_in, with_most
 from modelcheck.native.lower.values import Exceeded, bail_out_if, coerce, set_type
 from modelcheck.source import Span
@@ -88,18 +92,37 @@ def passed_value(
     return with_most(checked_value(c, value, to, scope, what, verb, span), most)
 
 
+def passed_arguments(
+    c: Context, callee: Function | Effect, arguments: Sequence[Term], scope: Scope
+) -> dict[str, Value]:
+    """Emit the evaluation and the checks of a call's arguments; return them by parameter."""
+    names = {}
+    for (name, type_), argument in zip(callee.parameters, arguments, strict=True):
+        value = c.evaluate(c, argument, scope)
+        what = f"`{name}` of `{callee.name}`"
+        names[name] = passed_value(c, value, type_, scope, what, "would be", argument.span)
+    return names
+
+
 def slot_of(c: Context, key: Type, index: Value, scope: Scope, span: Span | None) -> Operand:
     """Emit the position of `index` among the values of a key type; undefined if it is outside."""
-    index_type = index.type
 
-    def misfit(kind: str, number: Operand, exceeded: Exceeded) -> None:
-        fail_here(
-            c,
-            scope,
-            "undefined",
-            lambda shown: no_key_message(key, shown[0], index_type),
-            span,
-            [index],
-        )
+    def describe(shown: Sequence[Any]) -> str:
+        return no_key_message(key, shown[0], index.type)
+
+    def misfit(*_: object) -> None:
+        fail_here(c, scope, "undefined", describe, span, [index])
 
     return rank_of(c, coerce(c, index, key, misfit))
+
+
+def position_in(
+    c: Context, sequence: Value, index: Operand, scope: Scope, span: Span | None
+) -> Operand:
+    """Emit the position from 0 of an index from 1; undefined if it is outside the sequence."""
+    length = length_of(c, sequence)
+    position = c.f.sub(index, 1)
+    outside = c.f.icmp("uge", position, length)
+    shown = Word(INT, index), Word(INT, length)
+    undefined_if(c, outside, scope, lambda values: index_failure(*values), span, shown)
+    return position

@@ -25,9 +25,7 @@ def fold(c: Context, term: Fold, scope: Scope) -> Value:
         before = accumulator.get()
         after = _detached(c, checked(term.body, inner.bind(term.name, before)))
         if term.until_stable:
-            changed = f.label("changed")
-            f.branch(are_equal(c, before, after), end, changed)
-            f.begin(changed)
+            f.leave_if(are_equal(c, before, after), end)
         accumulator.put(after)
 
     accumulator.put(checked(term.initial, scope))
@@ -38,8 +36,4 @@ def fold(c: Context, term: Fold, scope: Scope) -> Value:
 
 def _detached(c: Context, value: Value) -> Value:
     """Emit a copy of a wide value, which may be the accumulator itself, before that is written."""
-    if not isinstance(value, Memory):
-        return value
-    copy = Cells(c, value.type)
-    copy.put(value)
-    return copy.get()
+    return Cells.holding(c, value).get() if isinstance(value, Memory) else value

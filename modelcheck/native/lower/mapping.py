@@ -78,8 +78,7 @@ def map_function(c: Context, each: Refinement, abstract: Layout, function: str =
     f = c.f = Function(c.module, heading)
 
     # Go on after a value that does not fit, because a later runtime error takes priority.
-    misfits = f.alloca(hint="misfits")
-    f.store(0, misfits)
+    misfits = f.cell(0, "misfits")
 
     def fail(site: Site, shown: Sequence[Value]) -> None:
         c.may_meet.add(site.kind)

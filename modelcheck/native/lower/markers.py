@@ -23,7 +23,7 @@ from modelcheck.native.ir import Operand
 from modelcheck.native.lower.bits import read_bits, write_bits
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.failures import checked_value
-from modelcheck.native.lower.reporting import put_words, report_return
+from modelcheck.native.lower.reporting import put_all, report_return
 from modelcheck.native.lower.scope import Scope, Site, Value, Word
 from modelcheck.native.lower.terms import evaluate
 from modelcheck.native.lower.values import retype
@@ -99,10 +99,8 @@ def _keep_result(
     assert step.result is not None
     kept, times = step.result
     number = f.load(times)
-    first = f.label("first")
-    again, end = f.label("again"), f.label("kept")
-    f.branch(f.icmp("eq", number, 0), first, again)
-    f.begin(again)
+    first, end = f.label("first"), f.label("kept")
+    f.leave_if(f.icmp("eq", number, 0), first)
     if statement.one_of_many:
         f.jump(end)
     elif f.reachable:
@@ -125,9 +123,7 @@ def ask_history(
     before = read_bits(c, state, entry.offset, entry.stride, "history")
     count = histories.words(marker)
     words = c.f.alloca(count + 1, "event")
-    at = 0
-    for value in values:
-        at = put_words(c, words, at, value, value.type)
+    put_all(c, words, 0, values)
     operands = f"i64 {before}, i64 {marker}, ptr {words}, i64 {count}"
     return c.f.value(f"call i64 {NAME}({operands})", "history")
 
@@ -145,9 +141,8 @@ def _follow(
     f = c.f
     entry = c.layout.entries[c.model.history_position]
     after = ask_history(c, histories, marker, values, step.out)
-    wrong, go_on = f.label("misuse"), f.label("history")
-    f.branch(f.icmp("slt", after, 0), wrong, go_on)
-    f.begin(wrong)
+    go_on = f.label("history")
+    f.leave_unless(f.icmp("slt", after, 0), go_on)
     _fail(c, histories, after, span, scope)
     f.begin(go_on)
     write_bits(c, step.out, entry.offset, entry.stride, f.mask(after, BITS))
@@ -164,9 +159,8 @@ def _fail(
 
     number = f.urem(f.xor(answer, -1), len(ERROR_KINDS))
     for position, kind in enumerate(ERROR_KINDS):
-        this, next_ = f.label(kind.replace("-", ".")), f.label("other")
+        next_ = f.label("other")
         last = position == len(ERROR_KINDS) - 1
-        f.branch(True if last else f.icmp("eq", number, position), this, next_)
-        f.begin(this)
+        f.leave_unless(last or f.icmp("eq", number, position), next_)
         scope.fail(Site(kind, describe, span, None, (INT,)), [Word(INT, answer)])
         f.begin(next_)

@@ -15,9 +15,19 @@ from modelcheck.analysis.members import renamed
 from modelcheck.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.ir import Function, Operand, signed
-from modelcheck.native.layout import WORD, Entry, entry_offset, is_bit_set, is_small, rank, width
+from modelcheck.native.layout import (
+    WORD,
+    Entry,
+    entry_offset,
+    is_bit_set,
+    is_small,
+    rank,
+    stride_of,
+    width,
+)
 from modelcheck.native.lower.bits import code_of, offset_of, over_words, read_bits, read_value
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.enumeration import at_rank
 from modelcheck.native.lower.parts import (
     each_rank,
     element_at,
@@ -30,7 +40,6 @@ from modelcheck.native.lower.parts import (
     word_of,
 )
 from modelcheck.native.lower.renaming import (
-    at_rank,
     byte_of,
     changed_entries,
     copy_of,
@@ -146,8 +155,7 @@ def _coverage(c: Context, symmetry: Symmetry) -> _Coverage:
 def _singles(symmetry: Symmetry, type_: Type, offset: int) -> list[_Single] | None:
     """Split a value into parts that hold at most one member and never move; None if impossible."""
     if isinstance(type_, Map):
-        first, second = entry_offset(type_, 0), entry_offset(type_, 1)
-        return _entry_singles(symmetry, type_, offset + first, second - first)
+        return _entry_singles(symmetry, type_, offset + entry_offset(type_, 0), stride_of(type_))
     return [_Single(offset, type_)] if _names_at_most_one(symmetry, type_) else None
 
 
@@ -164,8 +172,7 @@ def _entry_singles(symmetry: Symmetry, map_: Map, offset: int, stride: int) -> l
 def _columns(symmetry: Symmetry, type_: Type, offset: int) -> list[_Column] | None:
     """Split the bits that a renaming changes into columns; None unless each has one member."""
     if isinstance(type_, Map):
-        first, second = entry_offset(type_, 0), entry_offset(type_, 1)
-        return _entry_columns(symmetry, type_, offset + first, second - first)
+        return _entry_columns(symmetry, type_, offset + entry_offset(type_, 0), stride_of(type_))
     if not (isinstance(type_, Set) and is_bit_set(type_) and width(type_) <= _MOST_ELEMENTS):
         return None
     if not _names_at_most_one(symmetry, type_.element):
@@ -282,8 +289,7 @@ def _hash(c: Context, value: Value) -> Operand:
         return over_words(c, words_of(type_), 0, lambda i, h: _mix(c, h, word_of(c, value, i)))
     if isinstance(type_, Sort):
         return byte_of(c, "%colours", type_, code_of(c, value))
-    total = f.alloca(hint="hash")
-    f.store(tag_of(c, value) if isinstance(type_, Union) else 0, total)
+    total = f.cell(tag_of(c, value) if isinstance(type_, Union) else 0, "hash")
 
     def add(role: Operand, *parts: Value) -> None:
         _add_to(c, total, _mix(c, role, *(_hash(c, each) for each in parts)))

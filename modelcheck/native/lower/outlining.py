@@ -13,9 +13,12 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TypeGuard
 
+from attrs import evolve
+
 from modelcheck.model import terms
-from modelcheck.model.types import Bool, Nothing
-from modelcheck.native.ir import Function, Operand
+from modelcheck.model.types import Nothing
+from modelcheck.native.ir import Function
+from modelcheck.native.lower.bits import from_operand, to_operand
 from modelcheck.native.lower.context import Context, Outlined
 from modelcheck.native.lower.scope import Scope, Site, Value, Word
 
@@ -50,7 +53,7 @@ def call_outlined(
         return None
     if _is_constant(callee.result):
         return callee.result
-    passed = (_to_operand(c, each) for each in arguments.values() if not _is_constant(each))
+    passed = (to_operand(c, each) for each in arguments.values() if not _is_constant(each))
     operands = ", ".join([f"ptr {scope.state}", *(f"i64 {each}" for each in passed)])
     return _from_operand(c, callee.result, c.f.value(f"call i64 {callee.name}({operands})"))
 
@@ -71,7 +74,7 @@ def _compile(
         if not (f.reachable and _is_in_register(result)):
             return None
         if not _is_constant(result):
-            f.ret(f"i64 {_to_operand(c, result)}")
+            f.ret(f"i64 {to_operand(c, result)}")
             c.module.add(f)
         return Outlined(name, result)
     except _MayFail:
@@ -97,10 +100,5 @@ def _known_about(value: Word) -> tuple[object, ...]:
     return value.type, value.most, value.code if _is_constant(value) else None
 
 
-def _to_operand(c: Context, value: Word) -> Operand:
-    return c.f.widen(value.flag) if isinstance(value.type, Bool) else value.operand
-
-
 def _from_operand(c: Context, like: Word, operand: str) -> Word:
-    code = c.f.truth(operand) if isinstance(like.type, Bool) else operand
-    return Word(like.type, code, most=like.most)
+    return evolve(from_operand(c, like.type, operand), most=like.most)

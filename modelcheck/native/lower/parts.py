@@ -27,6 +27,7 @@ from modelcheck.native.layout import (
     length_offset,
     length_width,
     part,
+    stride_of,
     tag_offset,
     tag_width,
     width,
@@ -114,11 +115,6 @@ def make_some(c: Context, item: Value) -> Value:
     return assemble(c, type_, [(part(whole, 0, 1), one), (part(whole, 1, bits), item)])
 
 
-def make_none(c: Context, type_: Option) -> Value:
-    """Return the constant `none` of an option type."""
-    return zero_of(c, type_)
-
-
 def zero_of(c: Context, type_: Type) -> Value:
     """Return the constant of a type whose packed bits are all zero."""
     if is_small(type_):
@@ -135,35 +131,28 @@ def length_of(c: Context, value: Value) -> Operand:
     return _cut_bits(c, value, length_offset(value.type), length_width(value.type))
 
 
+def offset_at(c: Context, type_: Set | Bag | Seq | Map, index: Operand) -> Operand:
+    """Emit the bit offset of element or entry `index` from the start of a list or a map."""
+    if not isinstance(type_, Map) and capacity(type_) == 0:
+        return 0
+    first = entry_offset(type_, 0) if isinstance(type_, Map) else element_offset(type_, 0)
+    step = c.f.mul(index, abs(stride_of(type_)))
+    return c.f.sub(first, step) if is_small(type_) else c.f.add(first, step)
+
+
 def element_at(c: Context, value: Value, index: Operand) -> Value:
     """Emit a read of list element `index` (from 0). The index must be within the capacity."""
-    f = c.f
     type_ = value.type
     assert isinstance(type_, Set | Bag | Seq)
     if capacity(type_) == 0:
         return placeholder(c, type_.element)
-    if isinstance(index, int):
-        return extract(c, value, element_offset(type_, index), type_.element)
-    first = element_offset(type_, 0)
-    bits = width(type_.element)
-    step = f.mul(index, bits)
-    back = width(type_) <= WORD
-    at = f.sub(first, step) if back else f.add(first, step)
-    return extract(c, value, at, type_.element)
+    return extract(c, value, offset_at(c, type_, index), type_.element)
 
 
 def entry_at(c: Context, value: Value, index: Operand) -> Value:
     """Emit a read of a map's value for the key at position `index`."""
-    f = c.f
-    type_ = value.type
-    assert isinstance(type_, Map)
-    if isinstance(index, int):
-        return extract(c, value, entry_offset(type_, index), type_.value)
-    first = entry_offset(type_, 0)
-    bits = width(type_.value)
-    step = f.mul(index, bits)
-    at = f.sub(first, step) if width(type_) <= WORD else f.add(first, step)
-    return extract(c, value, at, type_.value)
+    assert isinstance(value.type, Map)
+    return extract(c, value, offset_at(c, value.type, index), value.type.value)
 
 
 # --- building lists and bit sets in buffers ---
@@ -283,13 +272,11 @@ def _each_bit(c: Context, word: Operand, base: Operand, body: Callable[[Operand]
     f = c.f
     if word == 0:
         return
-    cell = f.alloca(hint="left")
-    f.store(word, cell)
-    head, inside, end = f.label("head"), f.label("bit"), f.label("done")
+    cell = f.cell(word, "left")
+    head, end = f.label("head"), f.label("done")
     f.begin(head)
     left = f.load(cell)
-    f.branch(f.icmp("ne", left, 0), inside, end)
-    f.begin(inside)
+    f.leave_unless(f.icmp("ne", left, 0), end)
     f.store(f.and_(left, f.sub(left, 1)), cell)
     body(f.add(f.lowest_bit(left), base))
     f.jump(head)

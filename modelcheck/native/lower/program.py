@@ -25,7 +25,6 @@ from modelcheck.analysis.equations import least_value
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.effort import charged_to
 from modelcheck.model.model import (
-    ERROR_KINDS,
     Action,
     AlwaysPossible,
     Claim,
@@ -40,7 +39,7 @@ from modelcheck.model.model import (
     SequentiallyConsistent,
     StepProperty,
 )
-from modelcheck.model.terms import And, Term
+from modelcheck.model.terms import And
 from modelcheck.model.types import Type
 from modelcheck.model.values import cardinality
 from modelcheck.native import record
@@ -50,24 +49,25 @@ from modelcheck.native.layout import Layout, Unsupported, layout_of, placed
 from modelcheck.native.lower.bits import constant_value, offset_of, read_bits, write_value
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.context import Context, Lender
-from modelcheck.native.lower.domains import each_value
+from modelcheck.native.lower.domains import each_value, require
+from modelcheck.native.lower.enumeration import at_rank
 from modelcheck.native.lower.events import Events
 from modelcheck.native.lower.member_keys import symmetry_functions
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import report_antecedents, report_unless
 from modelcheck.native.lower.pruning import rejected_prefix_function
-from modelcheck.native.lower.renaming import at_rank
 from modelcheck.native.lower.reporting import (
     emit_record,
     hits_operand,
-    record_failure,
     report_event,
+    report_failure,
 )
 from modelcheck.native.lower.scope import Scope, Site, Value
 from modelcheck.native.lower.steps import result_type, step_function
 from modelcheck.native.lower.stored import StoredCode
 from modelcheck.native.lower.terms import branch_on, evaluate
-from modelcheck.native.lower.values import coerce
+from modelcheck.native.lower.updates import write_initial
+from modelcheck.native.lower.values import coerce, retype
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 from modelcheck.source import Spanned
 
@@ -265,13 +265,18 @@ def _reject_oversized_code(c: Context) -> None:
 # --- states ---
 
 
-def _check_properties_function(c: Context, write_check: CheckWriter) -> None:
+def _begin_reporting(c: Context, name: str, state: str) -> Function:
+    """Begin a function of a state that reports events, and in detailed mode also records."""
     extra = ", ptr noalias %rec, ptr %ctx" if c.detailed else ""
-    heading = f"void @check_properties(ptr noalias readonly %s, {hits_operand(c)}{extra})"
-    f = c.f = Function(c.module, heading)
+    f = c.f = Function(c.module, f"{name}({state}, {hits_operand(c)}{extra})")
     if c.detailed:
         f.line("%at = alloca ptr, align 8")
         f.store_pointer("null", "%at")
+    return f
+
+
+def _check_properties_function(c: Context, write_check: CheckWriter) -> None:
+    f = _begin_reporting(c, "void @check_properties", "ptr noalias readonly %s")
     if c.model.constraint is not None:
         end = f.label("within")
         fail = _check_failure_handler(c, record.CONSTRAINT, 0, end, unclear=False)
@@ -294,10 +299,8 @@ def _check_failure_handler(
     c: Context, what: int, number: int, end: str, *, unclear: bool
 ) -> Callable[[Site, Sequence[Value]], None]:
     def fail(site: Site, shown: Sequence[Value]) -> None:
-        kind = ERROR_KINDS.index(site.kind)
         c.may_meet.add(site.kind)
-        record_failure(c, site, shown)
-        report_event(c, c.events.checking + kind)
+        kind = report_failure(c, site, shown, c.events.checking)
         if unclear:
             report_event(c, c.events.unclear + number)
         emit_record(c, what, number, kind)
@@ -315,15 +318,14 @@ def check_property(
 ) -> None:
     """Emit code that reports if a state violates an invariant or satisfies a `reachable`."""
     f = c.f
-    end, hit = f.label("checked"), f.label("hit")
+    end = f.label("checked")
     fail = _check_failure_handler(c, record.STATE_PROPERTY, number, end, unclear=True)
     scope = Scope(state, names or {}, fail)
     if isinstance(each, Invariant):
         report_antecedents(c, number, scope)
         report_unless(c, number, each.parts, scope, end)
     else:
-        branch_on(c, And(each.parts), scope, hit, end)
-        f.begin(hit)
+        require(c, And(each.parts), scope, end)
         report_event(c, number)
     f.begin(end)
 
@@ -355,17 +357,10 @@ def _inside_function(c: Context) -> None:
 
 
 def _accept_function(c: Context) -> None:
-    extra = ", ptr noalias %rec, ptr %ctx" if c.detailed else ""
-    f = c.f = Function(c.module, f"zeroext i1 @accept(ptr noalias %s, {hits_operand(c)}{extra})")
-    if c.detailed:
-        f.line("%at = alloca ptr, align 8")
-        f.store_pointer("null", "%at")
+    f = _begin_reporting(c, "zeroext i1 @accept", "ptr noalias %s")
 
     def fail(site: Site, shown: Sequence[Value]) -> None:
-        kind = ERROR_KINDS.index(site.kind)
-        record_failure(c, site, shown)
-        report_event(c, c.events.initial + kind)
-        emit_record(c, record.INIT, 0, kind)
+        emit_record(c, record.INIT, 0, report_failure(c, site, shown, c.events.initial))
         f.ret("i1 false")
 
     for each in c.model.equations:
@@ -403,15 +398,11 @@ def _first(c: Context) -> tuple[int, ...]:
     f = c.f = Function(c.module, "void @first(ptr noalias %out)")
     choices: list[int] = []
     for variable, first in zip(c.model.variables, c.model.initial, strict=True):
-        entry = c.layout.entries[variable.position]
-        if first.value is None:
-            if all(each.variable != variable for each in c.model.equations):
-                choices.append(variable.position)
-            continue
-        with placed(variable.span):
-            value = _first_value(c, first.value, entry.type)
-        for copy in range(1 if entry.copies is None else entry.copies):
-            write_value(c, "%out", entry.offset + copy * entry.stride, value)
+        if first.value is not None:
+            with placed(variable.span):
+                write_initial(c, "%out", variable, first.value, None)
+        elif all(each.variable != variable for each in c.model.equations):
+            choices.append(variable.position)
     f.ret()
     c.module.add(f)
     for position in choices:
@@ -420,22 +411,16 @@ def _first(c: Context) -> tuple[int, ...]:
     return tuple(choices)
 
 
-def _first_value(c: Context, term: Term, type_: Type) -> Value:
-    scope = Scope("null", {}, lambda site, shown: c.f.unreachable())
-    return coerce(c, evaluate(c, term, scope), type_, lambda *_: c.f.unreachable())
-
-
 def _choice_function(c: Context, position: int) -> None:
     f = c.f = Function(c.module, f"i64 @choice.{position}(ptr noalias %out)")
     type_ = c.layout.entries[position].type
     domain = c.model.initial[position].choice
     assert domain is not None
     words = record.words_of(type_)
-    count = f.alloca(hint="count")
-    f.store(0, count)
+    count = f.cell(0, "count")
 
     def put(value: Value) -> None:
-        fitting = coerce(c, value, type_, lambda *_: f.unreachable())
+        fitting = retype(c, value, type_)
         number = f.load(count)
         wanted = f.value("icmp ne ptr %out, null", "c")
         at = f.mul(number, words)

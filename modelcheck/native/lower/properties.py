@@ -6,17 +6,17 @@ from collections.abc import Sequence
 
 from attrs import evolve
 
-from modelcheck.model.model import ERROR_KINDS, StepProperty
+from modelcheck.model.model import StepProperty
 from modelcheck.model.terms import (
     And,
     Term,
 )
-from modelcheck.model.types import Bool, Type
+from modelcheck.model.types import Type
 from modelcheck.native.ir import Function
-from modelcheck.native.lower.bits import placeholder
+from modelcheck.native.lower.bits import from_operand, placeholder
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.reporting import record_failure, report_event
-from modelcheck.native.lower.scope import Fail, Memory, Scope, Site, Value, Word
+from modelcheck.native.lower.reporting import report_event, report_failure
+from modelcheck.native.lower.scope import Memory, Scope, Site, Value, Word
 from modelcheck.native.lower.terms import branch_on
 
 _MOST_LINES = 255
@@ -85,16 +85,12 @@ def _write_property(
     for index, (bound_name, type_) in enumerate(zip(names, types, strict=True)):
         if not isinstance(placeholder(c, type_), Word):
             bound[bound_name] = Memory(type_, f"%v{index}", f"%o{index}")
-        elif isinstance(type_, Bool):
-            bound[bound_name] = Word(type_, f.truth(f"%v{index}"))
         else:
-            bound[bound_name] = Word(type_, f"%v{index}")
+            bound[bound_name] = from_operand(c, type_, f"%v{index}")
     result = bound["result"] if each.reads_result else None
 
     def fail(site: Site, shown: Sequence[Value]) -> None:
-        kind = ERROR_KINDS.index(site.kind)
-        record_failure(c, site, shown)
-        report_event(c, c.events.stepping + kind)
+        kind = report_failure(c, site, shown, c.events.stepping)
         report_event(c, c.events.unclear + number)
         f.ret(f"i64 {kind}")
 
@@ -102,7 +98,6 @@ def _write_property(
     report_antecedents(c, number, scope)
     holds = f.label("holds")
     report_unless(c, number, each.parts, scope, holds)
-    f.jump(holds)
     f.begin(holds)
     f.ret("i64 -1")
     c.module.add(f)
@@ -130,17 +125,13 @@ def _once(c: Context, event: int, condition: Term, scope: Scope, *, wanted: bool
     """
     f = c.f
     known = f.value(f"load i8, ptr {f.byte('%hits', event)}, align 1", "known")
-    ask, yes, end = f.label("ask"), f.label("said"), f.label("known")
-    f.branch(f.value(f"icmp eq i8 {known}, 0", "c"), ask, end)
-    f.begin(ask)
+    yes, end = f.label("said"), f.label("known")
+    f.leave_unless(f.value(f"icmp eq i8 {known}, 0", "c"), end)
     if_true = yes if wanted else end
     if_false = end if wanted else yes
-    branch_on(c, condition, evolve(scope, fail=_jumps_to(c, if_false)), if_true, if_false)
+    branch_on(
+        c, condition, evolve(scope, fail=lambda site, shown: f.jump(if_false)), if_true, if_false
+    )
     f.begin(yes)
     report_event(c, event)
-    f.jump(end)
     f.begin(end)
-
-
-def _jumps_to(c: Context, label: str) -> Fail:
-    return lambda site, shown: c.f.jump(label)

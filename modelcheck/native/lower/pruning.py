@@ -34,7 +34,7 @@ from modelcheck.model.visit import bound_names, conjuncts, walk
 from modelcheck.native.ir import Function, Operand
 from modelcheck.native.lower.code_size import most_iterations
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.domains import each_choice
+from modelcheck.native.lower.domains import each_choice, require
 from modelcheck.native.lower.failures import slot_of
 from modelcheck.native.lower.scope import Scope
 
@@ -130,11 +130,9 @@ class _Writer:
         f = self.c.f
         if isinstance(prefix, int) and prefix >= self.count:
             return
-        shorter, false, end = f.label("shorter"), f.label("false"), f.label("tested")
-        f.branch(f.icmp("ult", prefix, f.load(self.shortest)), shorter, end)
-        f.begin(shorter)
-        self.c.branch_on(self.c, term, scope, end, false)
-        f.begin(false)
+        end = f.label("tested")
+        f.leave_unless(f.icmp("ult", prefix, f.load(self.shortest)), end)
+        require(self.c, Not(term), scope, end)
         f.store(prefix, self.shortest)
         f.begin(end)
 

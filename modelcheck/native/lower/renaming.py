@@ -18,8 +18,8 @@ from modelcheck.native.layout import (
     Entry,
     entry_offset,
     is_bit_set,
-    is_dense,
     is_small,
+    stride_of,
     width,
 )
 from modelcheck.native.lower.bits import (
@@ -35,7 +35,7 @@ from modelcheck.native.lower.bits import (
 )
 from modelcheck.native.lower.collections import empty_list, finish_list, insert_sorted
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.enumeration import looked_up, rank_of, unrank
+from modelcheck.native.lower.enumeration import at_rank, rank_of
 from modelcheck.native.lower.markers import ask_history
 from modelcheck.native.lower.parts import (
     bits_value,
@@ -166,7 +166,7 @@ def rename(c: Context, value: Value) -> Value:
             new = byte_of(c, "%names", type_, code_of(c, value))
             return Word(type_, f.sub(new, c.symmetry.numbers(type_).start))
         case Option():
-            cell = _cell(c, value)
+            cell = Cells.holding(c, value)
             f.when(
                 is_present(c, value), lambda: cell.put(make_some(c, rename(c, item_of(c, value))))
             )
@@ -174,8 +174,8 @@ def rename(c: Context, value: Value) -> Value:
         case Union():
             return _rename_union(c, value, type_)
         case Map():
-            first, second = entry_offset(type_, 0), entry_offset(type_, 1)
-            return _rename_entries(c, type_, partial(entry_at, c, value), first, second - first)
+            first = entry_offset(type_, 0)
+            return _rename_entries(c, type_, partial(entry_at, c, value), first, stride_of(type_))
         case Set(element) if is_bit_set(type_):
             bits = new_buffer(c, type_)
             each_rank(
@@ -194,14 +194,8 @@ def rename(c: Context, value: Value) -> Value:
     return list_of(c, base, type_, length)
 
 
-def _cell(c: Context, value: Value) -> Cells:
-    cell = Cells(c, value.type)
-    cell.put(value)
-    return cell
-
-
 def _rename_union(c: Context, value: Value, union: Union) -> Value:
-    cell = _cell(c, value)
+    cell = Cells.holding(c, value)
 
     def put(form: int) -> None:
         fields = (field_of(c, value, form, i) for i in range(len(union.forms[form].fields)))
@@ -211,11 +205,6 @@ def _rename_union(c: Context, value: Value, union: Union) -> Value:
         if any(c.symmetry.changes(each.type) for each in form.fields):
             c.f.when(c.f.icmp("eq", tag_of(c, value), number), partial(put, number))
     return cell.get()
-
-
-def at_rank(c: Context, type_: Type, rank: Operand) -> Value:
-    """Emit the value at a position among its type's values, from a table if that is faster."""
-    return (unrank if is_dense(type_) else looked_up)(c, type_, rank)
 
 
 def _rename_rank(c: Context, type_: Type, rank: Operand) -> Operand:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from attrs import evolve
 
 from modelcheck.model.capacities import MODERATE
+from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.types import Bag, Int, Range, Seq, Set, Type
 from modelcheck.native import record
 from modelcheck.native.ir import Operand
@@ -73,15 +74,18 @@ def record_failure(c: Context, site: Site, shown: Sequence[Value]) -> None:
     c.sites.append(site)
     set_record(c, record.SITE, len(c.sites) - 1)
     at = record.ARGUMENTS + c.argument_words + c.result_words
-    for value in shown:
-        at = put_in_record(c, at, value, value.type)
-    used = at - record.ARGUMENTS - c.argument_words - c.result_words
-    c.payload_words = max(c.payload_words, used)
+    c.payload_words = max(c.payload_words, put_all(c, "%rec", at, shown) - at)
 
 
-def put_in_record(c: Context, at: int, value: Value, type_: Type) -> int:
-    """Emit a store of a value at word `at` of the record; return the next free word."""
-    return put_words(c, "%rec", at, value, type_)
+def report_failure(c: Context, site: Site, shown: Sequence[Value], events: int) -> int:
+    """Emit the record and the event of a runtime error; return the number of its kind.
+
+    events  the first of the four events for errors in this part of the model: see `Events`
+    """
+    kind = ERROR_KINDS.index(site.kind)
+    record_failure(c, site, shown)
+    report_event(c, events + kind)
+    return kind
 
 
 def emit_record(c: Context, what: int, index: int, kind: Operand) -> None:
@@ -117,3 +121,10 @@ def put_words(c: Context, base: str, at: int, value: Value, type_: Type) -> int:
         f.store(0, f.word(base, at + record.words_of(type_) - 1))
         copy_bits(c, f.word(base, at), 0, value.base, value.offset, width(type_))
     return at + record.words_of(type_)
+
+
+def put_all(c: Context, base: str, at: int, values: Iterable[Value]) -> int:
+    """Emit stores of the values from word `at` of `base` on; return the next free word."""
+    for value in values:
+        at = put_words(c, base, at, value, value.type)
+    return at

@@ -25,7 +25,7 @@ from modelcheck.native.ir import Function, Operand
 from modelcheck.native.lower.bits import each_word, over_words, read_value, zero_words
 from modelcheck.native.lower.context import Compiled, Context
 from modelcheck.native.lower.polls import is_long, write_poll
-from modelcheck.native.lower.reporting import put_words
+from modelcheck.native.lower.reporting import put_all
 from modelcheck.native.lower.scope import Scope, Site, Value, Word
 from modelcheck.native.lower.values import bail_out_if
 from modelcheck.native.record import words_of
@@ -58,7 +58,7 @@ class _Failures:
         """Emit code that writes the outcome and returns from the body."""
         c = self._c
         c.f.store(status, "%outcome")
-        self.words = max(self.words, _put_all(c, "%outcome", _STATUS_WORDS, payload))
+        self.words = max(self.words, put_all(c, "%outcome", _STATUS_WORDS, payload))
         c.f.ret()
 
     def pass_on(self, callee: Compiled, outcome: str) -> None:
@@ -89,7 +89,7 @@ def call_shared(
 
     f = c.f
     packed = _buffer(c, sum(map(words_of, types.values())), "arguments")
-    _put_all(c, packed, 0, list(arguments.values()))
+    put_all(c, packed, 0, list(arguments.values()))
     memo = "%memo" if c.shared.depth else _new_memo(c)
     found = f.value(f"call ptr {callee.name}(ptr {scope.state}, ptr {packed}, ptr {memo})", "found")
     # A later call may overwrite the entry while the result is still in use.
@@ -204,15 +204,8 @@ def _copy(c: Context, to: str, source: str, words: int) -> None:
     each_word(c, words, lambda index: f.store(f.fetch(source, index), f.word(to, index)))
 
 
-def _put_all(c: Context, base: str, at: int, values: Sequence[Value]) -> int:
-    """Emit stores of the values from word `at` of `base` on; return the next free word."""
-    for value in values:
-        at = put_words(c, base, at, value, value.type)
-    return at
-
-
 def _get_all(c: Context, base: str, at: int, types: Sequence[Type]) -> list[Value]:
-    """Emit loads of the values that `_put_all` has stored."""
+    """Emit loads of the values that `put_all` has stored."""
     values: list[Value] = []
     for type_ in types:
         if isinstance(type_, Int | Range):

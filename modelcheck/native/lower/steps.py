@@ -12,7 +12,7 @@ every failure.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial, reduce
+from functools import partial
 from itertools import groupby, takewhile
 
 from attrs import evolve
@@ -23,15 +23,22 @@ from modelcheck.model.statements import (
     Guard,
     ReturnOperation,
 )
-from modelcheck.model.types import NOTHING, Bool, Sort, Type
+from modelcheck.model.types import NOTHING, Sort, Type
 from modelcheck.model.visit import walk
 from modelcheck.native import record
 from modelcheck.native.ir import Flag, Function, Operand, signed
 from modelcheck.native.layout import WORD, placed
 from modelcheck.native.lower import lending
-from modelcheck.native.lower.bits import Cells, code_of, read_bits, read_value, write_bits
+from modelcheck.native.lower.bits import (
+    Cells,
+    code_of,
+    read_bits,
+    read_value,
+    to_operand,
+    write_bits,
+)
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.domains import apply_where, each_value
+from modelcheck.native.lower.domains import apply_where, each_value, require
 from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.hoisting import hoist_guards
 from modelcheck.native.lower.polls import is_long, write_poll
@@ -39,16 +46,16 @@ from modelcheck.native.lower.properties import property_function
 from modelcheck.native.lower.reporting import (
     emit_record,
     hits_operand,
-    put_in_record,
     put_words,
     record_failure,
     report_event,
+    report_failure,
     set_record,
 )
 from modelcheck.native.lower.scope import Fail, Memory, Scope, Site, Value, Word
 from modelcheck.native.lower.terms import branch_on, evaluate
 from modelcheck.native.lower.updates import apply_deferred, lose_all, lower_block
-from modelcheck.native.lower.values import equal_bits, if_fits, join, retype
+from modelcheck.native.lower.values import equal_bits, if_fits, join_all, retype
 from modelcheck.native.lower.writes.places import NOTHING_NOTED, Step
 from modelcheck.native.lower.writes.plan import plan_of
 from modelcheck.native.lower.writes.tables import prepare_tables
@@ -80,11 +87,8 @@ def _steps(c: Context, heading: str) -> None:
     f = c.f = Function(c.module, heading)
     f.line("%at = alloca ptr, align 8")
     f.store_pointer("%cur", "%at")
-    rests = f.alloca(hint="rests")
-    f.store(1, rests)
-    c.at_limits = [f.alloca(hint="limit") for _ in range(c.model.limit_counts)]
-    for cell in c.at_limits:
-        f.store(0, cell)
+    rests = f.cell(1, "rests")
+    c.at_limits = [f.cell(0, "limit") for _ in range(c.model.limit_counts)]
     for number, action in enumerate(c.model.actions):
         _action(c, number, action, rests)
     for number, cell in enumerate(c.at_limits, len(c.model.actions)):
@@ -97,15 +101,12 @@ def _steps(c: Context, heading: str) -> None:
 def _rest(c: Context, rests: str) -> None:
     """Emit the deadlock check, for a state in which no action changes a non-ghost variable."""
     f = c.f
-    yes, end, deadlock = f.label("rests"), f.label("moves"), f.label("deadlock")
-    f.branch(f.both(f.icmp("ne", f.load(rests), 0), lending.is_on(c, "checks")), yes, end)
-    f.begin(yes)
+    end, deadlock = f.label("moves"), f.label("deadlock")
+    f.leave_unless(f.both(f.icmp("ne", f.load(rests), 0), lending.is_on(c, "checks")), end)
     if c.model.stops is not None:
 
         def fail(site: Site, shown: Sequence[Value]) -> None:
-            record_failure(c, site, shown)
-            report_event(c, c.events.expanding + ERROR_KINDS.index(site.kind))
-            emit_record(c, record.STOPS, 0, ERROR_KINDS.index(site.kind))
+            emit_record(c, record.STOPS, 0, report_failure(c, site, shown, c.events.expanding))
             f.jump(end)
 
         branch_on(c, c.model.stops, Scope("%s", {}, fail), end, deadlock)
@@ -120,31 +121,24 @@ def _rest(c: Context, rests: str) -> None:
 def _action(c: Context, number: int, action: Action, rests: str) -> None:
     f = c.f
     end = f.label(f"after.{number}")
-    enabled = f.alloca(hint="enabled")
-    f.store(0, enabled)
+    enabled = f.cell(0, "enabled")
     if action.fault:
-        go = f.label("fault")
-        f.branch(lending.is_on(c, "faults"), go, end)
-        f.begin(go)
+        f.leave_unless(lending.is_on(c, "faults"), end)
     if action.at_most is not None:
-        taken = _counter(c, action)
-        go = f.label("budget")
-        f.branch(f.icmp("slt", taken, action.at_most), go, end)
-        f.begin(go)
+        f.leave_unless(f.icmp("slt", _counter(c, action, "%s"), action.at_most), end)
     if f.reachable:
         with placed(action.span):
             _Writer(c, number, action, rests, enabled).write()
-    f.jump(end)
     f.begin(end)
     counter = f.word("%counts", number)
     f.store(f.add(f.load(counter), f.load(enabled)), counter)
 
 
-def _counter(c: Context, action: Action) -> Operand:
+def _counter(c: Context, action: Action, state: str) -> Operand:
     """Emit a read of the number of steps that a bounded fault has taken."""
     assert action.counter is not None
     entry = c.layout.entries[action.counter]
-    value = read_value(c, "%s", entry.offset, entry.type)
+    value = read_value(c, state, entry.offset, entry.type)
     assert isinstance(value, Word)
     return value.operand
 
@@ -283,9 +277,7 @@ class _Writer:
         after = f.label("next")
         outer = evolve(scope, fail=self._guard_fails(arguments, after))
         for condition in self.early.before[depth]:
-            holds = f.label("guard")
-            branch_on(c, condition, outer, holds, after)
-            f.begin(holds)
+            require(c, condition, outer, after)
         inside = c.weights.chosen(rest, self.weight)
         if binder.where is not None:
             inside += c.weights.of(binder.where)
@@ -341,7 +333,7 @@ class _Writer:
         set_record(c, record.BOUND, len(arguments))
         at = record.ARGUMENTS
         for binder, value in zip(self.action.binders, arguments, strict=False):
-            at = put_in_record(c, at, retype(c, value, binder.type), binder.type)
+            at = put_words(c, "%rec", at, retype(c, value, binder.type), binder.type)
 
     def _guarded(self, scope: Scope, arguments: list[Value]) -> None:
         c, f = self.c, self.c.f
@@ -358,9 +350,7 @@ class _Writer:
                     f.jump(skip)
                     f.begin(holds)
                 case Guard(condition):
-                    holds = f.label("guard")
-                    branch_on(c, condition, scope, holds, skip)
-                    f.begin(holds)
+                    require(c, condition, scope, skip)
                 case Bind(name, value):
                     scope = scope.bind(name, evaluate(c, value, scope))
                 case _:
@@ -395,17 +385,16 @@ class _Writer:
             f.begin(stop)
             step.loses_done = True
         prepare_tables(c, partial(lower_block, c, self.updates, ()), scope, step)
-        inner = lower_block(c, self.updates, (), inner, step)
+        lower_block(c, self.updates, (), inner, step)
         apply_deferred(c, step)
         f.insert(mark, step.cleared)
-        taken, noted = f.label("taken"), f.label("misfit")
-        f.branch(f.icmp("eq", f.load(step.noted), NOTHING_NOTED), taken, noted)
-        f.begin(noted)
+        taken = f.label("taken")
+        f.leave_if(f.icmp("eq", f.load(step.noted), NOTHING_NOTED), taken)
         f.store(f.load(step.noted_kind), failed_kind)
         f.jump(failed)
         f.begin(taken)
         if f.reachable:
-            self._taken(inner, arguments, out, step)
+            self._taken(arguments, out, step)
         f.jump(done)
         f.begin(failed)
         if f.reachable:
@@ -414,19 +403,15 @@ class _Writer:
 
     def _step(self, out: str) -> Step:
         c, f = self.c, self.c.f
-        noted, kind = f.alloca(hint="noted"), f.alloca(hint="kind")
-        f.store(NOTHING_NOTED, noted)
+        noted, kind = f.cell(NOTHING_NOTED, "noted"), f.alloca(hint="kind")
         process = channel = None
         if c.detailed:
-            process, channel = f.alloca(hint="process"), f.alloca(hint="channel")
-            f.store(-1, process)
-            f.store(-1, channel)
+            process, channel = f.cell(-1, "process"), f.cell(-1, "channel")
         against, clock = f.alloca(hint="against"), f.alloca(hint="clock")
         step = Step(out, self.plan, noted, kind, against, process, channel, clock)
         if (type_ := self.returns) is not None:
             c.result_types[self.number] = type_
-            times = f.alloca(hint="returned")
-            f.store(0, times)
+            times = f.cell(0, "returned")
             step.result = (Cells(c, type_), times)
         return step
 
@@ -464,13 +449,11 @@ class _Writer:
         key = next((o.key for o in c.model.owners if o.name == lane), None)
         return 0 if key is None else if_fits(c, value, key, lambda x: f.add(rank_of(c, x), 1))
 
-    def _taken(self, scope: Scope, arguments: list[Value], out: str, step: Step) -> None:
+    def _taken(self, arguments: list[Value], out: str, step: Step) -> None:
         c, f = self.c, self.c.f
         if self.action.counter is not None:
             entry = c.layout.entries[self.action.counter]
-            taken = read_value(c, out, entry.offset, entry.type)
-            assert isinstance(taken, Word)
-            more = f.add(taken.operand, 1)
+            more = f.add(_counter(c, self.action, out), 1)
             write_bits(c, out, entry.offset, entry.stride, more)
         same: Operand = 0
         if not self.action.fault:
@@ -484,7 +467,7 @@ class _Writer:
         self._put_result(step)
         if any(isinstance(each, StepProperty) for each in c.model.properties):
             checks = lending.is_on(c, "checks")
-            f.when(checks, lambda: self._check_properties(scope, arguments, out, result))
+            f.when(checks, lambda: self._check_properties(arguments, out, result))
         if c.detailed:
             emit_record(c, record.TAKEN, self.number, -1)
         else:
@@ -505,14 +488,10 @@ class _Writer:
         if not isinstance(kept.type, type(NOTHING)):
             at = record.ARGUMENTS + c.argument_words
             returned = f.icmp("eq", f.load(times), 2)
-            f.when(returned, lambda: put_in_record(c, at, kept.get(), kept.type))
+            f.when(returned, lambda: put_words(c, "%rec", at, kept.get(), kept.type))
 
     def _check_properties(
-        self,
-        scope: Scope,
-        arguments: list[Value],
-        out: str,
-        result: tuple[Value, Flag] | None,
+        self, arguments: list[Value], out: str, result: tuple[Value, Flag] | None
     ) -> None:
         """Emit the checks of all step properties that apply to this action."""
         c = self.c
@@ -552,41 +531,29 @@ class _Writer:
             assert result is not None
             names.append("result")
             passed.append(result[0])
-            go = f.label("returned")
-            f.branch(result[1], go, end)
-            f.begin(go)
+            f.leave_unless(result[1], end)
         function = property_function(c, number, each, names, [v.type for v in passed])
         operands = ["ptr %s", f"ptr {out}", "ptr %hits"]
         for value in passed:
-            operands += _operands(c, value)
+            if isinstance(value, Memory):
+                operands += [f"ptr {value.base}", f"i64 {value.offset}"]
+            else:
+                operands.append(f"i64 {to_operand(c, value)}")
         if c.detailed:
             operands.append("ptr %rec")
-            failed = f.value(f"call i64 {function}({', '.join(operands)})", "kind")
-            bad = f.label("undefined")
-            f.branch(f.icmp("sge", failed, 0), bad, end)
-            f.begin(bad)
+        failed = f.value(f"call i64 {function}({', '.join(operands)})", "kind")
+        if c.detailed:
+            f.leave_unless(f.icmp("sge", failed, 0), end)
             set_record(c, record.PROPERTY, number)
             emit_record(c, record.STEP_PROPERTY, self.number, failed)
             # This record carries no new state, so the successor stays at the same address.
-        else:
-            f.value(f"call i64 {function}({', '.join(operands)})", "kind")
         f.begin(end)
-
-
-def _operands(c: Context, value: Value) -> list[str]:
-    """Format a value as the arguments of an LLVM call."""
-    if isinstance(value, Memory):
-        return [f"ptr {value.base}", f"i64 {value.offset}"]
-    if isinstance(value.type, Bool):
-        return [f"i64 {c.f.widen(value.flag)}"]
-    return [f"i64 {value.operand}"]
 
 
 def result_type(action: Action) -> Type | None:
     """Return the type of the value that an action returns; None if it has no `return`."""
     returns = [each.value for each in walk(action.updates) if isinstance(each, ReturnOperation)]
-    types: list[Type] = [NOTHING, *(each.type for each in returns if each)]
-    return reduce(join, types) if returns else None
+    return join_all(each.type for each in returns if each) if returns else None
 
 
 def instance_words(action: Action) -> int:

@@ -23,53 +23,32 @@ from modelcheck.model.terms import (
     Absent,
     And,
     Arithmetic,
-    AsBag,
-    At,
-    BagOf,
     Binder,
     Call,
-    Collect,
-    Combine,
     Compare,
-    Concat,
     Count,
-    End,
     Equal,
     Exists,
-    Extreme,
     ExtremeOfTwo,
     Fold,
     Forall,
     Function,
-    Get,
     If,
     Implies,
     In,
     IsEmpty,
     IsForm,
     IsPresent,
-    Item,
     Let,
-    Lookup,
     Majority,
-    Make,
-    MapOf,
-    Multiplicity,
     Name,
     Next,
     Not,
     Number,
     Or,
     Parameter,
-    Present,
     Read,
-    Replace,
-    Rest,
     Result,
-    SeqOf,
-    SetOf,
-    Size,
-    Slice,
     Subset,
     Sum,
     Term,
@@ -95,6 +74,7 @@ from modelcheck.native.layout import (
 )
 from modelcheck.native.lower.bits import Cells, offset_of, placeholder, read_value
 from modelcheck.native.lower.collection_terms import (
+    Container,
     container_term,
     is_majority,
     is_member,
@@ -106,19 +86,26 @@ from modelcheck.native.lower.domains import (
     each_choice,
     each_value,
     evaluate_number,
+    require,
     weight_of_pass,
 )
-from modelcheck.native.lower.failures import fail_here, passed_value, slot_of, undefined_if
+from modelcheck.native.lower.failures import (
+    fail_here,
+    passed_arguments,
+    passed_value,
+    slot_of,
+    undefined_if,
+)
 from modelcheck.native.lower.folds import fold
 from modelcheck.native.lower.outlining import call_outlined
 from modelcheck.native.lower.parts import (
     is_present,
-    make_none,
     tag_of,
+    zero_of,
 )
 from modelcheck.native.lower.scope import Scope, Site, Value, Word, with_most
 from modelcheck.native.lower.shared_calls import call_shared
-from modelcheck.native.lower.union_terms import union_term
+from modelcheck.native.lower.union_terms import UnionTerm, union_term
 from modelcheck.native.lower.values import are_equal, merge_arms
 
 _INLINE_DEPTH = 200
@@ -139,6 +126,10 @@ def evaluate(c: Context, term: Term, scope: Scope) -> Value:
 
 
 def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
+    if isinstance(term, Container):
+        return container_term(c, term, scope)
+    if isinstance(term, UnionTerm):
+        return union_term(c, term, scope)
     match term:
         case Truth(value):
             return Word(BOOL, value)
@@ -148,7 +139,7 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
             return Word(Range(value, value), value)
         case Absent():
             assert isinstance(term.type, Option)
-            return make_none(c, Option(NOTHING))
+            return zero_of(c, Option(NOTHING))
         case Parameter(name):
             raise ValueError(f"the parameter {name} is not set: the model is not closed")
         case Universe(of):
@@ -168,8 +159,6 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
             return evaluate(c, body, scope.bind(name, evaluate(c, bound, scope)))
         case Call():
             return _call(c, term, scope)
-        case Make() | Present() | Item() | Get() | Replace():
-            return union_term(c, term, scope)
         case If():
             return _if(c, term, scope)
         case Arithmetic() | ExtremeOfTwo():
@@ -180,12 +169,6 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
             return _the(c, term, scope)
         case Fold():
             return fold(c, term, scope)
-        case (
-            SetOf() | BagOf() | AsBag() | SeqOf() | MapOf() | Collect() | Combine() | Size()
-            | Extreme() | At() | Slice() | End() | Rest() | Concat() | Lookup()
-            | Multiplicity()
-        ):  # fmt: skip
-            return container_term(c, term, scope)
         case (
             IsPresent() | IsForm() | Not() | And() | Or() | Implies() | Equal() | Compare()
             | In() | Subset() | IsEmpty() | Majority() | Forall() | Exists()
@@ -236,9 +219,7 @@ def _by_jumps(c: Context, term: Term, scope: Scope) -> Flag:
     arms: list[tuple[Flag, str]] = []
     for label, flag in ((yes, True), (no, False)):
         f.begin(label)
-        if f.reachable:
-            arms.append((flag, f.block))
-        f.jump(end)
+        f.leave_with(flag, arms, end)
     f.begin(end)
     return f.phi_flag(arms)
 
@@ -255,19 +236,14 @@ def branch_on(c: Context, term: Term, scope: Scope, yes: str, no: str) -> None:
             _all(c, operands, scope, yes, no)
         case Or(operands):
             for operand in operands:
-                further = f.label("or")
-                branch_on(c, operand, scope, yes, further)
-                f.begin(further)
+                require(c, Not(operand), scope, yes)
             f.jump(no)
         case Implies(left, right):
-            further = f.label("then")
-            branch_on(c, left, scope, further, yes)
-            f.begin(further)
+            require(c, left, scope, yes)
             branch_on(c, right, scope, yes, no)
         case If(condition, then, otherwise):
-            first, second = f.label("then"), f.label("else")
-            branch_on(c, condition, scope, first, second)
-            f.begin(first)
+            second = f.label("else")
+            require(c, condition, scope, second)
             branch_on(c, then, scope, yes, no)
             f.begin(second)
             branch_on(c, otherwise, scope, yes, no)
@@ -285,10 +261,8 @@ def branch_on(c: Context, term: Term, scope: Scope, yes: str, no: str) -> None:
 
 def _all(c: Context, operands: Sequence[Term], scope: Scope, yes: str, no: str) -> None:
     for operand in operands:
-        further = c.f.label("and")
         with placed(operand.span):
-            branch_on(c, operand, scope, further, no)
-        c.f.begin(further)
+            require(c, operand, scope, no)
     c.f.jump(yes)
 
 
@@ -302,18 +276,13 @@ def _quantify(
     """
     f = c.f
     if not binders:
-        further = f.label("undecided")
-        branch_on(c, deciding, scope, decided, further)
-        f.begin(further)
+        require(c, Not(deciding), scope, decided)
         return
     binder, rest = binders[0], binders[1:]
     skips = is_unordered(binder)
     if skips:
-        skipped = f.alloca(hint="skipped")
-        second = f.alloca(hint="second")
+        skipped, second = f.cell(0, "skipped"), f.cell(0, "second")
         again = f.label("again")
-        f.store(0, skipped)
-        f.store(0, second)
         f.begin(again)
 
     def one(value: Value) -> None:
@@ -353,11 +322,7 @@ def _read(c: Context, term: Read, scope: Scope) -> Value:
 
 def _call(c: Context, term: Call, scope: Scope) -> Value:
     function = term.function
-    names: dict[str, Value] = {}
-    for (name, type_), argument in zip(function.parameters, term.arguments, strict=True):
-        value = evaluate(c, argument, scope)
-        what = f"`{name}` of `{function.name}`"
-        names[name] = passed_value(c, value, type_, scope, what, "would be", argument.span)
+    names = passed_arguments(c, function, term.arguments, scope)
     if is_shared(function):
         return call_shared(c, function, names, scope, partial(_body, c, function))
     inner = Scope(scope.state, names, scope.fail, scope.after, scope.result)
@@ -427,14 +392,8 @@ def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope)
     f = c.f
     operator = term.operator
     a, b = left.operand, right.operand
-    undefined_if(
-        c,
-        f.icmp("sle", b, 0),
-        scope,
-        lambda shown: division_message(operator, shown[0]),
-        term.span,
-        [Word(INT, b)],
-    )
+    wrong, shown = f.icmp("sle", b, 0), [Word(INT, b)]
+    undefined_if(c, wrong, scope, lambda by: division_message(operator, by[0]), term.span, shown)
     if isinstance(a, int) and isinstance(b, int) and b > 0:
         return a // b if operator == "div" else a % b
     if not f.reachable:
@@ -452,16 +411,14 @@ def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope)
 
 def _aggregate(c: Context, term: Count | Sum, scope: Scope) -> Value:
     f = c.f
-    cell = c.f.alloca(hint="total")
-    f.store(0, cell)
+    cell = f.cell(0, "total")
 
     def one(inner: Scope) -> None:
         if isinstance(term, Sum):
             f.store(f.add(evaluate_number(c, term.body, inner), f.load(cell)), cell)
             return
-        yes, no = f.label("counts"), f.label("next")
-        branch_on(c, term.body, inner, yes, no)
-        f.begin(yes)
+        no = f.label("next")
+        require(c, term.body, inner, no)
         f.store(f.add(f.load(cell), 1), cell)
         f.begin(no)
 
@@ -472,23 +429,18 @@ def _aggregate(c: Context, term: Count | Sum, scope: Scope) -> Value:
 def _the(c: Context, term: The, scope: Scope) -> Value:
     f = c.f
     binder = term.binder
-    count = f.alloca(hint="fitting")
-    f.store(0, count)
+    count = f.cell(0, "fitting")
     kept: list[Cells] = []
 
     def one(inner: Scope) -> None:
-        yes, no = f.label("fits"), f.label("next")
-        branch_on(c, term.body, inner, yes, no)
-        f.begin(yes)
+        no = f.label("next")
+        require(c, term.body, inner, no)
         value = inner.names[binder.name]
         if not kept:
             kept.extend([Cells(c, value.type), Cells(c, value.type)])
         number = f.load(count)
         for index, cell in enumerate(kept):
-            f.when(
-                f.icmp("eq", number, index),
-                lambda cell=cell: cell.put(value),  # type: ignore[misc]
-            )
+            f.when(f.icmp("eq", number, index), partial(cell.put, value))
         f.store(f.add(number, 1), count)
         f.begin(no)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import assert_never
+from typing import TypeAlias, assert_never
 
 from modelcheck.model.error_text import NO_ITEM, no_field_message
 from modelcheck.model.terms import Get, Item, Make, Present, Replace
@@ -23,8 +23,10 @@ from modelcheck.native.lower.scope import Scope, Value
 from modelcheck.native.lower.values import merge_arms
 from modelcheck.source import Span
 
+UnionTerm: TypeAlias = Make | Present | Item | Get | Replace
 
-def union_term(c: Context, term: Make | Present | Item | Get | Replace, scope: Scope) -> Value:
+
+def union_term(c: Context, term: UnionTerm, scope: Scope) -> Value:
     """Emit code for an expression that builds, reads or updates a union, record or option."""
     match term:
         case Make():
@@ -37,7 +39,8 @@ def union_term(c: Context, term: Make | Present | Item | Get | Replace, scope: S
             undefined_if(c, missing, scope, lambda _: NO_ITEM, term.span)
             return item_of(c, value)
         case Get():
-            return _get(c, term, scope)
+            subject = c.evaluate(c, term.subject, scope)
+            return get_field(c, subject, term.field, term.places, scope, term.span)
         case Replace():
             return _with(c, term, scope)
         case _:
@@ -54,12 +57,6 @@ def _make(c: Context, term: Make, scope: Scope) -> Value:
         what = f"`{field.name}` of `{form.name}`"
         fields.append(checked_value(c, value, field.type, scope, what, "would be", argument.span))
     return make_form(c, union, term.form, fields)
-
-
-def _get(c: Context, term: Get, scope: Scope) -> Value:
-    return get_field(
-        c, c.evaluate(c, term.subject, scope), term.field, term.places, scope, term.span
-    )
 
 
 def get_field(

@@ -12,7 +12,8 @@ only recorded when they occur, and the one with the highest priority is reported
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, Literal
+from functools import partial
+from typing import Any
 
 from attrs import evolve
 
@@ -28,20 +29,19 @@ from modelcheck.model.statements import (
     Guard,
     Invoke,
     Lose,
-    Place,
     Repeat,
     ReturnOperation,
     Statement,
 )
-from modelcheck.model.terms import fields_of
+from modelcheck.model.terms import Term, fields_of
 from modelcheck.model.types import Map, Seq, Type, Union
-from modelcheck.model.variables import Owner
-from modelcheck.native.ir import Operand
+from modelcheck.model.variables import Owner, Variable
+from modelcheck.native.ir import Flag, Operand
 from modelcheck.native.layout import placed
 from modelcheck.native.lower.bits import clearing, offset_of, write_value
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_choice
-from modelcheck.native.lower.failures import passed_value, slot_of
+from modelcheck.native.lower.failures import passed_arguments, slot_of
 from modelcheck.native.lower.markers import (
     abandon_operation,
     call_operation,
@@ -52,7 +52,7 @@ from modelcheck.native.lower.terms import branch_on, evaluate
 from modelcheck.native.lower.values import retype
 from modelcheck.native.lower.writes.apply import apply_group, apply_update
 from modelcheck.native.lower.writes.conflicts import check_conflict, overlap
-from modelcheck.native.lower.writes.deferred import Deferred, Field, Update
+from modelcheck.native.lower.writes.deferred import Deferred, Field, Operator, Update
 from modelcheck.native.lower.writes.places import MISFITS, PASSES, Step, Target, resolve_place
 from modelcheck.native.lower.writes.plan import Chain, contains_lose
 from modelcheck.native.lower.writes.tables import enter_in_table, write_tables
@@ -75,16 +75,15 @@ def _statement(c: Context, statement: Statement, here: Chain, scope: Scope, step
     match statement:
         case Bind(name, value):
             scope = scope.bind(name, evaluate(c, value, scope))
-        case Assign(place, value):
-            _write(c, ":=", place, value, statement.span, here, scope, step)
-        case Change(place, operator, value):
-            _write(c, operator, place, value, statement.span, here, scope, step)
+        case Assign() | Change():
+            _write(c, statement, here, scope, step)
         case Choice():
             _choice(c, statement, here, scope, step, lower_block)
         case Repeat():
             _repeat(c, statement, here, scope, step)
-        case Invoke():
-            _invoke(c, statement, here, scope, step)
+        case Invoke(effect, arguments):
+            names = passed_arguments(c, effect, arguments, scope)
+            lower_block(c, effect.body, here, evolve(scope, names=names), step)
         case Lose():
             _lose(c, statement, scope, step)
         case CallOperation():
@@ -132,16 +131,6 @@ def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: Ste
     step.looping = looping
 
 
-def _invoke(c: Context, statement: Invoke, chain: Chain, scope: Scope, step: Step) -> None:
-    effect = statement.effect
-    names = dict[str, Value]()
-    for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
-        value = evaluate(c, argument, scope)
-        what = f"`{name}` of `{effect.name}`"
-        names[name] = passed_value(c, value, type_, scope, what, "would be", argument.span)
-    lower_block(c, effect.body, chain, evolve(scope, names=names), step)
-
-
 # --- `lose` statements ---
 
 
@@ -170,10 +159,7 @@ def lose_all(
                 weight = c.weights.of(statement.body)
                 each_choice(c, statement.binders, scope, one, weight)
             case Invoke(effect, arguments):
-                names = {}
-                for (name, type_), argument in zip(effect.parameters, arguments, strict=True):
-                    given = evaluate(c, argument, scope)
-                    names[name] = passed_value(c, given, type_, scope, "", "", None)
+                names = passed_arguments(c, effect, arguments, scope)
                 lose_all(c, effect.body, here, evolve(scope, names=names), step)
             case Lose():
                 _forget(c, statement, _lost_slot(c, statement, scope), step)
@@ -200,19 +186,23 @@ def _lose(c: Context, statement: Lose, scope: Scope, step: Step) -> None:
 def _forget(c: Context, lose: Lose, slot: Operand | None, step: Step) -> None:
     """Emit a reset of an owner's volatile variables, or one member's, to their initial values."""
     for variable, first in zip(c.model.variables, c.model.initial, strict=True):
-        if not lose.resets(variable):
-            continue
-        assert first.value is not None, "a volatile variable has one initial value"
-        entry = c.layout.entries[variable.position]
-        scope = Scope(step.out, {}, lambda site, shown: c.f.unreachable())
-        value = retype(c, evaluate(c, first.value, scope), entry.type)
-        if entry.copies is None:
-            write_value(c, step.out, entry.offset, value)
-        elif slot is not None:
-            write_value(c, step.out, offset_of(c, entry.offset, entry.stride, slot), value)
-        else:
-            for copy in range(entry.copies):
-                write_value(c, step.out, entry.offset + copy * entry.stride, value)
+        if lose.resets(variable):
+            assert first.value is not None, "a volatile variable has one initial value"
+            write_initial(c, step.out, variable, first.value, slot)
+
+
+def write_initial(
+    c: Context, out: str, variable: Variable, term: Term, slot: Operand | None
+) -> None:
+    """Emit a write of a variable's initial value to one member's copy, or else to all copies."""
+    entry = c.layout.entries[variable.position]
+    scope = Scope("null", {}, lambda site, shown: c.f.unreachable())
+    value = retype(c, evaluate(c, term, scope), entry.type)
+    slots: Sequence[Operand] = [0]
+    if entry.copies is not None:
+        slots = range(entry.copies) if slot is None else [slot]
+    for each in slots:
+        write_value(c, out, offset_of(c, entry.offset, entry.stride, each), value)
 
 
 def _touch(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
@@ -230,16 +220,9 @@ def _touch(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
 # --- writes ---
 
 
-def _write(
-    c: Context,
-    operator: Literal[":=", "+=", "-="],
-    place: Place,
-    term: Any,
-    span: Any,
-    chain: Chain,
-    scope: Scope,
-    step: Step,
-) -> None:
+def _write(c: Context, statement: Assign | Change, chain: Chain, scope: Scope, step: Step) -> None:
+    operator: Operator = statement.operator if isinstance(statement, Change) else ":="
+    place, span = statement.place, statement.span
     repeated = place.variable.position in step.plan.repeated
     if step.seen is not None and not repeated:
         return
@@ -250,7 +233,7 @@ def _write(
         member = evaluate(c, place.index, scope)
         slot = slot_of(c, owner.key, member, scope, place.span)
     keys = [evaluate(c, each.key, scope) for each in place.path if isinstance(each, AtKey)]
-    value = evaluate(c, term, scope)
+    value = evaluate(c, statement.value, scope)
     if not c.f.reachable:
         return
     _touch(c, owner, slot, step)
@@ -258,7 +241,7 @@ def _write(
     for number, path in enumerate(_paths(place.variable.type, place.path, keys)):
         write = Update(order, operator, place, span, True, member, slot, path, value)
         if chain not in step.plan.together:
-            apply_update(c, write, [write], step)
+            apply_update(c, [write], step)
         elif repeated:
             enter_in_table(c, write, (*chain, number), step)
         else:
@@ -293,48 +276,39 @@ def apply_deferred(c: Context, step: Step) -> None:
         targets.append(target)
         for earlier, other in zip(writes[:index], targets[:index], strict=True):
             check_conflict(c, earlier, other, writes[index], target, step)
-    go_on, end = f.label("do"), f.label("done")
-    f.branch(f.icmp("slt", f.load(step.noted), MISFITS), end, go_on)
-    f.begin(go_on)
+    end = f.label("done")
+    f.leave_if(f.icmp("slt", f.load(step.noted), MISFITS), end)
     write_tables(c, step)
     # Write outer places first, so that an inner place is located in the value's new variant.
     for index, write in sorted(enumerate(writes), key=lambda each: len(each[1].keys)):
         if write.operator == ":=":
-            f.when(write.executed, lambda w=write: apply_update(c, w, [w], step))  # type: ignore[misc]
+            f.when(write.executed, partial(apply_update, c, [write], step))
         else:
             _do_together(c, index, writes, targets, step)
-    f.jump(end)
     f.begin(end)
 
 
 def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | None]:
     """Resolve an update's target; return the update (disabled if it is missing) and the target."""
     f = c.f
-    yes, no, end = f.label("placed"), f.label("not"), f.label("end")
-    f.branch(write.executed, yes, no)
-    f.begin(yes)
-    missing = f.label("missing")
+    skipped, missing, end = f.label("skipped"), f.label("missing"), f.label("end")
+    f.leave_unless(write.executed, skipped)
     target = resolve_place(c, write, step, missing)
-    there = f.block if f.reachable else None
-    f.jump(end)
-    f.begin(missing)
-    gone = f.block if f.reachable else None
-    f.jump(end)
-    f.begin(no)
-    skipped = f.block if f.reachable else None
-    f.jump(end)
+    flags: list[tuple[Flag, str]] = []
+    f.leave_with(True, flags, end)
+    is_found = bool(flags)
+    for label in (missing, skipped):
+        f.begin(label)
+        f.leave_with(False, flags, end)
     f.begin(end)
-    flags = [(flag, b) for flag, b in ((True, there), (False, gone), (False, skipped)) if b]
-    others = [b for b in (gone, skipped) if b]
 
     def met(value: Operand | Field) -> Any:
         if not isinstance(value, str):
             return value  # a constant, or a field
-        assert there is not None
-        return f.phi([(value, there), *((0, b) for b in others)])
+        return f.phi([(value if flag else 0, block) for flag, block in flags])
 
     executed = f.phi_flag(flags)
-    if target is None or there is None:
+    if target is None or not is_found:
         return evolve(write, executed=executed), None
     positions = tuple(met(p) for p in target.positions)
     moved = Target(met(target.offset), target.type, positions)
@@ -353,8 +327,7 @@ def _do_together(
     if target is None:
         return
     first = write.executed
-    group = [write]
-    taking_part = [write.executed]
+    group = [evolve(write, executed=True)]
     for other, at in zip(writes, targets, strict=True):
         if other is write or at is None or other.operator == ":=":
             continue
@@ -367,15 +340,11 @@ def _do_together(
         earlier = f.icmp("slt", other.order, write.order)
         first = f.both(first, f.not_(f.both(meet, earlier)))
         if earlier is not True:
-            group.append(other)
-            taking_part.append(meet)
+            group.append(evolve(other, executed=meet))
     end = f.label("together")
-    yes = f.label("first")
-    f.branch(first, yes, end)
-    f.begin(yes)
+    f.leave_unless(first, end)
     if f.reachable:
-        taking_part[0] = True
-        apply_group(c, write, target, group, taking_part, step, end)
+        apply_group(c, group, target, step, end)
     f.begin(end)
 
 

@@ -6,7 +6,8 @@ its bounds, component by component, in the same order as the reference engine.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
+from functools import reduce
 from typing import Literal, NamedTuple, TypeAlias, assert_never
 
 from modelcheck.model.types import (
@@ -67,13 +68,13 @@ from modelcheck.native.lower.parts import (
     length_of,
     list_of,
     make_form,
-    make_none,
     make_some,
     packed_alike,
     put_element,
     set_bit,
     tag_of,
     word_of,
+    zero_of,
 )
 from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.record import words_of
@@ -130,6 +131,12 @@ def join(a: Type, b: Type) -> Type:
             return Map(k, join(x, y))
         case _:
             raise Unsupported("values of several types in one place")
+
+
+def join_all(types: Iterable[Type]) -> Type:
+    """Return the `join` of any number of types. Raises Unsupported."""
+    first: Type = NOTHING
+    return reduce(join, types, first)
 
 
 def set_type(element: Type, most: int) -> Set:
@@ -197,7 +204,7 @@ def precedes(c: Context, a: Value, b: Value) -> Flag:
         case Seq() | Set() | Bag():
             return _list_before(c, a, b)
         case Map():
-            return _map_before(c, a, b, type_)
+            return _parts_before(c, a, b, entry_at, cardinality(type_.key), False)
         case _:
             raise AssertionError(type_)
 
@@ -277,22 +284,11 @@ def _list_before(c: Context, a: Value, b: Value) -> Flag:
     left = length_of(c, a)
     right = length_of(c, b)
     shorter = f.icmp("slt", left, right)
-
-    def elements(index: Operand) -> tuple[Value, Value]:
-        return element_at(c, a, index), element_at(c, b, index)
-
-    return _parts_before(c, f.select(shorter, left, right), elements, shorter)
-
-
-def _map_before(c: Context, a: Value, b: Value, type_: Map) -> Flag:
-    def entries(index: Operand) -> tuple[Value, Value]:
-        return entry_at(c, a, index), entry_at(c, b, index)
-
-    return _parts_before(c, cardinality(type_.key), entries, False)
+    return _parts_before(c, a, b, element_at, f.select(shorter, left, right), shorter)
 
 
 def _parts_before(
-    c: Context, count: Operand, parts: Callable[[Operand], tuple[Value, Value]], equal: Flag
+    c: Context, a: Value, b: Value, part_at: Callable[..., Value], count: Operand, equal: Flag
 ) -> Flag:
     """Emit a lexicographic less-than over `count` pairs; the result is `equal` if none differs."""
     f = c.f
@@ -300,11 +296,9 @@ def _parts_before(
     end = f.label("before")
 
     def compare(index: str) -> None:
-        x, y = parts(index)
-        further = f.label("further")
+        x, y = part_at(c, a, index), part_at(c, b, index)
         f.store(f.widen(precedes(c, x, y)), cell)
-        f.branch(are_equal(c, x, y), further, end)
-        f.begin(further)
+        f.leave_unless(are_equal(c, x, y), end)
 
     f.loop(0, count, compare)
     f.store(f.widen(equal), cell)
@@ -317,11 +311,7 @@ def _parts_before(
 
 def retype(c: Context, value: Value, to: Type) -> Value:
     """Emit the conversion of a value to another type that is known to contain it."""
-
-    def never(kind: str, number: Operand, exceeded: Exceeded) -> None:
-        c.f.unreachable()
-
-    return coerce(c, value, to, never)
+    return coerce(c, value, to, lambda *_: c.f.unreachable())
 
 
 def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
@@ -340,7 +330,8 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
         case Bag() | Seq():
             return _to_list(c, value, to, misfit)
         case Map():
-            return _to_map(c, value, to, misfit)
+            item = to.value
+            return map_of(c, to, lambda i: coerce(c, entry_at(c, value, i), item, misfit))
         case Union():
             return _to_union(c, value, to, misfit)
         case Nothing():  # the item type of `none` or `{}`, which no value fits
@@ -355,9 +346,7 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
 def if_fits(c: Context, value: Value, to: Type, then: Callable[[Value], Operand]) -> Operand:
     """Emit `then` applied to the value converted to type `to`, or 0 if the value does not fit."""
     f = c.f
-    result = c.f.alloca(hint="fits")
-    end = c.f.label("fits")
-    f.store(0, result)
+    result, end = f.cell(0, "fits"), f.label("fits")
     fitting = coerce(c, value, to, lambda *_: f.jump(end))
     if f.reachable:
         f.store(then(fitting), result)
@@ -385,9 +374,8 @@ def bail_out_if(c: Context, wrong: Flag, happens: Callable[[], None]) -> None:
     `happens` must terminate its block. Code emitted afterwards runs if the flag is false.
     """
     f = c.f
-    bad, good = f.label("bad"), f.label("good")
-    f.branch(wrong, bad, good)
-    f.begin(bad)
+    good = f.label("good")
+    f.leave_unless(wrong, good)
     if f.reachable:
         happens()
     f.begin(good)
@@ -397,24 +385,17 @@ def _to_option(c: Context, value: Value, to: Option, misfit: Misfit) -> Value:
     source = value.type
     assert isinstance(source, Option)
     if isinstance(source.item, Nothing):
-        return make_none(c, to)
+        return zero_of(c, to)
     f = c.f
     arms = list[tuple[Value, str]]()
-    yes, no, end = f.label("some"), f.label("none"), f.label("option")
-    f.branch(is_present(c, value), yes, no)
-    f.begin(yes)
+    no, end = f.label("none"), f.label("option")
+    f.leave_unless(is_present(c, value), no)
     converted = make_some(c, coerce(c, item_of(c, value), to.item, misfit))
-    _add_arm(c, arms, converted, end)
+    f.leave_with(converted, arms, end)
     f.begin(no)
-    _add_arm(c, arms, make_none(c, to), end)
+    f.leave_with(zero_of(c, to), arms, end)
     f.begin(end)
     return phi_of(c, to, arms)
-
-
-def _add_arm(c: Context, arms: list[tuple[Value, str]], value: Value, end: str) -> None:
-    if c.f.reachable:
-        arms.append((value, c.f.block))
-    c.f.jump(end)
 
 
 def _to_union(c: Context, value: Value, to: Union, misfit: Misfit) -> Value:
@@ -425,22 +406,17 @@ def _to_union(c: Context, value: Value, to: Union, misfit: Misfit) -> Value:
     end = c.f.label("union")
     tag = tag_of(c, value)
     for number, form in enumerate(to.forms):
-        here, other = f.label("form"), f.label("other")
-        f.branch(f.icmp("eq", tag, number), here, other)
-        f.begin(here)
+        other = f.label("other")
+        f.leave_unless(f.icmp("eq", tag, number), other)
         fields = [
             coerce(c, field_of(c, value, number, i), field.type, misfit)
             for i, field in enumerate(form.fields)
         ]
-        _add_arm(c, arms, make_form(c, to, number, fields), end)
+        f.leave_with(make_form(c, to, number, fields), arms, end)
         f.begin(other)
     f.unreachable()
     f.begin(end)
     return phi_of(c, to, arms)
-
-
-def _to_map(c: Context, value: Value, to: Map, misfit: Misfit) -> Value:
-    return map_of(c, to, lambda i: coerce(c, entry_at(c, value, i), to.value, misfit))
 
 
 def map_of(c: Context, to: Map, entry: Callable[[Operand], Value]) -> Value:
@@ -501,8 +477,7 @@ def _to_set(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
         f.loop(0, length_of(c, value), add)
         return check_size(c, bits_value(c, words, to), to, misfit)
     base = new_buffer(c, to)
-    count = f.alloca(hint="count")
-    f.store(0, count)
+    count = f.cell(0, "count")
     target_capacity = capacity(to)
 
     def put(element: Value) -> None:
@@ -518,11 +493,8 @@ def _to_set(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
 
 
 def _check_length(c: Context, length: Operand, to: Set | Bag | Seq, misfit: Misfit) -> None:
-    bail_out_if(
-        c,
-        c.f.icmp("sgt", length, capacity(to)),
-        lambda: misfit("capacity", length, Exceeded(to)),
-    )
+    is_too_long = c.f.icmp("sgt", length, capacity(to))
+    bail_out_if(c, is_too_long, lambda: misfit("capacity", length, Exceeded(to)))
 
 
 def _bits_to_bits(c: Context, value: Value, source: Set, to: Set, misfit: Misfit) -> Value:
@@ -588,12 +560,7 @@ def check_size(c: Context, value: Value, to: Set, misfit: Misfit) -> Value:
     if to.bound is None or to.bound >= count:
         return value
     size = bit_count(c, value)
-    bound = to.bound
-    bail_out_if(
-        c,
-        c.f.icmp("sgt", size, bound),
-        lambda: misfit("capacity", size, Exceeded(to)),
-    )
+    bail_out_if(c, c.f.icmp("sgt", size, to.bound), lambda: misfit("capacity", size, Exceeded(to)))
     return value
 
 
@@ -624,12 +591,10 @@ def merge_arms(c: Context, labels: Sequence[str], of: Callable[[int], Value], no
     if not arms:
         f.begin(end)
         return placeholder(c, none)
-    type_ = arms[0][0].type
-    for value, _ in arms[1:]:
-        type_ = join(type_, value.type)
+    type_ = join_all(value.type for value, _ in arms)
     met: list[tuple[Value, str]] = []
     for value, label in arms:
         f.begin(label)
-        _add_arm(c, met, retype(c, value, type_), end)
+        f.leave_with(retype(c, value, type_), met, end)
     f.begin(end)
     return phi_of(c, type_, met)

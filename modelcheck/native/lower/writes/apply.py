@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from typing import Any, Literal
+
+from attrs import evolve
 
 from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.model.error_text import (
@@ -28,46 +31,37 @@ from modelcheck.native.layout import (
 from modelcheck.native.lower.bits import read_value, write_bits, write_value
 from modelcheck.native.lower.collections import bag_change, combine, most_of
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.parts import length_of, zero_of
+from modelcheck.native.lower.parts import length_of, offset_at, zero_of
 from modelcheck.native.lower.reporting import report_exceeded
 from modelcheck.native.lower.scope import Memory, Value, Word
-from modelcheck.native.lower.values import Exceeded, bail_out_if, coerce, join
+from modelcheck.native.lower.values import Exceeded, Misfit, bail_out_if, coerce, join
 from modelcheck.native.lower.writes.deferred import Update
 from modelcheck.native.lower.writes.places import (
     Step,
     Target,
     defer_failure,
-    element_bit,
     name_parts,
     place_name,
     resolve_place,
 )
 
 
-def apply_update(c: Context, write: Update, group: Sequence[Update], step: Step) -> None:
-    """Emit code that resolves the target of `write`, and applies the updates in `group` to it."""
+def apply_update(c: Context, group: Sequence[Update], step: Step) -> None:
+    """Emit code that resolves the common target of some updates, and applies them to it."""
     f = c.f
     end = f.label("written")
-    target = resolve_place(c, write, step, end)
+    target = resolve_place(c, group[0], step, end)
     if target is not None and f.reachable:
-        apply_group(c, write, target, group, [True] * len(group), step, end)
+        apply_group(c, [evolve(each, executed=True) for each in group], target, step, end)
     f.begin(end)
 
 
-def apply_group(
-    c: Context,
-    write: Update,
-    target: Target,
-    group: Sequence[Update],
-    taking_part: Sequence[Flag],
-    step: Step,
-    end: str,
-) -> None:
-    """Emit code that applies a group of updates to their common target.
+def apply_group(c: Context, group: Sequence[Update], target: Target, step: Step, end: str) -> None:
+    """Emit code that applies those of some updates that are executed to their common target.
 
-    taking_part  for each update, a flag that is true if it is executed
-    end          the label to jump to after recording that the new value does not fit
+    end  the label to jump to after recording that the new value does not fit
     """
+    write = group[0]
     parts = name_parts(c, write)
 
     def misfit(kind: Literal["range", "capacity"], number: Operand, exceeded: Exceeded) -> None:
@@ -88,17 +82,16 @@ def apply_group(
         write_value(c, step.out, target.offset, fitting)
         return
     if isinstance(target.type, Seq):
-        _append(c, target.type, target.offset, group, taking_part, step, misfit)
+        for each in group:  # at most one is executed
+            c.f.when(each.executed, partial(_append, c, target, each.value, step, misfit))
         return
     old = read_value(c, step.out, target.offset, target.type)
-    new = _changed(c, target.type, old, group, taking_part)
+    new = _changed(c, target.type, old, group)
     write_value(c, step.out, target.offset, coerce(c, new, target.type, misfit))
 
 
-def _changed(
-    c: Context, type_: Type, old: Value, group: Sequence[Update], taking_part: Sequence[Flag]
-) -> Value:
-    pairs = [(w, _masked(c, p, w.value)) for w, p in zip(group, taking_part, strict=True)]
+def _changed(c: Context, type_: Type, old: Value, group: Sequence[Update]) -> Value:
+    pairs = [(w, _masked(c, w.executed, w.value)) for w in group]
     added = [value for w, value in pairs if w.operator == "+="]
     removed = [value for w, value in pairs if w.operator == "-="]
     match type_:
@@ -151,34 +144,17 @@ def _masked(c: Context, condition: Flag, value: Value) -> Value:
     return Memory(value.type, base, f.select(condition, value.offset, 0))
 
 
-def _append(
-    c: Context,
-    type_: Seq,
-    offset: Operand,
-    group: Sequence[Update],
-    taking_part: Sequence[Flag],
-    step: Step,
-    misfit: Any,
-) -> None:
-    """Emit an in-place append to a sequence for each update that is executed; at most one is."""
+def _append(c: Context, target: Target, value: Value, step: Step, misfit: Misfit) -> None:
+    """Emit an in-place append to the sequence at the target."""
     f = c.f
-    for write, takes_part in zip(group, taking_part, strict=True):
-
-        def append(write: Update = write) -> None:
-            sequence = read_value(c, step.out, offset, type_)
-            length = length_of(c, sequence)
-            element = coerce(c, write.value, type_.element, misfit)
-            more = f.add(length, 1)
-            bail_out_if(
-                c,
-                f.icmp("sge", length, capacity(type_)),
-                lambda: misfit("capacity", more, Exceeded(type_)),
-            )
-            if not f.reachable:
-                return
-            at = f.add(offset, element_bit(c, type_, length))
-            write_value(c, step.out, at, element)
-            begins = f.add(offset, length_offset(type_))
-            write_bits(c, step.out, begins, length_width(type_), more)
-
-        f.when(takes_part, append)
+    type_, offset = target.type, target.offset
+    assert isinstance(type_, Seq)
+    length = length_of(c, read_value(c, step.out, offset, type_))
+    element = coerce(c, value, type_.element, misfit)
+    more = f.add(length, 1)
+    is_full = f.icmp("sge", length, capacity(type_))
+    bail_out_if(c, is_full, lambda: misfit("capacity", more, Exceeded(type_)))
+    if not f.reachable:
+        return
+    write_value(c, step.out, f.add(offset, offset_at(c, type_, length)), element)
+    write_bits(c, step.out, f.add(offset, length_offset(type_)), length_width(type_), more)

@@ -16,7 +16,7 @@ from modelcheck.model.types import (
     Seq,
     Union,
 )
-from modelcheck.native.ir import Flag
+from modelcheck.native.ir import Flag, Operand
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.parts import element_at, entry_at, length_of
@@ -66,9 +66,8 @@ def check_conflict(
     if covers and covered and changes and not isinstance(y.type, Seq):
         return
     both = f.both(f.both(a.executed, b.executed), meet)
-    yes, end = f.label("meet"), f.label("apart")
-    f.branch(both, yes, end)
-    f.begin(yes)
+    end = f.label("apart")
+    f.leave_unless(both, end)
     if assigns and f.reachable:
         fine: Flag
         if covers and covered:
@@ -77,19 +76,23 @@ def check_conflict(
             fine = writes_agree(c, a, b)
         else:
             fine = writes_agree(c, b, a)
-        clash = f.label("clash")
-        f.branch(fine, end, clash)
-        f.begin(clash)
+        f.leave_if(fine, end)
     if f.reachable:
-        left, right = name_parts(c, a), name_parts(c, b)
-
-        def describe(shown: Sequence[Any]) -> str:
-            first = place_name(c, a, shown[: len(left)])
-            return twice_message(first, place_name(c, b, shown[len(left) :]))
-
-        shown = [*left, *right]
-        defer_failure(c, b.order, "two-writes", describe, a.span, shown, step, b.span)
+        defer_clash(c, a, b, step)
     f.begin(end)
+
+
+def defer_clash(c: Context, a: Update, b: Update, step: Step, against: Operand = 0) -> None:
+    """Emit code that records that update `b` clashes with earlier `a`: see `defer_failure`."""
+    left, right = name_parts(c, a), name_parts(c, b)
+
+    def describe(shown: Sequence[Any]) -> str:
+        first = place_name(c, a, shown[: len(left)])
+        return twice_message(first, place_name(c, b, shown[len(left) :]))
+
+    defer_failure(
+        c, b.order, "two-writes", describe, a.span, [*left, *right], step, b.span, against
+    )
 
 
 def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
@@ -116,12 +119,9 @@ def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
             type_ = type_.value if isinstance(type_, Map) else type_.element
     arms: list[tuple[Flag, str]] = []
     if f.reachable:
-        same = are_equal(c, value, inner.value)
-        arms.append((same, f.block))
-    f.jump(end)
+        f.leave_with(are_equal(c, value, inner.value), arms, end)
     f.begin(no)
-    if f.reachable:
-        arms.append((False, f.block))
+    f.leave_with(False, arms, end)
     f.begin(end)
     return f.phi_flag(arms)
 
@@ -134,7 +134,5 @@ def _part_inside(c: Context, value: Value, key: Value | Field, no: str) -> Value
         return entry_at(c, value, index)
     assert isinstance(key, Word)
     position = f.sub(key.operand, 1)
-    inside = f.label("inside")
-    f.branch(f.icmp("ult", position, length_of(c, value)), inside, no)
-    f.begin(inside)
+    f.leave_unless(f.icmp("ult", position, length_of(c, value)), no)
     return element_at(c, value, position)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any, Literal, TypeAlias
 
 from attrs import evolve
@@ -67,16 +68,8 @@ class Deferred:
     def put(cls, c: Context, write: Update) -> Deferred:
         """Emit code that saves an update's operands in stack cells, and marks it as executed."""
         f = c.f
-
-        def keep(value: Value) -> Cells:
-            kept = Cells(c, value.type)
-            kept.put(value)
-            return kept
-
-        slot = write.slot
-        if isinstance(slot, str):
-            slot = f.alloca(hint="slot")
-            f.store(write.slot or 0, slot)
+        keep = partial(Cells.holding, c)
+        slot = f.cell(write.slot, "slot") if isinstance(write.slot, str) else write.slot
         waiting = cls(
             write,
             f.alloca(hint="executed"),

@@ -7,42 +7,35 @@ run. The step fails with the first of them, in the order of the reference engine
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Literal
+from typing import Any
 
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.error_text import (
-    index_failure,
     no_field_message,
-    no_key_message,
 )
-from modelcheck.model.model import ERROR_KINDS
+from modelcheck.model.model import ERROR_KINDS, ErrorKind
 from modelcheck.model.statements import AtField
 from modelcheck.model.terms import fields_of
 from modelcheck.model.types import (
-    INT,
     Map,
     Seq,
     Type,
     Union,
 )
 from modelcheck.model.values import show
-from modelcheck.native.ir import Flag, Operand
+from modelcheck.native.ir import Operand
 from modelcheck.native.layout import (
-    capacity,
-    element_offset,
-    entry_offset,
     field_offsets,
-    width,
 )
 from modelcheck.native.lower.bits import Cells, offset_of, read_value
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.enumeration import rank_of
-from modelcheck.native.lower.parts import length_of, tag_of
+from modelcheck.native.lower.failures import position_in, slot_of, undefined_if
+from modelcheck.native.lower.parts import offset_at, tag_of
 from modelcheck.native.lower.reporting import record_failure
-from modelcheck.native.lower.scope import Describe, Site, Value, Word
-from modelcheck.native.lower.values import Exceeded, bail_out_if, coerce
+from modelcheck.native.lower.scope import Describe, Scope, Site, Value, Word
+from modelcheck.native.lower.values import bail_out_if
 from modelcheck.native.lower.writes.deferred import Deferred, Field, Update
 from modelcheck.native.lower.writes.plan import Plan
 
@@ -125,33 +118,33 @@ def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target
     type_ = entry.type
     positions = list[Operand | Field]()
     span = write.place.span or write.span
+
+    def fail(site: Site, shown: Sequence[Value]) -> None:
+        defer_failure(c, write.order, site.kind, site.describe, site.span, shown, step)
+        f.jump(missing)
+
+    scope = Scope(step.out, {}, fail)
     for part, key in zip(write.place.path, write.keys, strict=True):
         if not f.reachable:
             return None
         here = read_value(c, step.out, offset, type_)
         if isinstance(key, Field):
             assert isinstance(part, AtField)
-            offset, type_ = _field_place(c, write, part, key, here, offset, span, step, missing)
+            at, type_ = _field_place(c, here, part, key, scope, span, missing), key.type
             positions.append(key)
-            continue
-        index, at, type_ = _key_place(c, write, key, here, type_, span, step, missing)
+        else:
+            assert isinstance(here.type, Map | Seq)
+            index, type_ = _key_place(c, here, key, scope, span)
+            at = offset_at(c, here.type, index)
+            positions.append(index)
         offset = f.add(offset, at)
-        positions.append(index)
     return Target(offset, type_, tuple(positions))
 
 
 def _field_place(
-    c: Context,
-    write: Update,
-    part: AtField,
-    field: Field,
-    here: Value,
-    offset: Operand,
-    span: Any,
-    step: Step,
-    missing: str,
-) -> tuple[Operand, Type]:
-    """Emit the offset of a field in the union's current variant; return it with the field's type.
+    c: Context, here: Value, part: AtField, field: Field, scope: Scope, span: Any, missing: str
+) -> Operand:
+    """Emit the offset of a field in the union's current variant.
 
     The update is lowered once for each type that the field may have, so a variant in which it has
     another of these types is skipped.
@@ -167,75 +160,22 @@ def _field_place(
         is_here = f.icmp("eq", tag, number)
         if place is None:
             message = no_field_message(field.name, form.name)
-
-            def describe(_: Sequence[Any], message: str = message) -> str:
-                return message
-
-            _note_if(c, is_here, write.order, "undefined", describe, span, (), step, missing)
+            undefined_if(c, is_here, scope, lambda _, message=message: message, span)  # type: ignore[misc]
         elif form.fields[place].type != field.type:
             bail_out_if(c, is_here, lambda: f.jump(missing))
         else:
             at = f.select(is_here, field_offsets(union, number)[place], at)
-    return f.add(offset, at), field.type
+    return at
 
 
 def _key_place(
-    c: Context,
-    write: Update,
-    key: Value,
-    here: Value,
-    type_: Type,
-    span: Any,
-    step: Step,
-    missing: str,
-) -> tuple[Operand, Operand, Type]:
-    """Emit the position of a key or index; return it with its bit offset and the type there."""
-    f = c.f
-    if isinstance(type_, Map):
-        key_type = key.type
-        keys = type_.key
-
-        def misfit(kind: str, number: Operand, exceeded: Exceeded) -> None:
-            defer_failure(
-                c,
-                write.order,
-                "undefined",
-                lambda shown: no_key_message(keys, shown[0], key_type),
-                span,
-                (key,),
-                step,
-            )
-            f.jump(missing)
-
-        index = rank_of(c, coerce(c, key, keys, misfit))
-        return index, element_bit(c, type_, index), type_.value
-    assert isinstance(type_, Seq) and isinstance(key, Word)
-    length = length_of(c, here)
-    index = f.sub(key.operand, 1)
-    _note_if(
-        c,
-        f.icmp("uge", index, length),
-        write.order,
-        "undefined",
-        lambda shown: index_failure(shown[0], shown[1]),
-        span,
-        (Word(INT, key.operand), Word(INT, length)),
-        step,
-        missing,
-    )
-    return index, element_bit(c, type_, index), type_.element
-
-
-def element_bit(c: Context, type_: Map | Seq, index: Operand) -> Operand:
-    """Emit the bit offset of entry or element `index` from the start of a map or sequence."""
-    f = c.f
-    if isinstance(type_, Seq) and capacity(type_) == 0:
-        return 0
-    offset = entry_offset if isinstance(type_, Map) else element_offset
-    first = offset(type_, 0)  # type: ignore[arg-type]
-    bits = width(type_.value if isinstance(type_, Map) else type_.element)
-    step = f.mul(index, bits)
-    return f.sub(first, step) if width(type_) <= 64 else f.add(first, step)
+    c: Context, here: Value, key: Value, scope: Scope, span: Any
+) -> tuple[Operand, Type]:
+    """Emit the position of a key in a map or of an index in a sequence, with the type there."""
+    if isinstance(here.type, Map):
+        return slot_of(c, here.type.key, key, scope, span), here.type.value
+    assert isinstance(here.type, Seq) and isinstance(key, Word)
+    return position_in(c, here, key.operand, scope, span), here.type.element
 
 
 # --- deferred failures ---
@@ -244,7 +184,7 @@ def element_bit(c: Context, type_: Map | Seq, index: Operand) -> Operand:
 def defer_failure(
     c: Context,
     order: Operand,
-    kind: Literal["range", "capacity", "undefined", "two-writes"],
+    kind: ErrorKind,
     describe: Describe,
     span: Any,
     shown: Sequence[Value],
@@ -258,37 +198,18 @@ def defer_failure(
     """
     f = c.f
     rank = f.add(order, MISFITS if kind in ("range", "capacity") else 0)
-    first, end = f.label("note"), f.label("noted")
+    end = f.label("noted")
     precedes = f.icmp("slt", rank, f.load(step.noted))
     if against != 0:
         same = f.icmp("eq", rank, f.load(step.noted))
         lower = f.icmp("slt", against, f.load(step.against))
         precedes = f.any_of(precedes, f.both(same, lower))
-    f.branch(precedes, first, end)
-    f.begin(first)
+    f.leave_unless(precedes, end)
     f.store(rank, step.noted)
     f.store(against, step.against)
     f.store(ERROR_KINDS.index(kind), step.noted_kind)
     record_failure(c, Site(kind, describe, span, other, tuple(v.type for v in shown)), shown)
     f.begin(end)
-
-
-def _note_if(
-    c: Context,
-    wrong: Flag,
-    order: Operand,
-    kind: Literal["range", "capacity", "undefined", "two-writes"],
-    describe: Describe,
-    span: Any,
-    shown: Sequence[Value],
-    step: Step,
-    then: str,
-) -> None:
-    def happens() -> None:
-        defer_failure(c, order, kind, describe, span, shown, step)
-        c.f.jump(then)
-
-    bail_out_if(c, wrong, happens)
 
 
 # --- names of places ---

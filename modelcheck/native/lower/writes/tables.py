@@ -11,12 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from math import prod
-from typing import Any, TypeAlias
+from typing import TypeAlias
 
 from attrs import evolve
 
 from modelcheck.lazy_attrs import define, frozen
-from modelcheck.model.error_text import twice_message
 from modelcheck.model.types import INT, NOTHING, Bag, Map, Seq, Set, Type
 from modelcheck.model.values import cardinality
 from modelcheck.native.ir import Flag, Operand
@@ -31,16 +30,13 @@ from modelcheck.native.lower.context import Context, dry_run
 from modelcheck.native.lower.enumeration import unrank
 from modelcheck.native.lower.parts import bits_value
 from modelcheck.native.lower.scope import OneOf, Scope, Value, Word, most_in
-from modelcheck.native.lower.values import are_equal, each_element, join, retype, set_type
+from modelcheck.native.lower.values import are_equal, each_element, join, join_all, retype, set_type
 from modelcheck.native.lower.writes.apply import apply_update
-from modelcheck.native.lower.writes.conflicts import writes_agree
+from modelcheck.native.lower.writes.conflicts import defer_clash, writes_agree
 from modelcheck.native.lower.writes.deferred import Field, Operator, Update
 from modelcheck.native.lower.writes.places import (
     Step,
     Target,
-    defer_failure,
-    name_parts,
-    place_name,
     resolve_place,
 )
 from modelcheck.native.lower.writes.plan import Chain
@@ -134,9 +130,7 @@ def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
     written: dict[Operator, Cells | Sums] = {}
     for operator in {write.operator: None for write in writes}:
         seen = [each for each in updates.values() if each.write.operator == operator]
-        type_: Type = NOTHING
-        for each in seen:
-            type_ = join(type_, each.type)
+        type_ = join_all(each.type for each in seen)
         if operator == ":=" or isinstance(place.type, Seq):
             storage: Cells | Sums = Cells(c, type_, rows)
         else:
@@ -250,9 +244,7 @@ def _meet_rows(
     def check_row(at: Operand) -> None:
         clash, end = f.label("clash"), f.label("apart")
         if write.operator == ":=" and other.assignments:
-            both = f.label("both")
-            f.branch(_is_assigned(c, other, at), both, clash)
-            f.begin(both)
+            f.leave_unless(_is_assigned(c, other, at), clash)
             met = _recalled(c, other, at, ":=")
             outer, inner = (write, met) if depth == len(own.path) else (met, write)
             f.branch(writes_agree(c, outer, inner), end, clash)
@@ -271,16 +263,7 @@ def _meet_rows(
 def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
     """Emit code that records a conflict between an update and the first write to a row."""
     first = _recalled(c, table, row, None)
-    left, right = name_parts(c, first), name_parts(c, write)
-
-    def describe(shown: Sequence[Any]) -> str:
-        name = place_name(c, first, shown[: len(left)])
-        return twice_message(name, place_name(c, write, shown[len(left) :]))
-
-    shown = [*left, *right]
-    defer_failure(
-        c, write.order, "two-writes", describe, first.span, shown, step, write.span, first.order
-    )
+    defer_clash(c, first, write, step, first.order)
 
 
 # --- rows ---
@@ -320,13 +303,12 @@ def write_tables(c: Context, step: Step) -> None:
 
     def write(table: Table, row: Operand) -> None:
         def assign() -> None:
-            recalled = _recalled(c, table, row, ":=")
-            apply_update(c, recalled, [recalled], step)
+            apply_update(c, [_recalled(c, table, row, ":=")], step)
 
         def change() -> None:
             operators = [each for each in table.written if each != ":="]
             group = [_recalled(c, table, row, operator) for operator in operators]
-            apply_update(c, group[0], group, step)
+            apply_update(c, group, step)
 
         f.either(_is_assigned(c, table, row), assign, change)
 
