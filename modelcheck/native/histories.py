@@ -15,9 +15,8 @@ from __future__ import annotations
 import _thread
 import ctypes
 import threading
-from collections.abc import Callable, Sequence
-from functools import partial
-from typing import Any, TypeAlias
+from collections.abc import Callable
+from typing import Any, Literal
 from weakref import WeakKeyDictionary
 
 from modelcheck.lazy_attrs import frozen
@@ -26,13 +25,12 @@ from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import ERROR_KINDS, History
 from modelcheck.model.stopping import OutOfTime, stopping_when
-from modelcheck.model.types import Map, Sort, Type
-from modelcheck.model.values import Value
+from modelcheck.model.types import Type
 from modelcheck.native.cancellation import current_cancellation, poll_address
 from modelcheck.native.ir import Module
 from modelcheck.native.kernel.abi import C, struct
 from modelcheck.native.memory import allocate
-from modelcheck.native.record import value_at, words_of
+from modelcheck.native.record import values_at, words_of
 
 NAME = "@history"
 
@@ -40,22 +38,18 @@ _KINDS = len(ERROR_KINDS)
 _BROKEN = Failure("undefined", "the history could not be followed")
 
 
-Request: TypeAlias = tuple[str, tuple[Any, ...]]
-"""The name of the method of `Histories` that created a marker, and its arguments."""
-
-
 @frozen
 class Marker:
     """Describes how to decode one `call`, `return`, `abandon` or renaming from machine code.
 
-    types    the types of the values that machine code passes
-    make     builds the event from these values
-    request  creates the same marker in another process
+    types      the types of the values that machine code passes: the caller, and then the arguments
+               or the result if there is one; for a renaming, one map for each sort
+    operation  for a call, the positions of the claim and of its operation
     """
 
+    event: Literal["call", "return", "abandon", "renaming"]
     types: tuple[Type, ...]
-    make: Callable[[tuple[Value, ...]], Event | Renaming]
-    request: Request
+    operation: tuple[int, ...] = ()
 
     @property
     def words(self) -> int:
@@ -73,8 +67,9 @@ class Histories:
     def __init__(self, tracker: Tracker) -> None:
         self.tracker = tracker
         self.broken: BaseException | None = None
-        self._markers: list[Marker] = []
-        self._numbers: dict[tuple[object, ...], int] = {}
+        self._markers: list[tuple[Marker, int, int]] = []
+        """Each marker with the kinds of its caller and of its result, or -1: see `Tracker.kind`."""
+        self._numbers: dict[tuple[Marker, int], int] = {}
         self._failures: list[Failure] = []
         self._lock = threading.Lock()
         self._follow: Callable[[HistoryQuery], int | Failure] = self.follow
@@ -85,67 +80,37 @@ class Histories:
 
     # --- markers ---
 
-    def call(self, claim: int, operation: int, types: Sequence[Type], caller: Type) -> int:
-        """Return the marker number for a call of an operation with arguments of these types."""
-        return self._number(
-            ("call", claim, operation),
-            (caller, *types),
-            lambda who, values: Called(claim, operation, values, who),
-            ("call", (claim, operation, tuple(types), caller)),
-        )
-
-    def give_back(self, result: Type | None, caller: Type) -> int:
-        """Return the marker number for a `return` with a value of type `result`, or with none."""
-        kind = -1 if result is None else self.tracker.kind(result)
-        return self._number(
-            ("return",),
-            (caller,) if result is None else (caller, result),
-            lambda who, values: Returned(values, kind, who),
-            ("give_back", (result, caller)),
-        )
-
-    def abandon(self, caller: Type) -> int:
-        """Return the marker number for a caller abandoning its pending operation."""
-        return self._number(
-            ("abandon",), (caller,), lambda who, values: Abandoned(who), ("abandon", (caller,))
-        )
-
-    def _number(
-        self,
-        key: tuple[object, ...],
-        types: tuple[Type, ...],
-        make: Callable[[Caller, tuple[Value, ...]], Event],
-        request: Request,
-    ) -> int:
-        caller = self.tracker.kind(types[0])
-        marker = Marker(types, lambda values: make(Caller(caller, values[0]), values[1:]), request)
-        return self._add((*key, caller, types), marker)
-
-    def renaming(self, sorts: tuple[Sort, ...]) -> int:
-        """Return the marker number for a renaming of members, given as one map for each sort."""
-        maps = tuple(Map(s, s) for s in sorts)
-        return self._add(sorts, Marker(maps, partial(Renaming, sorts), ("renaming", (sorts,))))
-
-    def requests(self) -> tuple[Request, ...]:
-        """Return the requests that created the markers so far, in the order of their numbers."""
+    def number(self, marker: Marker) -> int:
+        """Return the number by which machine code refers to a marker, which may be new."""
+        has_result = marker.event == "return" and len(marker.types) > 1
+        result = self.tracker.kind(marker.types[1]) if has_result else -1
+        caller = -1 if marker.event == "renaming" else self.tracker.kind(marker.types[0])
         with self._lock:
-            return tuple(each.request for each in self._markers)
+            if (marker, caller) not in self._numbers:
+                self._numbers[marker, caller] = len(self._markers)
+                self._markers.append((marker, caller, result))
+            return self._numbers[marker, caller]
 
-    def repeat(self, request: Request) -> int:
-        """Return the marker number for a request that was made in another process."""
-        method, arguments = request
-        return int(getattr(self, method)(*arguments))
-
-    def _add(self, key: tuple[object, ...], marker: Marker) -> int:
+    def markers(self) -> tuple[Marker, ...]:
+        """Return the markers so far, in the order of their numbers."""
         with self._lock:
-            if key not in self._numbers:
-                self._numbers[key] = len(self._markers)
-                self._markers.append(marker)
-            return self._numbers[key]
+            return tuple(marker for marker, _, _ in self._markers)
 
-    def words(self, marker: int) -> int:
-        """Return the number of words that machine code passes for an event of this marker."""
-        return self._markers[marker].words
+    def _event(self, number: int, address: int) -> Event | Renaming:
+        """Decode the words that machine code has passed for the marker with this number."""
+        marker, caller_kind, result_kind = self._markers[number]
+        words = (ctypes.c_int64 * marker.words).from_address(address)[:]
+        values = values_at(marker.types, words, 0)
+        if marker.event == "renaming":
+            maps: tuple[Any, ...] = marker.types
+            return Renaming(tuple(each.key for each in maps), values)
+        caller = Caller(caller_kind, values[0])
+        if marker.event == "call":
+            claim, operation = marker.operation
+            return Called(claim, operation, values[1:], caller)
+        if marker.event == "return":
+            return Returned(values[1:], result_kind, caller)
+        return Abandoned(caller)
 
     # --- answers ---
 
@@ -157,7 +122,7 @@ class Histories:
         while True:
             try:
                 with stopping_when(cancellation.is_cancelled if cancellation else bool):
-                    answer = self._ask(number, self._markers[marker], address)
+                    answer = self._ask(number, marker, address)
                 break
             except OutOfTime:
                 return 0  # `history.c` polls next, and so never uses the result
@@ -171,14 +136,8 @@ class Histories:
             _thread.interrupt_main()
         return answer
 
-    def _ask(self, number: int, marker: Marker, address: int) -> int:
-        words = (ctypes.c_int64 * marker.words).from_address(address)[:]
-        values = []
-        at = 0
-        for type_ in marker.types:
-            values.append(value_at(type_, words, at))
-            at += words_of(type_)
-        known = self._follow((number, marker.make(tuple(values))))
+    def _ask(self, number: int, marker: int, address: int) -> int:
+        known = self._follow((number, self._event(marker, address)))
         return self._as_failure(known) if isinstance(known, Failure) else known
 
     def follow(self, query: HistoryQuery) -> int | Failure:

@@ -18,7 +18,7 @@ ARGUMENTS the arguments, each in a whole number of words; then the result, then 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from modelcheck.model.model import Model
 from modelcheck.model.terms import Binder
@@ -68,13 +68,18 @@ def value_at(type_: Type, words: Sequence[int], at: int) -> Value:
     return unpack(type_, joined(words[at : at + record.words_of(type_)]))
 
 
+def values_at(types: Iterable[Type], words: Sequence[int], at: int) -> tuple[Value, ...]:
+    """Decode consecutive values of these types, which start at word `at`."""
+    values = []
+    for type_ in types:
+        values.append(value_at(type_, words, at))
+        at += words_of(type_)
+    return tuple(values)
+
+
 def arguments_at(binders: Sequence[Binder], words: Sequence[int], at: int) -> tuple[Value, ...]:
     """Decode the values of an action's parameters, which start at word `at`."""
-    values = []
-    for binder in binders:
-        values.append(value_at(binder.type, words, at))
-        at += words_of(binder.type)
-    return tuple(values)
+    return values_at((binder.type for binder in binders), words, at)
 
 
 def joined(words: Sequence[int]) -> int:

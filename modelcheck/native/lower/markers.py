@@ -18,7 +18,7 @@ from modelcheck.model.model import ERROR_KINDS
 from modelcheck.model.statements import AbandonOperation, CallOperation, ReturnOperation
 from modelcheck.model.terms import Term
 from modelcheck.model.types import INT, Int, Range
-from modelcheck.native.histories import NAME, Histories
+from modelcheck.native.histories import NAME, Histories, Marker
 from modelcheck.native.ir import Operand
 from modelcheck.native.lower.bits import read_bits, write_bits
 from modelcheck.native.lower.context import Context
@@ -46,7 +46,7 @@ def call_operation(c: Context, statement: CallOperation, scope: Scope, step: Ste
         arguments.append(checked_value(c, value, type_, scope, what, "would be", argument.span))
     caller = _caller(c, statement.caller, scope)
     types = [type_ for _, type_ in operation.parameters]
-    marker = histories.call(claim, number, types, caller.type)
+    marker = Marker("call", (caller.type, *types), (claim, number))
     _follow(c, histories, marker, [caller, *arguments], statement.span, scope, step)
 
 
@@ -62,13 +62,12 @@ def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step:
     _keep_result(c, value, statement, scope, step)
     if histories is None or caller is None or not f.reachable:
         return
-    values = [caller]
-    result = None
+    values, types = [caller], [caller.type]
     if value is not None:
         assert statement.value is not None
-        result = statement.value.type
-        values.append(retype(c, value, result))
-    marker = histories.give_back(result, caller.type)
+        types.append(statement.value.type)
+        values.append(retype(c, value, types[-1]))
+    marker = Marker("return", tuple(types))
     after = _follow(c, histories, marker, values, statement.span, scope, step)
     holder = f.lshr(after, BITS)
     for claim in range(len(histories.tracker.claims)):
@@ -79,7 +78,7 @@ def abandon_operation(c: Context, statement: AbandonOperation, scope: Scope, ste
     """Emit `abandon c`, which records in the history that a caller gives up its operation."""
     if c.histories is not None:
         caller = _caller(c, statement.caller, scope)
-        marker = c.histories.abandon(caller.type)
+        marker = Marker("abandon", (caller.type,))
         _follow(c, c.histories, marker, [caller], statement.span, scope, step)
 
 
@@ -116,22 +115,22 @@ def _keep_result(
 
 
 def ask_history(
-    c: Context, histories: Histories, marker: int, values: Sequence[Value], state: str
+    c: Context, histories: Histories, marker: Marker, values: Sequence[Value], state: str
 ) -> Operand:
     """Emit a call of `@history`, which returns the number of a state's history after an event."""
     entry = c.layout.entries[c.model.history_position]
     before = read_bits(c, state, entry.offset, entry.stride, "history")
-    count = histories.words(marker)
+    number, count = histories.number(marker), marker.words
     words = c.f.alloca(count + 1, "event")
     put_all(c, words, 0, values)
-    operands = f"i64 {before}, i64 {marker}, ptr {words}, i64 {count}"
+    operands = f"i64 {before}, i64 {number}, ptr {words}, i64 {count}"
     return c.f.value(f"call i64 {NAME}({operands})", "history")
 
 
 def _follow(
     c: Context,
     histories: Histories,
-    marker: int,
+    marker: Marker,
     values: Sequence[Value],
     span: Span | None,
     scope: Scope,

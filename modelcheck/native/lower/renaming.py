@@ -11,7 +11,7 @@ from functools import partial
 from modelcheck.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import cardinality
 from modelcheck.native import record
-from modelcheck.native.histories import Histories
+from modelcheck.native.histories import Histories, Marker
 from modelcheck.native.ir import Function, Operand
 from modelcheck.native.layout import (
     WORD,
@@ -82,7 +82,8 @@ def _rename_history(c: Context, histories: Histories) -> None:
 
     sorts = c.symmetry.in_history
     entry = c.layout.entries[c.model.history_position]
-    new = ask_history(c, histories, histories.renaming(sorts), [*map(new_names, sorts)], "%s")
+    marker = Marker("renaming", tuple(Map(sort, sort) for sort in sorts))
+    new = ask_history(c, histories, marker, [*map(new_names, sorts)], "%s")
     # A negative result means that the tracker raised; the search then ends with that exception.
     c.f.when(c.f.icmp("sge", new, 0), lambda: write_bits(c, "%out", entry.offset, entry.bits, new))
 

@@ -12,12 +12,11 @@ import sys
 import zlib
 from collections.abc import Mapping
 from functools import lru_cache
-from hashlib import sha256
 from typing import Any
 
 from attrs import evolve, fields
 
-from modelcheck.analysis.fingerprint import Content
+from modelcheck.analysis.fingerprint import Content, digest
 from modelcheck.cache import code_digest, is_code_current, read_entry, write_entry
 from modelcheck.model.model import Model
 from modelcheck.native.cancellation import poll_address
@@ -48,7 +47,7 @@ class _Same:
 
 @lru_cache(maxsize=128)
 def _digest(same: _Same) -> str:
-    return sha256(Content(same.node).text.encode()).hexdigest()
+    return digest(same.node)
 
 
 def digest_of(node: object) -> str:
@@ -80,7 +79,7 @@ class StoredCode:
             self._addresses[LENT_ADDRESS] = c.lender.address
             borrowed = c.lender.hit_words, c.lender.polls
         # The code contains the numbers of markers, which depend on those that exist already.
-        markers = () if c.histories is None else c.histories.requests()
+        markers = () if c.histories is None else c.histories.markers()
         self._known_markers = len(markers)
         self._key: list[str] | None = None
         if is_code_current():
@@ -94,9 +93,9 @@ class StoredCode:
         if self._key is None or (content := read_entry(self._key)) is None:
             return None
         module, tables, markers = pickle.loads(zlib.decompress(content))
-        for number, request in enumerate(markers, self._known_markers):
+        for number, marker in enumerate(markers, self._known_markers):
             assert self._histories is not None
-            if self._histories.repeat(request) != number:  # another thread has added a marker
+            if self._histories.number(marker) != number:  # another thread has added a marker
                 return None
         module.relocate(self._address)
         return module, tables
@@ -105,7 +104,7 @@ class StoredCode:
         """Store a finished module, with the tables that describe what its code reports."""
         if self._key is None or not is_code_current(recheck=True):
             return
-        markers = () if self._histories is None else self._histories.requests()
+        markers = () if self._histories is None else self._histories.markers()
         content = pickle.dumps((module, tables, markers[self._known_markers :]))
         write_entry(self._key, zlib.compress(content, 1))
 

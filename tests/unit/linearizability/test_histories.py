@@ -11,7 +11,7 @@ import pytest
 from modelcheck import api
 from modelcheck.linearizability.numbering import Tracker
 from modelcheck.model.types import INT
-from modelcheck.native.histories import Histories, histories_of
+from modelcheck.native.histories import Histories, Marker, histories_of
 from modelcheck.report.reasons import stop_texts
 
 from .texts import cell
@@ -42,7 +42,7 @@ def test_an_interruption_in_machine_code_comes_after_it(monkeypatch: pytest.Monk
         return 7
 
     monkeypatch.setattr(Histories, "_ask", interrupted)
-    marker = histories.abandon(INT)
+    marker = histories.number(Marker("abandon", (INT,)))
     # Whoever runs the tests in the background may have interruptions ignored.
     before = signal.signal(signal.SIGINT, signal.default_int_handler)
     try:
