@@ -35,14 +35,13 @@ from modelcheck.model.terms import (
     Item,
     Name,
     Not,
-    Number,
     Present,
     Subset,
     Term,
 )
 from modelcheck.model.types import Bag, Int, Option, Range, Seq, Set, Sort, Type, Union
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import rebuilt, walk
+from modelcheck.model.visit import names_read, rebuilt, walk
 from modelcheck.proving.lemmas.slices import variables_read
 
 HEAVIEST = 2
@@ -293,7 +292,7 @@ class Family:
 
     def elements_read(self, atom: Atom) -> list[int]:
         """Return the indices of the elements that an atom reads, and not only their holders."""
-        read = {each.name for each in walk(atom.parts, called=False) if isinstance(each, Name)}
+        read = names_read(atom.parts)
         return [index for index, name in enumerate(self._innermost) if name in read]
 
     @cached_property
@@ -442,8 +441,3 @@ def negation(term: Term) -> Term:
 def conjunction(parts: Sequence[Term]) -> Term:
     """Build the conjunction of one or more expressions."""
     return parts[0] if len(parts) == 1 else And(tuple(parts))
-
-
-def number(value: int) -> Number:
-    """Build the literal for a number."""
-    return Number(value, type=Range(value, value))

@@ -13,9 +13,9 @@ from math import gcd
 from operator import mul
 from typing import Protocol, TypeAlias
 
-from modelcheck.model.terms import Arithmetic, Count, Equal, IsForm, Number, Or, Sum, Term
+from modelcheck.model.terms import Arithmetic, Count, Equal, IsForm, Number, Or, Sum, Term, literal
 from modelcheck.model.types import INT
-from modelcheck.proving.lemmas.atoms import Operand, Place, number
+from modelcheck.proving.lemmas.atoms import Operand, Place
 from modelcheck.proving.lemmas.operands import position_mask
 
 Point: TypeAlias = tuple[int, ...]
@@ -118,16 +118,16 @@ def merged(used: Sequence[tuple[int, Operand]]) -> list[tuple[int, Term]]:
 
 def sides(terms: Sequence[tuple[int, Term]], constant: int) -> tuple[Term, Term]:
     """Build the sum of the terms with a positive factor, and that of the others, negated."""
-    terms = [*terms, (constant, number(1))]
+    terms = [*terms, (constant, literal(1))]
 
     def side(sign: int) -> Term:
         summands = [_times(sign * factor, term) for factor, term in terms if sign * factor > 0]
-        return reduce(lambda a, b: Arithmetic("+", a, b, type=INT), summands or [number(0)])
+        return reduce(lambda a, b: Arithmetic("+", a, b, type=INT), summands or [literal(0)])
 
     return side(1), side(-1)
 
 
 def _times(factor: int, term: Term) -> Term:
     if isinstance(term, Number):
-        return number(factor * term.value)
-    return term if factor == 1 else Arithmetic("*", number(factor), term, type=INT)
+        return literal(factor * term.value)
+    return term if factor == 1 else Arithmetic("*", literal(factor), term, type=INT)

@@ -25,6 +25,7 @@ from modelcheck.model.terms import (
     Size,
     Sum,
     Term,
+    literal,
 )
 from modelcheck.model.types import INT, Bag, Seq, Set, Union
 from modelcheck.model.visit import parameter_in, walk
@@ -36,7 +37,6 @@ from modelcheck.proving.lemmas.atoms import (
     Place,
     conjunction,
     negation,
-    number,
 )
 from modelcheck.proving.lemmas.equations import Observer, equations, is_stored_number
 from modelcheck.proving.lemmas.inequalities import inequalities
@@ -133,7 +133,7 @@ class Laws:
             if is_plain and self._belongs_to(each, kind) and is_number(each.type):
                 term = each.term
                 if each.guards:
-                    term = If(conjunction(each.guards), term, number(0), type=INT)
+                    term = If(conjunction(each.guards), term, literal(0), type=INT)
                 yield Operand(Sum(binders, term, type=INT), uses=position_mask(places))
 
     def _counts(self, places: tuple[Place, ...], kind: int) -> Iterator[Operand]:

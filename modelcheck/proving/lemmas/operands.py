@@ -31,6 +31,7 @@ from modelcheck.model.terms import (
     Term,
     Universe,
     Values,
+    literal,
 )
 from modelcheck.model.types import (
     BOOL,
@@ -48,7 +49,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import dependencies, walk
-from modelcheck.proving.lemmas.atoms import INNER, Operand, Place, guards_of, number
+from modelcheck.proving.lemmas.atoms import INNER, Operand, Place, guards_of
 from modelcheck.proving.lemmas.patterns import Pattern, key_types, patterns, within
 from modelcheck.proving.lemmas.slices import variables_read
 from modelcheck.proving.lemmas.units import Units
@@ -146,7 +147,7 @@ class Operands:
                 case Set(element) | Bag(element) if self._has_no_universe(element):
                     yield *outer, Binder(name, Values(each.term), type=element)
                 case Seq():
-                    positions = Interval(number(1), Size(each.term, type=INT))
+                    positions = Interval(literal(1), Size(each.term, type=INT))
                     yield *outer, Binder(name, positions, type=INT)
 
     def _has_no_universe(self, type_: Type) -> bool:
@@ -470,7 +471,7 @@ def domain_of(type_: Type) -> Domain | None:
     """Return the domain of a binder over all values of a type; None for unbounded numbers."""
     match type_:
         case Range(low, high):
-            return Interval(number(low), number(high))
+            return Interval(literal(low), literal(high))
         case Int(low, high):
             return None if low is None or high is None else Interval(low, high)
         case _:

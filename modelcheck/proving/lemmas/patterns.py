@@ -25,8 +25,16 @@ from modelcheck.model.proof import Proof
 from modelcheck.model.terms import Name, Term
 from modelcheck.model.types import INT, Map, Seq, Set, Type
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import children, conjuncts, read_in, rebuilt, walk
-from modelcheck.proving.lemmas.atoms import COUNT, Threshold, number, substituted, type_name
+from modelcheck.model.visit import (
+    children,
+    conjuncts,
+    free_names,
+    names_read,
+    read_in,
+    rebuilt,
+    walk,
+)
+from modelcheck.proving.lemmas.atoms import COUNT, Threshold, substituted, type_name
 
 _MOST_NODES, _MOST_HOLES, _MOST_PATTERNS = 60, 3, 80
 """The limits on the size of one pattern, on its holes, and on the patterns of a file."""
@@ -139,10 +147,6 @@ def _is_path(term: Term) -> bool:
             return isinstance(term, Name | core.Read | constant)
 
 
-def _names_in(part: object) -> set[str]:
-    return {each.name for each in walk(part, called=False) if isinstance(each, Name)}
-
-
 class _Abstraction:
     """Turns one expression into a pattern.
 
@@ -160,7 +164,7 @@ class _Abstraction:
         """Raises _Unusable."""
         copy = self._copy(term, {})
         guards = tuple(dict.fromkeys(_conditions(copy, frozenset(), strict=True)))
-        is_inner = any(name.startswith("$") for name in _free(guards))
+        is_inner = any(each.name.startswith("$") for each in free_names(core.And(guards)))
         if is_inner or len(self._holes) > _MOST_HOLES:
             raise _Unusable
         return Pattern(copy, tuple(self._holes), guards, weight)
@@ -178,7 +182,7 @@ class _Abstraction:
             case Name():
                 return self._hole(node)
             case core.Get(core.Read(process)) if process.is_process:
-                if not _names_in(node).isdisjoint(scope):
+                if not names_read(node).isdisjoint(scope):
                     raise _Unusable
                 return self._hole(node)
             case core.Universe(of) if type_name(of) is None:
@@ -218,11 +222,6 @@ class _Abstraction:
             for matched, value in each.lets:
                 scope[matched] = self._copy(value, scope)
         return tuple(copies), scope
-
-
-def _free(part: object) -> set[str]:
-    bound = (each.name for each in walk(part, called=False) if isinstance(each, core.Binder))
-    return _names_in(part).difference(bound)
 
 
 def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[Term]:
@@ -267,7 +266,7 @@ def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[
 def within(index: Term, sequence: Term) -> tuple[Term, Term]:
     """Build the conditions that a number is a position in a sequence."""
     length = core.Size(sequence, type=INT)
-    return core.Compare("<=", (number(1),), (index,)), core.Compare("<=", (index,), (length,))
+    return core.Compare("<=", (core.literal(1),), (index,)), core.Compare("<=", (index,), (length,))
 
 
 # --- thresholds ----------------------------------------------------------------------
@@ -313,9 +312,9 @@ def _threshold(comparison: core.Compare | core.Equal) -> Threshold | None:
     # With a literal bound, such as 1, the condition is a plain clause and not a quorum.
     is_open = any(isinstance(each, core.Parameter | core.Universe) for each in walk(condition))
     is_large = any(isinstance(each, core.Number) and each.value > 1 for each in walk(condition))
-    if _names_in(condition) != {COUNT} or not (is_open or is_large):
+    if names_read(condition) != {COUNT} or not (is_open or is_large):
         return None
     if isinstance(condition, core.Equal):  # what holds for so many members holds for more
-        low, high = sorted((condition.left, condition.right), key=lambda e: COUNT in _names_in(e))
+        low, high = sorted((condition.left, condition.right), key=lambda e: COUNT in names_read(e))
         condition = core.Compare(">=", (high,), (low,))
     return Threshold(counted[0], condition)

@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Sequence
 from itertools import count
-from typing import Any
-
-from attrs import evolve
 
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Proof
@@ -29,7 +26,6 @@ from modelcheck.model.terms import (
     Extreme,
     ExtremeOfTwo,
     Forall,
-    Function,
     Get,
     If,
     Implies,
@@ -64,8 +60,7 @@ from modelcheck.model.terms import (
     Values,
 )
 from modelcheck.model.types import END, Option, Seq, Type, Union
-from modelcheck.model.variables import Variable
-from modelcheck.model.visit import rebuilt, walk
+from modelcheck.model.visit import renamed, walk
 from modelcheck.proving.lemmas.atoms import conjunction, negation, type_name
 from modelcheck.proving.lemmas.clauses import Clause
 from modelcheck.proving.lemmas.operands import domain_of
@@ -94,7 +89,7 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
     elements: list[list[str]] = []
     for kind in clause.shape.kinds:
         names = named(vocabulary.binders((0, kind)))
-        binders += _renamed(vocabulary.binders((0, kind)), names)
+        binders += renamed(vocabulary.binders((0, kind)), names.__getitem__)
         elements.append(list(names.values()))
     premises: dict[Term, None] = {}
     conclusions: list[tuple[Term, ...]] = []
@@ -102,7 +97,7 @@ def term_of(clause: Clause, vocabulary: Vocabulary, taken: Container[str]) -> Te
         inner = [e for e in walk(atom.term, called=False) if isinstance(e, Binder)]
         outer = (name for position in block.positions for name in elements[position])
         names = dict(zip(block.family.names, outer, strict=True))
-        parts = _renamed(atom.parts, names | named(inner))
+        parts = renamed(atom.parts, (names | named(inner)).__getitem__)
         if true:
             premises.update(dict.fromkeys(parts))
         else:
@@ -130,16 +125,6 @@ def _names(type_: Type) -> Iterator[str]:
     stem = (type_name(type_) or "i").rpartition(".")[2][0].lower()
     yield stem
     yield from (f"{stem}{number}" for number in count(2))
-
-
-def _renamed(part: Any, names: Mapping[str, str]) -> Any:
-    def put(each: Any) -> Any:
-        if isinstance(each, Function | Variable | Type):
-            return each
-        each = rebuilt(each, put)
-        return evolve(each, name=names[each.name]) if isinstance(each, Name | Binder) else each
-
-    return put(part)
 
 
 def _is_whole_type(binder: Binder) -> bool:

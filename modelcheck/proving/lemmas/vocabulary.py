@@ -38,6 +38,7 @@ from modelcheck.model.terms import (
     Size,
     Subset,
     Term,
+    literal,
 )
 from modelcheck.model.types import INT, Bag, Bool, Int, Option, Range, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import NONE
@@ -59,7 +60,6 @@ from modelcheck.proving.lemmas.atoms import (
     guards_of,
     has_value,
     negation,
-    number,
     type_name,
 )
 from modelcheck.proving.lemmas.equations import Observer
@@ -156,10 +156,10 @@ class Vocabulary(Operands):
                 yield from guarded(Equal(term, Absent(type=operand.type)), NONE.__eq__, of)
             case Int() | Range() if operand.reads or operand.uses:
                 for value in _constants(operand.type):
-                    yield from has_value(operand, number(value), value)
+                    yield from has_value(operand, literal(value), value)
                 if operand.type == INT and not isinstance(term, Name | Size):
-                    yield from guarded(Compare("<=", (number(0),), (term,)), (0).__le__, of)
-                    yield from guarded(Compare("<", (number(0),), (term,)), (0).__lt__, of)
+                    yield from guarded(Compare("<=", (literal(0),), (term,)), (0).__le__, of)
+                    yield from guarded(Compare("<", (literal(0),), (term,)), (0).__lt__, of)
             case Set(element) | Bag(element):
                 # That some message is in flight, whichever, is an `exists` and explains little.
                 is_vague = is_record(element) and not operand.static
