@@ -17,7 +17,7 @@ from tempfile import TemporaryDirectory
 from attrs import frozen
 
 from modelcheck import api
-from modelcheck.native.cluster.exchange import InProcess
+from tests.in_process import InProcess
 
 PARTITIONS = 16
 

@@ -25,7 +25,7 @@ def _power_of_two_at_most(number: int) -> int:
 class Tuning:
     """Tuning parameters of the search kernel. None selects a default for the width of the state.
 
-    Tests use `SANITY`, with tiny sizes and a bad hash function, and expect identical results.
+    Tests use tiny sizes and a bad hash function, and expect identical results.
 
     buffer     the number of successors that are looked up in one batch, at least 2
     block      the number of state indices that a thread reserves at once, a power of two
@@ -53,22 +53,6 @@ class Tuning:
     listed: int = 4
     wide: int = 5
     capacity: int = (1 << C.INDEX_BITS) - 2
-
-
-SANITY = Tuning(
-    buffer=2,
-    block=2,
-    segment=8,
-    recent=4,
-    short=64,
-    tag_bits=1,
-    same_hash=True,
-    direct=False,
-    lines=2,
-    listed=0,
-    wide=2,
-)
-"""A tuning for tests, in which all hashes collide and all buffers are tiny."""
 
 
 @frozen

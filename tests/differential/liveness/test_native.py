@@ -16,11 +16,11 @@ from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.graph import liveness, loop_search
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.passes import components
-from modelcheck.native.shape import SANITY
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import TraceTooLong
 from tests.markers import nightly_after
 from tests.seeds import NewSeeds
+from tests.tuning import SANITY
 
 from .brute_force import BruteForce
 from .check_lasso import complaint

@@ -17,10 +17,10 @@ from modelcheck.native.engine import Run
 from modelcheck.native.lower import pruning
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import initial_order
-from modelcheck.native.shape import SANITY
 from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare, differences
 from tests.seeds import NewSeeds
+from tests.tuning import SANITY
 
 from .test_orbits import check_of
 

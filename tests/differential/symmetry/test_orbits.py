@@ -14,7 +14,8 @@ from modelcheck.checking import search
 from modelcheck.model.model import Check
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.options import SearchOptions
-from modelcheck.native.shape import SANITY, Tuning
+from modelcheck.native.shape import Tuning
+from tests.tuning import SANITY
 
 TWO_PHASE = Path(__file__).parents[3] / "benchmarks/search/models/twophase.model"
 GRAPHS = """

@@ -11,9 +11,9 @@ from modelcheck.checking import search
 from modelcheck.model.model import Check
 from modelcheck.native.lower.program import lower
 from modelcheck.native.options import SearchOptions
-from modelcheck.native.shape import SANITY
 from modelcheck.native.symmetry import symmetry_of
 from tests.outcomes import NEVER, compare, differences
+from tests.tuning import SANITY
 
 from .test_orbits import check_of, compare_all_values, counts
 

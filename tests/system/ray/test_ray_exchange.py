@@ -19,8 +19,9 @@ if find_spec("ray") is None or sys.platform != "linux":
     pytest.skip("needs Ray, and Linux", allow_module_level=True)
 
 from modelcheck.native.cluster import ray_exchange
-from modelcheck.native.cluster.exchange import Exchange, InProcess, Lost, NoCluster
+from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.ray_exchange import RayExchange, disconnect
+from tests.in_process import InProcess
 from tests.unit.native.cluster.toy import Toy, refuse
 
 from .nodes import Nodes

@@ -29,7 +29,6 @@ from modelcheck.model.model import Check
 from modelcheck.model.stopping import OutOfTime, poll, stopping_when
 from modelcheck.native import engine as native_engine
 from modelcheck.native.cluster import driver
-from modelcheck.native.cluster.exchange import InProcess
 from modelcheck.native.lower import polls
 from modelcheck.native.lower.program import lower
 from modelcheck.native.simulation.simulate import SimulationOptions
@@ -38,6 +37,7 @@ from modelcheck.report.trace import violation
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from modelcheck.results.progress import Progress
 from modelcheck.results.reasons import NoTimeForTrace
+from tests.in_process import InProcess
 from tests.system.robustness.endless import (
     AFTER_THE_SEARCH,
     CHOICES,

@@ -15,9 +15,9 @@ from modelcheck.checking import search
 from modelcheck.checking.remembered_capacities import MOST_USES, RememberedCapacities
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.native.cluster.exchange import InProcess
 from modelcheck.native.options import SearchOptions
 from tests.command import run
+from tests.in_process import InProcess
 from tests.outcomes import differences
 from tests.uncached import cached, uncached
 

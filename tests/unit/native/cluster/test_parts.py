@@ -20,10 +20,10 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.cluster import driver, owners, part
-from modelcheck.native.cluster.exchange import InProcess, Lost, NoCluster, Place, Tick
+from modelcheck.native.cluster.exchange import Lost, NoCluster, Place, Tick
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import breadth_first, marks, packets
-from modelcheck.native.shape import SANITY, Tuning
+from modelcheck.native.shape import Tuning
 from modelcheck.report.checks import json_output, summary
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.report.trace import violation
@@ -32,9 +32,11 @@ from modelcheck.results.progress import Snapshot
 from modelcheck.source import Source
 from tests import corpus, declared
 from tests.cases.refinement.test_refinement import SEEDED, Seeded
+from tests.in_process import InProcess
 from tests.markers import nightly_after, nightly_if
 from tests.outcomes import written_once
 from tests.seeds import NewSeeds
+from tests.tuning import SANITY
 from tests.unit.native.search.test_outcomes import drawn
 
 from .same import KINDS, ROOT, check_of, said

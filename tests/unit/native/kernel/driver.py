@@ -82,10 +82,10 @@ def compiler(source: Path, flags: list[str], scratch: Path) -> Any:
 def run(name: str, checks: int) -> None:
     """A file's first checks: searched by one thread and by two, the last also in parts, from a
     checkpoint, on disk, and simulated."""
-    from modelcheck.native.cluster.exchange import InProcess
     from modelcheck.native.options import SearchOptions
     from modelcheck.native.shape import Tuning
     from modelcheck.native.simulation.simulate import SimulationOptions
+    from tests.in_process import InProcess
 
     file = api.load(name)
     for check in map(file.instance, list(file)[:checks]):

@@ -13,9 +13,10 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.engine import Run
 from modelcheck.native.options import SearchOptions
-from modelcheck.native.shape import SANITY, Tuning
+from modelcheck.native.shape import Tuning
 from modelcheck.report.reasons import stop_texts
 from tests.outcomes import differences
+from tests.tuning import SANITY
 
 MODELS = Path(__file__).parents[4] / "benchmarks/search/models"
 RAW, CRAMPED = Tuning(wide=10**6), evolve(SANITY, same_hash=False)

@@ -16,7 +16,7 @@ from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.passes import passes, predicates
 from modelcheck.native.passes.monitor import PassMonitor
-from modelcheck.native.shape import SANITY, Tuning
+from modelcheck.native.shape import Tuning
 from modelcheck.reference import engine
 from modelcheck.report.reasons import reason_text
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
@@ -25,6 +25,7 @@ from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.size import size_of
 from tests.markers import nightly_after, release_after
+from tests.tuning import SANITY
 
 ROOT = Path(__file__).resolve().parents[4]
 

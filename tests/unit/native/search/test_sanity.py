@@ -15,8 +15,9 @@ from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.native.search.breadth_first import Explored, explore
 from modelcheck.native.search.prepare import Prepared, combinations, prepare
-from modelcheck.native.shape import SANITY, Tuning
+from modelcheck.native.shape import Tuning
 from tests import corpus
+from tests.tuning import SANITY
 
 ROOT = Path(__file__).resolve().parents[4]
 TINY = [

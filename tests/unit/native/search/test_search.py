@@ -18,12 +18,13 @@ from modelcheck.native.record import joined
 from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import Store
-from modelcheck.native.shape import SANITY, Tuning
+from modelcheck.native.shape import Tuning
 from modelcheck.native.threads import ThreadPool
 from modelcheck.native.tier_up import TieredCode
 from modelcheck.report.reasons import stop_texts
 from modelcheck.results.progress import Snapshot
 from tests.markers import nightly_after, nightly_if, release_after
+from tests.tuning import SANITY
 
 from .models import Hand, counter, depth_of, grid, star, still, two_phase
 from .plain import Plain, combinations_of, search

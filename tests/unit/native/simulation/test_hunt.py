@@ -22,7 +22,6 @@ from modelcheck.linearizability import numbering
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.model import Claim, History
 from modelcheck.native import options
-from modelcheck.native.cluster.exchange import InProcess
 from modelcheck.native.histories import histories_of
 from modelcheck.native.options import Hunting, SearchOptions
 from modelcheck.reference import confirm
@@ -33,6 +32,7 @@ from modelcheck.results.progress import NOTHING, Progress, Snapshot
 from modelcheck.results.reasons import Undecided
 from tests import command
 from tests.differential.solver.cross_check import Agreement, cross_check
+from tests.in_process import InProcess
 
 from . import texts
 
