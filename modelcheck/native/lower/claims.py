@@ -96,8 +96,7 @@ def lower_claims(
 
     def start() -> Context:
         c = context_of(model, level, symmetry, detailed=detailed, lender=lender)
-        c.fair = fair
-        return c
+        return evolve(c, fair=fair)
 
     inputs = tuple((tuple(each.names.items()), digest_of(each.through)) for each in predicates)
     return cached_program(start, lambda c: _write_claims(c, predicates), ("claims", inputs))
@@ -135,10 +134,7 @@ def lower_walks(model: Model, predicates: Sequence[Predicate], level: int) -> Pr
     """
 
     def start() -> Context:
-        c = context_of(model, level)
-        c.walks = True
-        c.fair = bool(predicates)
-        return c
+        return evolve(context_of(model, level), walks=True, fair=bool(predicates))
 
     inputs = tuple((digest_of(each.invariant), tuple(each.names.items())) for each in predicates)
     return cached_program(start, lambda c: _write_walks(c, predicates), ("walks", inputs))

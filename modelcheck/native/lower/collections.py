@@ -234,6 +234,11 @@ def is_empty(c: Context, collection: Value) -> Flag:
 
 def multiplicity(c: Context, bag: Value, item: Value) -> Operand:
     """Emit the number of occurrences of an item in a bag or another list."""
+    return _occurrences(c, bag, item, length_of(c, bag))
+
+
+def _occurrences(c: Context, bag: Value, item: Value, end: Operand) -> Operand:
+    """Emit the number of occurrences of an item before position `end` of a list."""
     f = c.f
     cell = f.cell(0, "times")
 
@@ -241,7 +246,7 @@ def multiplicity(c: Context, bag: Value, item: Value) -> Operand:
         same = f.widen(are_equal(c, element_at(c, bag, i), item))
         f.store(f.add(f.load(cell), same), cell)
 
-    f.loop(0, length_of(c, bag), compare)
+    f.loop(0, end, compare)
     return f.load(cell)
 
 
@@ -385,34 +390,21 @@ def bag_change(c: Context, to: Bag, old: Value, removed: list[Value], added: lis
     f = c.f
     base, count = empty_list(c, to)
 
+    def insert(element: Value) -> None:
+        insert_sorted(c, base, count, to, retype(c, element, to.element), distinct=False)
+
     def keep(i: str) -> None:
         element = element_at(c, old, i)
         # Removals take the first occurrences: keep this one if enough equal ones precede it.
-        before = f.cell(0, "before")
-
-        def earlier(j: str) -> None:
-            same = f.widen(are_equal(c, element_at(c, old, j), element))
-            f.store(f.add(f.load(before), same), before)
-
-        f.loop(0, i, earlier)
+        before = _occurrences(c, old, element, i)
         gone: Operand = 0
         for bag in removed:
             gone = f.add(gone, multiplicity(c, bag, element))
-        f.when(
-            f.icmp("sge", f.load(before), gone),
-            lambda: insert_sorted(
-                c, base, count, to, retype(c, element, to.element), distinct=False
-            ),
-        )
+        f.when(f.icmp("sge", before, gone), lambda: insert(element))
 
     f.loop(0, length_of(c, old), keep)
     for bag in added:
-
-        def put(i: str, bag: Value = bag) -> None:
-            element = retype(c, element_at(c, bag, i), to.element)
-            insert_sorted(c, base, count, to, element, distinct=False)
-
-        f.loop(0, length_of(c, bag), put)
+        each_element(c, bag, insert)
     return finish_list(c, base, count, to)
 
 

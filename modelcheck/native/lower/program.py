@@ -19,7 +19,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import cache, partial
 from typing import Any, TypeAlias
 
-from attrs import fields
+from attrs import evolve, fields
 
 from modelcheck.analysis.equations import least_value
 from modelcheck.lazy_attrs import frozen
@@ -113,25 +113,16 @@ def lower(
     model: Model, level: int, symmetry: Symmetry = NO_SYMMETRY, *, detailed: bool = False
 ) -> Program:
     """Lower a model to LLVM IR, to be compiled at optimisation `level`. Raises Unsupported."""
-
-    def start() -> Context:
-        c = context_of(model, level, symmetry, detailed=detailed)
-        late = (isinstance(e, AlwaysPossible | Liveness | Refinement) for e in model.properties)
-        c.lends = level == 0 and not detailed and any(late)
-        return c
-
-    return cached_program(start, write_program)
+    late = (isinstance(e, AlwaysPossible | Liveness | Refinement) for e in model.properties)
+    lends = level == 0 and not detailed and any(late)
+    context = partial(context_of, model, level, symmetry, detailed=detailed)
+    return cached_program(lambda: evolve(context(), lends=lends), write_program)
 
 
 def lower_without_faults(model: Model, level: int, lender: Lender | None = None) -> Program:
     """Lower a model whose faults are never enabled, with the same layout. Raises Unsupported."""
-
-    def start() -> Context:
-        c = context_of(model, level, lender=lender)
-        c.faults = False
-        return c
-
-    return cached_program(start, write_program)
+    context = partial(context_of, model, level, lender=lender)
+    return cached_program(lambda: evolve(context(), faults=False), write_program)
 
 
 @charged_to("compiling")

@@ -204,8 +204,6 @@ def evaluate_flag(c: Context, term: Term, scope: Scope) -> Flag:
             return is_majority(c, term, scope)
         case And() | Or() | Implies() | Forall() | Exists():
             return _by_jumps(c, term, scope)
-        case If() if isinstance(term.type, Bool):
-            return _by_jumps(c, term, scope)
         case _:
             value = evaluate(c, term, scope)
             assert isinstance(value, Word)

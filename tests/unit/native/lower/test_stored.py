@@ -15,7 +15,7 @@ from modelcheck.model.model import Check, Invariant, Model, Refinement
 from modelcheck.model.terms import Compare, Name, Number
 from modelcheck.model.types import Range
 from modelcheck.native import background_compile, jit
-from modelcheck.native.histories import histories_of
+from modelcheck.native.histories import Marker, histories_of
 from modelcheck.native.lower import program, stored
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import lower_mapped
@@ -235,8 +235,9 @@ def test_cached_code_has_the_markers_of_its_history(lowerings: list[str]) -> Non
     assert first.history and second.history and other.history
     assert lower(first, 0).module.text() == lower(second, 0).module.text()
     assert len(lowerings) == 1
-    assert histories_of(second.history).requests() == histories_of(first.history).requests() != ()
-    histories_of(other.history).abandon(Range(0, 5))  # all markers now get other numbers
+    assert histories_of(second.history).markers() == histories_of(first.history).markers() != ()
+    unused = Marker("abandon", (Range(0, 5),))
+    histories_of(other.history).number(unused)  # all markers now get other numbers
     assert lower(other, 0).module.text() != lower(first, 0).module.text()
 
 
