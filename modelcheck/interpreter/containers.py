@@ -6,9 +6,17 @@ Sets and bags are kept ascending, so every result that might not be is sorted.
 from __future__ import annotations
 
 from collections.abc import Callable
+from operator import itemgetter
 from typing import Any, TypeAlias, assert_never
 
-from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, no_key, undefined
+from modelcheck.interpreter.frame import (
+    Evaluator,
+    Failed,
+    Frame,
+    Of,
+    slot_evaluator,
+    unless_empty,
+)
 from modelcheck.model.error_text import empty_message, index_failure
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import (
@@ -33,25 +41,29 @@ from modelcheck.model.terms import (
     Subset,
 )
 from modelcheck.model.types import Map
-from modelcheck.model.values import key_positions, make_bag, make_set, values_of
+from modelcheck.model.values import make_bag, make_set, values_of
 
 Container: TypeAlias = (
     SetOf | BagOf | AsBag | SeqOf | MapOf | In | Subset | Combine | Size | IsEmpty | Extreme
     | Majority | At | Slice | End | Rest | Concat | Lookup | Multiplicity
 )  # fmt: skip
 
+_MAKERS: dict[type, Callable[[Any], Any]] = {SetOf: make_set, BagOf: make_bag, SeqOf: tuple}
+_PARTS: dict[str, Callable[[Any], Any]] = {
+    "first": itemgetter(0),
+    "last": itemgetter(-1),
+    "rest": itemgetter(slice(1, None)),
+}
+
 
 def container_evaluator(term: Container, of: Of) -> Evaluator:
     """Build the evaluator of an expression that constructs, queries or indexes a collection."""
     match term:
-        case SetOf():
-            return _items(make_set, [of(each) for each in term.items])
-        case BagOf():
-            return _items(make_bag, [of(each) for each in term.items])
+        case SetOf() | BagOf() | SeqOf():
+            make, items = _MAKERS[type(term)], [of(each) for each in term.items]
+            return lambda frame: make([each(frame) for each in items])
         case AsBag():
             return of(term.members)
-        case SeqOf():
-            return _items(tuple, [of(each) for each in term.items])
         case MapOf():
             return _map(term, of(term.body))
         case In():
@@ -69,7 +81,9 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
             collection = of(term.collection)
             return lambda frame: not collection(frame)
         case Extreme():
-            return _extreme(term, of(term.collection))
+            choose: Callable[[Any], Any] = min if term.which == "min" else max
+            why = empty_message(term.which, "collection")
+            return unless_empty(of(term.collection), choose, why, term.span)
         case Majority():
             members, universe = of(term.members), frozenset(values_of(term.of))
             return lambda frame: 2 * len(universe.intersection(members(frame))) > len(universe)
@@ -78,21 +92,21 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
         case Slice():
             return _slice(term, of)
         case End() | Rest():
-            return _end(term, of(term.sequence))
+            word = term.which if isinstance(term, End) else "rest"
+            why = empty_message(word, "sequence")
+            return unless_empty(of(term.sequence), _PARTS[word], why, term.span)
         case Concat():
             left, right = of(term.left), of(term.right)
             return lambda frame: left(frame) + right(frame)
         case Lookup():
-            return _lookup(term, of)
+            assert isinstance(term.map.type, Map)
+            map_, key = of(term.map), slot_evaluator(term.map.type.key, term.key, term.span, of)
+            return lambda frame: map_(frame)[key(frame)]
         case Multiplicity():
             bag, item = of(term.bag), of(term.item)
             return lambda frame: bag(frame).count(item(frame))
         case _:
             assert_never(term)
-
-
-def _items(make: Callable[[list[Any]], tuple[Any, ...]], items: list[Evaluator]) -> Evaluator:
-    return lambda frame: make([item(frame) for item in items])
 
 
 def _map(term: MapOf, body: Evaluator) -> Evaluator:
@@ -122,18 +136,6 @@ def _combine(term: Combine, of: Of) -> Evaluator:
             assert_never(term.operator)
 
 
-def _extreme(term: Extreme, collection: Evaluator) -> Evaluator:
-    choose = min if term.which == "min" else max
-
-    def extreme(frame: Frame) -> Any:
-        numbers = collection(frame)
-        if not numbers:
-            raise undefined(empty_message(term.which, "collection"), term.span)
-        return choose(numbers)
-
-    return extreme
-
-
 def _at(term: At, of: Of) -> Evaluator:
     sequence = of(term.sequence)
     index = of(term.index)
@@ -161,36 +163,3 @@ def _slice(term: Slice, of: Of) -> Evaluator:
         return elements[max(1, start) - 1 : max(0, end)]
 
     return cut
-
-
-def _end(term: End | Rest, sequence: Evaluator) -> Evaluator:
-    parts: dict[str, Any] = {"first": 0, "last": -1, "rest": slice(1, None)}
-    word = term.which if isinstance(term, End) else "rest"
-    part = parts[word]
-
-    def end(frame: Frame) -> Any:
-        elements = sequence(frame)
-        if not elements:
-            raise undefined(empty_message(word, "sequence"), term.span)
-        return elements[part]
-
-    return end
-
-
-def _lookup(term: Lookup, of: Of) -> Evaluator:
-    map_ = of(term.map)
-    key = of(term.key)
-    key_type = term.key.type
-    span = term.span
-    map_type = term.map.type
-    assert isinstance(map_type, Map)
-    keys, positions = map_type.key, key_positions(map_type.key)
-
-    def lookup(frame: Frame) -> Any:
-        values, index = map_(frame), key(frame)
-        position = positions.get(index)
-        if position is None:
-            raise no_key(keys, index, key_type, span)
-        return values[position]
-
-    return lookup

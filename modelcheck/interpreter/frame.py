@@ -59,9 +59,30 @@ def slot(key: Type, index: Value, index_type: Type, span: Span | None) -> int:
     position = key_positions(key).get(index)
     if position is not None:
         return position
-    raise no_key(key, index, index_type, span)
+    raise undefined(no_key_message(key, index, index_type), span)
 
 
-def no_key(key: Type, index: Value, index_type: Type, span: Span | None) -> Failed:
-    """Return the exception to raise for an index that is not a value of the key type."""
-    return undefined(no_key_message(key, index, index_type), span)
+def slot_evaluator(key: Type, index: Term, span: Span | None, of: Of) -> Evaluator:
+    """Build an evaluator of the `slot` of an expression's value."""
+    evaluate, positions = of(index), key_positions(key)
+
+    def position(frame: Frame) -> int:
+        value = evaluate(frame)
+        found = positions.get(value)
+        return slot(key, value, index.type, span) if found is None else found
+
+    return position
+
+
+def unless_empty(
+    whole: Evaluator, part: Callable[[Any], Any], reason: str, span: Span | None
+) -> Evaluator:
+    """Build an evaluator of a part of a collection or option, undefined if that is empty."""
+
+    def evaluate(frame: Frame) -> Any:
+        value = whole(frame)
+        if not value:
+            raise undefined(reason, span)
+        return part(value)
+
+    return evaluate

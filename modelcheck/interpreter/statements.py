@@ -70,12 +70,14 @@ class Statements:
             case Guard():
                 raise ValueError("a guard stands before every update, and in no block")
             case Bind():
-                return _bind(statement.name, of(statement.value))
+                bind = guard_evaluator(statement, self._evaluators)
+                return lambda frame, written: bind(frame)
             case Assign() | Change():
                 return _write(statement, of)
             case Choice():
                 then, otherwise = self.block(statement.then), self.block(statement.otherwise)
-                return _choice(of(statement.condition), then, otherwise)
+                holds = of(statement.condition)
+                return lambda frame, written: (then if holds(frame) else otherwise)(frame, written)
             case Repeat():
                 return self._repeat(statement)
             case Lose():
@@ -117,23 +119,6 @@ def guard_evaluator(statement: Statement, evaluators: Evaluators) -> Evaluator:
             return bind
         case _:
             raise ValueError("a guard stands before every update")
-
-
-def _bind(name: str, value: Evaluator) -> Execution:
-    def bind(frame: Frame, written: Written) -> None:
-        frame.names[name] = value(frame)
-
-    return bind
-
-
-def _choice(condition: Evaluator, then: Execution, otherwise: Execution) -> Execution:
-    def choose(frame: Frame, written: Written) -> None:
-        if condition(frame):
-            then(frame, written)
-        else:
-            otherwise(frame, written)
-
-    return choose
 
 
 def _lose(statement: Lose, of: Of) -> Execution:

@@ -18,7 +18,15 @@ from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.interpreter.bounds import argument_binder, bounded, passed
 from modelcheck.interpreter.choices import Quantified, fold_evaluator, quantified_evaluator
 from modelcheck.interpreter.containers import Container, container_evaluator
-from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of, no_key, undefined
+from modelcheck.interpreter.frame import (
+    Evaluator,
+    Failed,
+    Frame,
+    Of,
+    slot_evaluator,
+    undefined,
+    unless_empty,
+)
 from modelcheck.model.error_text import NO_ITEM, NO_RESULT, division_message, no_field_message
 from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll
@@ -55,10 +63,13 @@ from modelcheck.model.terms import (
     Universe,
 )
 from modelcheck.model.types import Form, Sort, Union
-from modelcheck.model.values import NONE, key_positions, values_of
+from modelcheck.model.values import NONE, values_of
 
 _MOST_CALLS = 100_000
 """The maximum number of outcomes that are remembered during one call of a shared function."""
+
+_CONTENT = operator.itemgetter(0)
+"""Unwraps an option or a step's result, each of which is a tuple of at most one value."""
 
 
 class Evaluators:
@@ -139,7 +150,7 @@ class Evaluators:
             case Next():
                 return _next(of(term.term))
             case Result():
-                return _result(term)
+                return unless_empty(lambda frame: frame.result, _CONTENT, NO_RESULT, term.span)
             case Let():
                 return _let(term.name, of(term.value), of(term.body))
             case Call():
@@ -153,7 +164,7 @@ class Evaluators:
                 option = of(term.option)
                 return lambda frame: option(frame) != NONE
             case Item():
-                return _item(term, of)
+                return unless_empty(of(term.option), _CONTENT, NO_ITEM, term.span)
             case IsForm():
                 subject, form = of(term.subject), term.form
                 return lambda frame: subject(frame)[0] == form
@@ -200,25 +211,11 @@ def _read(term: Read, of: Of) -> Evaluator:
     position = term.variable.position
     if term.index is None:
         return lambda frame: frame.state[position]
-    index = of(term.index)
-    index_type = term.index.type
-    span = term.span
     key = term.variable.owner.key
     assert key is not None, "only variables of an `each` group have an index"
-    if isinstance(key, Sort):  # a member is its own position
-        return lambda frame: frame.state[position][index(frame)]  # type: ignore[index]
-
-    positions = key_positions(key)
-
-    def read(frame: Frame) -> Any:
-        members: Any = frame.state[position]
-        member = index(frame)
-        member_slot = positions.get(member)
-        if member_slot is None:
-            raise no_key(key, member, index_type, span)
-        return members[member_slot]
-
-    return read
+    is_member = isinstance(key, Sort)  # a member is its own position
+    index = of(term.index) if is_member else slot_evaluator(key, term.index, term.span, of)
+    return lambda frame: frame.state[position][index(frame)]  # type: ignore[index]
 
 
 def _next(body: Evaluator) -> Evaluator:
@@ -227,15 +224,6 @@ def _next(body: Evaluator) -> Evaluator:
         return body(Frame(frame.after, frame.names, None, frame.result))
 
     return later
-
-
-def _result(term: Result) -> Evaluator:
-    def result(frame: Frame) -> Any:
-        if not frame.result:
-            raise undefined(NO_RESULT, term.span)
-        return frame.result[0]
-
-    return result
 
 
 def _let(name: str, value: Evaluator, body: Evaluator) -> Evaluator:
@@ -268,18 +256,6 @@ def _make(term: Make, of: Of) -> Evaluator:
     pairs = zip(form.fields, term.arguments, strict=True)
     fields = [passed(argument, field.name, field.type, form.name, of) for field, argument in pairs]
     return lambda frame: (number, *[field(frame) for field in fields])
-
-
-def _item(term: Item, of: Of) -> Evaluator:
-    option, span = of(term.option), term.span
-
-    def item(frame: Frame) -> Any:
-        value = option(frame)
-        if not value:
-            raise undefined(NO_ITEM, span)
-        return value[0]
-
-    return item
 
 
 def _get(term: Get, of: Of) -> Evaluator:

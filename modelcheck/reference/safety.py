@@ -113,14 +113,11 @@ class Safety:
 
     def _prepare(self, each: Property, semantics: Semantics) -> None:
         match each:
-            case Invariant():
-                targets = self.violated[each.name] = Targets()
-                self._of_states.append(
-                    (each.name, _in_state(each.parts, semantics), targets, False)
-                )
-            case Reachable():
-                targets = self.witnessed[each.name] = Targets()
-                self._of_states.append((each.name, _in_state(each.parts, semantics), targets, True))
+            case Invariant() | Reachable():
+                wanted = isinstance(each, Reachable)
+                targets = (self.witnessed if wanted else self.violated)[each.name] = Targets()
+                holds = _in_state(each.parts, semantics)
+                self._of_states.append((each.name, holds, targets, wanted))
             case StepProperty():
                 targets = self.violated[each.name] = Targets()
                 self._of_steps.append((each, all_of(each.parts, semantics), targets))

@@ -278,15 +278,11 @@ class Columns:
                     true = self.true(body, inner)
                     decided |= there & (true if decisive else ~true)
                 return {decisive: decided, not decisive: self.all ^ decided}
-            case Collect(head, binders):
-                each = (
-                    (there, self.of(head, inner)) for there, inner in self.choices(binders, names)
-                )
-                return self._folded((), lambda set_, one: make_set((*set_, one)), each)
-            case Count(binders, body) | Sum(binders, body):
-                each = (
-                    (there, self.of(body, inner)) for there, inner in self.choices(binders, names)
-                )
+            case Collect(body, binders) | Count(binders, body) | Sum(binders, body):
+                chosen = self.choices(binders, names)
+                each = ((there, self.of(body, inner)) for there, inner in chosen)
+                if isinstance(term, Collect):
+                    return self._folded((), lambda set_, one: make_set((*set_, one)), each)
                 return self._folded(0, lambda total, one: total + one, each)
             case The(binder, body):
                 chosen = self.choices((binder,), names)
