@@ -196,7 +196,7 @@ def _property(expected: ExpectProperty, result: PropertyResult) -> bool | None:
     is_unspecific = result.has_fair_loop and result.verdict is Verdict.FAILS
     if is_unspecific and expected.verdict in ("blocks", "livelocks"):
         return None
-    same = result.verdict.value == expected.verdict
+    same: bool = result.verdict.value == expected.verdict
     if expected.verdict == "fails":
         same = result.verdict in VIOLATED
     if not same or expected.steps is None:
