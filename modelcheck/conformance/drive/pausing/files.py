@@ -8,6 +8,7 @@ import re
 import stat
 import subprocess
 import sys
+import threading
 from abc import ABCMeta
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -16,6 +17,7 @@ from weakref import WeakKeyDictionary
 
 from modelcheck.conformance.drive.pausing.patches import Function, Method
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
+from modelcheck.conformance.drive.pausing.stacks import interesting_lines, thread_frames
 from modelcheck.conformance.drive.pausing.stage import contact, current_watch, is_in_system
 from modelcheck.conformance.drive.pausing.watch import Watch
 from modelcheck.conformance.drive.pausing.wire import hidden, quoted
@@ -189,8 +191,12 @@ def _is_file(operand: object) -> bool:
 
 def _reach(kind: Contact, name: str, *operands: Any) -> None:
     files = [each.fileno() if hasattr(each, "fileno") else each for each in operands]
-    if all(map(_is_file, files)):
-        contact(kind, name, lambda: "before " + quoted(f"{name}({', '.join(map(_name, files))})"))
+    if not all(map(_is_file, files)):
+        return
+    # Unlike an SQL statement, `read` or `rename` does not tell two paths through the code apart.
+    lines = interesting_lines(thread_frames(threading.get_ident()))
+    shape = " ".join([name, *(f"{each.function}:{each.line}" for each in lines)])
+    contact(kind, shape, lambda: "before " + quoted(f"{name}({', '.join(map(_name, files))})"))
 
 
 def _name(file: object) -> str:

@@ -45,7 +45,7 @@ def test_an_operation_is_a_contact_that_names_its_file(name, tmp_path, monkeypat
     seen = {}
 
     def contact(kind, shape, describe):
-        seen[shape] = kind, describe()
+        seen[shape.split()[0]] = kind, describe()
 
     monkeypatch.setattr(files, "contact", contact)
     monkeypatch.setattr(files, "is_in_system", lambda: True)
