@@ -26,6 +26,8 @@ def assumptions(proof: Proof, sizes: Iterable[SizeCondition]) -> Iterator[str]:
     yield from (f"axiom {each.name}" for each in proof.axioms)
     yield from (f"limit {each}" for each in model.limits)
     yield from (f"{each.name} at most {each.at_most}" for each in model.counters)
+    if any(each.rankings for each in proof.arguments):  # nothing else uses an open budget
+        yield from (f"{e.name} eventually stops" for e in model.actions if e.has_open_budget)
     yield from model.assumptions
     if any(map(may_change_history, model.actions)):
         yield "no runtime error in `call`, `return` or `abandon`"

@@ -318,6 +318,8 @@ def _assumed(proof: Proof, model: str) -> list[str]:
             clauses.append(LIMITS[model][assumption.removeprefix("limit ").replace("`", "")])
         elif assumption.endswith(" at most 0"):
             clauses.append(f"the fault `{assumption.removesuffix(' at most 0')}` never happens")
+        elif assumption.endswith(" eventually stops"):
+            clauses.append(f"the fault `{assumption.split()[0]}` eventually stops")
         else:
             clauses.append(assumption)
     if conditions:

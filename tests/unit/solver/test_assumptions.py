@@ -117,6 +117,14 @@ def test_a_domain_of_liveness_that_may_be_undefined_is_stated(domain: str, is_st
     assert any("`forall` of On" in each for each in result.caveats.assumptions) is is_stated
 
 
+@pytest.mark.parametrize("line", ["On by rank not v.on", "Goal by induction"])
+def test_only_a_rank_assumes_that_a_fault_with_an_open_budget_stops(line: str) -> None:
+    text = model("", "liveness On\n  always eventually v.on")
+    text = text.replace("action flip", "fault off at most N\n  v.on := false\nfair action flip")
+    result = proved(opened(text.replace("Goal by induction", line)))
+    assert ("off eventually stops" in result.caveats.assumptions) is ("rank" in line)
+
+
 PAYMENT = """\
 protocol Payment
 param RETRIES: int = 0
