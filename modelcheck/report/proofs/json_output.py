@@ -11,7 +11,6 @@ from modelcheck.report.json_output import place
 from modelcheck.report.json_output import run_of as entries_of
 from modelcheck.report.proofs import default_proof, partial_proof, rank
 from modelcheck.report.proofs.counterexamples import action_of, run_of
-from modelcheck.report.proofs.text import verdict
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
@@ -30,7 +29,7 @@ def record(proof_result: ProofResult) -> dict[str, Any]:
     return {
         "name": proof.name,
         "status": proof_result.status.value,
-        "verdict": verdict(proof_result),
+        "verdict": proof_result.verdict.value,
         "for_any": list(proof.general),
         "settings": proof.fixed_settings.written(),
         "axioms": [each.name for each in proof.axioms],

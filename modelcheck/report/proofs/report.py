@@ -16,7 +16,7 @@ def proof_report(
     result: ProofResult, options: ReportOptions, path: str, at: Span | None, command: str
 ) -> Report:
     """Build the report of the proof at `at`, which `command` repeats ("" if nothing does)."""
-    headline = f"{proof_text.verdict(result)}: {proof_text.title(result.proof)}"
+    headline = f"{result.verdict.value}: {proof_text.title(result.proof)}"
     report = assemble(
         result,
         options,

@@ -12,7 +12,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from modelcheck.diagnostics import listing
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Proof
 from modelcheck.model.settings import Settings
-from modelcheck.report.caveats import caveat_lines
 from modelcheck.report.proofs import counterexamples, default_proof, open_pairs, partial_proof, rank
 from modelcheck.report.proofs.counterexamples import instance
 from modelcheck.report.snippet import Mark, excerpt
@@ -35,18 +34,11 @@ _NOT_ALIVE = (
 )
 
 
-def report(proof_result: ProofResult, command: str = "", width: int = WIDTH) -> str:
-    """Format the full report of a proof, verdict first, without a trailing newline.
+def details(proof_result: ProofResult, command: str, width: int) -> list[str]:
+    """Return the paragraphs below a proof's summary: found lemmas, counterexamples and advice.
 
     command  the command line that repeats the proof; "" if there is none
     """
-    assumed = caveat_lines(proof_result, width, stated(proof_result.proof))
-    head = "\n".join([summary(proof_result, width), *assumed])
-    return "\n\n".join([head, *details(proof_result, command, width)])
-
-
-def details(proof_result: ProofResult, command: str, width: int) -> list[str]:
-    """Return the paragraphs below a proof's summary: found lemmas, counterexamples and advice."""
     return [*_findings(proof_result, command, width), *_advice(proof_result, width)]
 
 
@@ -114,18 +106,13 @@ def _findings(
     return parts
 
 
-def verdict(proof_result: ProofResult) -> str:
-    """Return a proof's verdict as text: `proved`, `violated`, `not inductive` or `unknown`."""
-    return proof_result.verdict.value
-
-
 # --- the lines of a proof ------------------------------------------------------------
 
 
 def summary(proof_result: ProofResult, width: int = WIDTH) -> str:
     """Format a proof's verdict and title, followed by the status of each of its lines."""
     proof = proof_result.proof
-    text = verdict(proof_result)
+    text = proof_result.verdict.value
     if scope := claim(proof.general, proof.fixed_settings):
         text += f" {scope}" if proof_result.verdict is ProofVerdict.PROVED else f"; claimed {scope}"
     text += f"  ({proof_result.seconds:.1f} s)"

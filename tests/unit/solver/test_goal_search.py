@@ -7,13 +7,12 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
+from modelcheck import api, describe
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.proving import table
 from modelcheck.proving.proof_search import LIMITS, first_finding, search_model
 from modelcheck.report.proofs import json_output as proof_json
-from modelcheck.report.proofs import text as proof_text
 from modelcheck.resolve.proof import check_scopes, open_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.solver.queries import Answer, ProofOptions, Query
@@ -88,7 +87,7 @@ def test_a_violation_that_a_check_expects_is_found_without_the_solver() -> None:
     met = result.goal_results[1].counterexample
     assert met is not None
     assert (met.name, met.instance, len(met.trace.steps)) == ("NoOverflow", (("LIMIT", "6"),), 7)
-    assert "a goal is false, so the rest of the proof was skipped" in proof_text.report(result)
+    assert "a goal is false, so the rest of the proof was skipped" in describe(result)
 
 
 def test_a_test_of_the_solver_can_switch_the_search_off() -> None:
@@ -141,7 +140,7 @@ def test_an_undecided_query_leads_to_the_false_goal(monkeypatch: pytest.MonkeyPa
 def test_the_report_says_when_only_a_lemma_is_false() -> None:
     result = prove(TANK.replace("not tank.warm", "tank.level == 0"))
     assert result.verdict is ProofVerdict.VIOLATED
-    shown = " ".join(proof_text.report(result).split())
+    shown = " ".join(describe(result).split())
     assert "a lemma is false, but the search found no run that violates `NoOverflow`" in shown
     assert "note: searched: LIMIT = 1, 2, 6" in shown
     searched = proof_json.record(result)["searched"]

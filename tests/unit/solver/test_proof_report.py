@@ -6,7 +6,9 @@ from attrs import evolve
 
 from modelcheck.model.settings import Settings
 from modelcheck.report.proofs.json_output import record
-from modelcheck.report.proofs.text import report, summary, verdict
+from modelcheck.report.proofs.report import proof_report
+from modelcheck.report.proofs.text import summary
+from modelcheck.report.reports import ReportOptions
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
@@ -16,6 +18,7 @@ from modelcheck.results.proof import (
     Suggestion,
 )
 from modelcheck.results.trace import Process, Step, Trace
+from modelcheck.text import WIDTH
 
 from .tokens import (
     INSTANCE,
@@ -28,6 +31,10 @@ from .tokens import (
 )
 
 AGAIN = "modelcheck prove tokens Fencing"
+
+
+def report(result: ProofResult, command: str = "") -> str:
+    return proof_report(result, ReportOptions(WIDTH, line_width=WIDTH), "", None, command).text()
 
 
 def test_a_proof_says_first_what_it_is_for() -> None:
@@ -141,7 +148,7 @@ def test_without_an_answer_it_is_said_which_query_had_none() -> None:
 
 def test_a_proof_about_nothing_is_not_proved() -> None:
     empty: ProofResult = evolve(everything_proved(), alive=None)
-    assert verdict(empty) == "unknown"
+    assert empty.verdict.value == "unknown"
     assert "no instance was found in which the axioms hold" in " ".join(report(empty).split())
 
 

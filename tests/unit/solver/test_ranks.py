@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck import api, describe
 from modelcheck.diagnostics import SpecError
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import rename
@@ -17,7 +17,6 @@ from modelcheck.lsp.workspace import Workspace
 from modelcheck.parse.formatter import format_text
 from modelcheck.reference.replay import replay
 from modelcheck.report.proofs import json_output as proof_json
-from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.proofs.counterexamples import run_of
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.resolve.proof import open_proof, proof_instance
@@ -80,7 +79,7 @@ def came(result: ProofResult) -> str:
     met = result.goal_results[-1].counterexample
     if met is not None and (run := run_of(met)) is not None:
         assert replay(met.model, run) is None
-    assert proof_text.report(result) and json.dumps(proof_json.record(result))
+    assert describe(result) and json.dumps(proof_json.record(result))
     return (
         met.failed_condition.condition.kind
         if met and met.failed_condition
@@ -452,7 +451,7 @@ def test_a_missing_lemma_shows_as_a_state_that_is_not_reached() -> None:
     result = proved(box(GATED))
     met = result.goal_results[0].counterexample
     assert came(result) == "stuck" and met is not None and met.reach is Reach.NOT_IN_SCOPE
-    assert "`down`: `box.on` is false" in proof_text.report(result)
+    assert "`down`: `box.on` is false" in describe(result)
     lemma = box(GATED + "lemma On\n  box.on\n", "box.x using On")
     assert came(proved(lemma)) == "proved"
     assert came(proved(lemma.replace("= true", "= false"))) == "violated"

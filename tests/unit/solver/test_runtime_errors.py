@@ -10,8 +10,8 @@ import re
 
 import pytest
 
+from modelcheck import describe
 from modelcheck.report.proofs import json_output as proof_json
-from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.solver.queries import ProofOptions
@@ -49,7 +49,7 @@ def file(variables: str, actions: str, declarations: str = "", method: str = "in
 
 def proved(text: str, **settings: bool) -> ProofResult:
     (result,) = opened(text).prove(None, ProofOptions(**{"suggest": False, **settings}))
-    assert proof_text.report(result) and json.dumps(proof_json.record(result))
+    assert describe(result) and json.dumps(proof_json.record(result))
     return result
 
 
@@ -199,7 +199,7 @@ def test_a_protocol_with_the_error_is_violated(name: str) -> None:
     assert [each.verdict for each in result.goal_results] == [ProofVerdict.CONDITIONAL]
     met = result.runtime_errors.counterexample
     assert met is not None and met.failure is not None and met.failure.kind == kind
-    assert f"violated[{kind}]" in proof_text.report(result)
+    assert f"violated[{kind}]" in describe(result)
 
 
 @pytest.mark.slow
@@ -234,7 +234,7 @@ FOLLOWER = file(
 def test_a_bound_that_needs_a_lemma_gets_a_counterexample_and_a_suggestion() -> None:
     result = proved(FOLLOWER, suggest=True)
     assert result.verdict is ProofVerdict.NOT_INDUCTIVE
-    assert "unproved[range]: `v.y` would become 2, outside 0..1, in up" in proof_text.report(result)
+    assert "unproved[range]: `v.y` would become 2, outside 0..1, in up" in describe(result)
     assert result.proof.span is not None
     (problem,) = proof_problems("errors.model", result.proof.span, result, "")
     assert problem.title.startswith("no lemma rules out a runtime error")
@@ -273,7 +273,7 @@ def test_an_initial_value_does_not_restrict_the_parameters(variable: str, most: 
     rejected = result.runtime_errors.rejected
     assert result.verdict is ProofVerdict.VIOLATED and rejected is not None
     assert dict(rejected.instance)["MAX"] == str(most + 1)
-    assert "the initial value of `v.x`" in proof_text.report(result)
+    assert "the initial value of `v.x`" in describe(result)
     within = text.replace("MAX >= 1", f"MAX >= 1 and MAX <= {most}")
     assert proved(within).verdict is ProofVerdict.PROVED
 
@@ -298,7 +298,7 @@ def test_the_verdict_names_every_assumption() -> None:
     result = proved(file("x: 0..MAX = 0", actions))
     expected = ["axiom Positive", "limit v.x < MAX", "reset at most 2"]
     assert list(result.caveats.assumptions) == expected
-    assert proof_text.report(result).splitlines()[-1].strip() == f"assumed: {'; '.join(expected)}"
+    assert describe(result).splitlines()[-1].strip() == f"assumed: {'; '.join(expected)}"
 
 
 @pytest.mark.slow
@@ -307,4 +307,4 @@ def test_a_violated_line_makes_even_a_vacuous_proof_violated(method: str) -> Non
     text = file("", "", method=method).replace("v.on or not v.on", "v.on")
     result = proved(text.replace("action flip\n", "action flip\n  when v.on\n"))
     assert result.alive is None and result.verdict is ProofVerdict.VIOLATED
-    assert "may be vacuous" not in " ".join(proof_text.report(result).split())
+    assert "may be vacuous" not in " ".join(describe(result).split())

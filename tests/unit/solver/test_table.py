@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
+from modelcheck import api, describe
 from modelcheck.model.deadline import Deadline
 from modelcheck.proving import lemmas
 from modelcheck.report.proofs import text as proof_text
@@ -190,7 +190,7 @@ def test_a_suggestion_that_is_cut_off_says_so_and_names_pdr(
     monkeypatch.setattr(lemmas, "SUGGESTION_WORK", 100)
     monkeypatch.setattr("modelcheck.proving.prove._Run._search_larger_instances", lambda *_: None)
     (result,) = tokens().prove()
-    shown = " ".join(proof_text.report(result).split())
+    shown = " ".join(describe(result).split())
     assert "was cut off; to search for longer, write `by pdr`" in shown
     assert record(result)["arguments"][0]["suggestion_cut_off"]
 

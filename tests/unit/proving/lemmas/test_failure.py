@@ -7,9 +7,9 @@ from functools import cache
 
 import pytest
 
+from modelcheck import describe
 from modelcheck.report.proofs import default_proof
 from modelcheck.report.proofs import json_output as proof_json
-from modelcheck.report.proofs import text as proof_text
 from modelcheck.results.proof import ProofResult, ProofVerdict
 
 from .files import PATIENT, line, loaded
@@ -72,7 +72,7 @@ def test_the_open_step_has_only_the_variables_that_matter() -> None:
 
 
 def test_the_report_shows_both() -> None:
-    text = proof_text.report(failed(THIRDS + BLOCK))
+    text = describe(failed(THIRDS + BLOCK))
     assert "\n    lemma Found\n" in text
     assert "still open: no lemma was found that keeps `ring` from breaking `Quiet`" in text
     assert "assumed  20" in text and "noise" not in text
