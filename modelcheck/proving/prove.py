@@ -45,7 +45,7 @@ from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.memory import Memory
-from modelcheck.solver.queries import TIME_UP, Effort, ProofOptions, ask, ask_with_little_work
+from modelcheck.solver.queries import TIME_UP, Effort, ProofOptions, ask
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
 
@@ -288,7 +288,7 @@ class _Run:
             if all(each in self.known for each in line.goals):
                 continue
             self.on_progress(f"proving {', '.join(line.names)}")
-            how = self.known, self.settings, self.certificate, ask_with_little_work
+            how = self.known, evolve(self.settings, effort=Effort.LITTLE), self.certificate, ask
             if (induction := engine.try_induction(self.proof, line, *how)) is not None:
                 self.module_lines.append(GoalResult(line, ProofVerdict.PROVED, induction.queries))
                 self.known = _with(self.known, line.goals)

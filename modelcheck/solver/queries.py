@@ -397,11 +397,6 @@ def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
     return _ask(query, settings, [each for each in _STRATEGIES if not each.filters][:3], None)
 
 
-def ask_with_little_work(query: Query, settings: ProofOptions) -> Answer:
-    """Try all short attempts at a query. Together they take well under a second when they fail."""
-    return _ask(query, settings, _STRATEGIES[slice(*Effort.LITTLE.value)], None)
-
-
 def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:
     """Prove a query from memory, or with the solver for its subject; None if neither can."""
     memory, started = settings.memory, time.monotonic()

@@ -26,7 +26,7 @@ from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import ProofOptions, ask_with_little_work
+from modelcheck.solver.queries import Effort, ProofOptions, ask
 from tests import declared
 
 from .mechanisms import ROOT, load
@@ -133,7 +133,7 @@ def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
     situation = induction.situation_of(InductiveStep(action), lemma, line)
 
     assert situation is not None
-    assert ask_with_little_work(situation.query, ProofOptions()).status != "unsat"
+    assert ask(situation.query, ProofOptions(effort=Effort.LITTLE)).status != "unsat"
 
 
 @pytest.mark.nightly

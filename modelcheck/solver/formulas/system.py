@@ -382,10 +382,10 @@ def _begins(variable: Variable, first: Initial, value: Sym, frame: Frame) -> Exp
     if first.value is not None:
         return same(value, frame.value(first.value))
     assert first.choice is not None, f"{variable.full_name} has no initial value"
-    return in_domain(first.choice, variable, value, frame)
+    return _in_domain(first.choice, value, frame)
 
 
-def in_domain(domain: Domain, variable: Variable, value: Sym, frame: Frame) -> Expr:
+def _in_domain(domain: Domain, value: Sym, frame: Frame) -> Expr:
     """Build the formula that a variable's value belongs to the domain."""
     match domain:
         case Values(Universe(of)):

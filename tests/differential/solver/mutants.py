@@ -422,7 +422,7 @@ MUTANTS = [
     Mutant(shared_calls, "call_shared", _operand(1, lambda frame: frame.apart()), "shared"),
     # Steps
     Mutant(system, "_begins", _always(True), "rest"),
-    Mutant(system, "in_domain", _always(True), "mixed"),
+    Mutant(system, "_in_domain", _always(True), "mixed"),
     Mutant(system.System, "lines", _operand(1, _only_first), "around"),
     Mutant(system, "_header_alternatives", _result(_not_in_domain), "subsets", "all of the type"),
     Mutant(system, "_header_alternatives", _result(_without_last), "rest", "without the last"),
