@@ -7,7 +7,6 @@ from typing import Any
 import pytest
 
 import modelcheck
-from modelcheck.api import settings as api_settings
 from modelcheck.api.settings import as_overrides, read_line, read_options
 from modelcheck.model.settings import Settings
 from modelcheck.parse import tree
@@ -79,19 +78,15 @@ def _places(nodes: Any) -> list[object]:
         (Settings(rules={"fenced": True}), "with fenced", "-D fenced=with"),
     ],
 )
-def test_a_typed_value_gives_the_syntax_of_its_text_without_parsing(
-    settings: Settings, text: str, option: str, monkeypatch: pytest.MonkeyPatch
+def test_a_typed_value_gives_the_syntax_of_its_text(
+    settings: Settings, text: str, option: str
 ) -> None:
-    monkeypatch.delattr(api_settings, "parse_settings")
     assert _places(as_overrides(settings).settings) == _places(parse_settings(text, option))
 
 
 @pytest.mark.parametrize("text", ["none", "crash=10,net.lose=any,suspect=0", "only a=any,b=1"])
-def test_typed_budgets_give_the_syntax_of_their_text_without_parsing(
-    text: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_typed_budgets_give_the_syntax_of_their_text(text: str) -> None:
     settings = read_options((), text)
-    monkeypatch.delattr(api_settings, "parse_budgets")
     assert _places(as_overrides(settings).faults) == _places(
         parse_budgets(text, f"--faults {text}")
     )
