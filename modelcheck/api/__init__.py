@@ -281,25 +281,6 @@ class File:
             raise SpecError([too_many_cells(total)])
         return axes
 
-    def cell(
-        self,
-        name: str,
-        place: Sequence[str],
-        settings: SettingsLike = None,
-    ) -> Cell:
-        """Return the matrix cell for `place`, which has one value per axis. Raises SpecError.
-
-        Where the file has a check for these values, the cell is that check; elsewhere it is like
-        the check `name`, and expects that everything holds. The rest is as for `instance`.
-        If the file has several checks for these values, this is the first of `cells`.
-
-        >>> file = load("streams/exactly_once_matrix")
-        >>> cell = file.cell("millwheel", ("KStreams", "true", "Plain"))
-        >>> cell.check.name, cell.named
-        ('kafka_streams_plain', True)
-        """
-        return self.cells(name, place, settings)[0]
-
     def cells(
         self,
         name: str,
@@ -308,7 +289,9 @@ class File:
     ) -> tuple[Cell, ...]:
         """Return the matrix cells for `place`, one for each matching check. Raises SpecError.
 
-        There is at least one. The check `name` comes first, the others in the order of the file.
+        `place` has one value per axis. The check `name` comes first, the others in the order of the
+        file. If no check has these values, the one cell is like the check `name`, and expects that
+        everything holds. The rest is as for `instance`.
 
         >>> file = load("streams/exactly_once_matrix")
         >>> [each.check.name for each in file.cells("millwheel", ("KStreams", "true", "Plain"))]

@@ -64,7 +64,7 @@ def test_the_matrix_has_the_30_cells_of_the_comparison() -> None:
     ],
 )
 def test_a_cell_has_the_verdict_of_the_essay(place: tuple[str, str, str]) -> None:
-    cell = load(MATRIX).cell("millwheel", place)
+    cell = load(MATRIX).cells("millwheel", place)[0]
     assert cell.named
     found, failing = outcome(MATRIX, cell.check.name), CELLS[place]
     assert found.as_expected is True

@@ -57,7 +57,7 @@ def table(command: str) -> str:
     places = product(*(axis.values for axis in file.matrix_axes()))
 
     def with_link(cell: re.Match[str]) -> str:
-        check = file.cell(file.checks[0].name, next(places))
+        check = file.cells(file.checks[0].name, next(places))[0]
         return linked(cell[0], name, check.check.name) if check.named else cell[0]
 
     rows = [row for row in output(command, "--format", "markdown").splitlines() if row[:1] == "|"]

@@ -38,7 +38,7 @@ check one
 @pytest.mark.slow
 def test_each_use_has_its_own_state_rules_and_properties() -> None:
     comes_out(text := COUNTERS.format(more=""))
-    assert load(text).cell("both", ["without"]).check.name == "one"
+    assert load(text).cells("both", ["without"])[0].check.name == "one"
     assert load(text).prove()[0].verdict.value == "proved"
 
 

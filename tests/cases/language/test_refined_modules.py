@@ -146,7 +146,7 @@ def test_a_refinement_is_no_gap_of_a_default_proof_whose_settings_rule_it_out(
 def test_a_cell_that_lacks_the_refinement_is_no_repair_of_it() -> None:
     line = f"refines Tally(limits = Limits(1)) with ({HALF}) if TIED"
     file = loaded(f"{CLOCK}axis TIED: bool = false\n{line}\n")
-    cells = (file.cell("only", [value]) for value in ("false", "true"))
+    cells = (file.cells("only", [value])[0] for value in ("false", "true"))
     matrix = Matrix.of(file.axes(), [(e, api.check(e.check, engine="reference")) for e in cells])
     _, violated = matrix_document(file, matrix)["cells"]
     assert (violated["property"], violated["repairs"]) == ("Tally", [])

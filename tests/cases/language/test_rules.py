@@ -75,8 +75,8 @@ def test_python_and_the_matrix_know_them() -> None:
     file = load(RULES)
     assert file.rules == ("logged", "forgets", "low", "capped", "marks", "idles", "early")
     assert api.check(file.instance("all", Settings(rules={"capped": False}))).stats.distinct == 6
-    assert file.cell("all", ["without"]).check.name == "uncapped"
-    assert file.cell("all", ["with"]).check.name == "all"
+    assert file.cells("all", ["without"])[0].check.name == "uncapped"
+    assert file.cells("all", ["with"])[0].check.name == "all"
 
 
 def test_the_command_line_knows_them(tmp_path: Path) -> None:

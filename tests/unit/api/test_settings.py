@@ -126,6 +126,6 @@ def test_a_string_is_one_name_or_expression(tmp_path: Path) -> None:
     )
     file = modelcheck.load(path)
     assert [text for text, _ in file.instance("small", shown="not s.x").model.shown] == ["not s.x"]
-    assert file.cell("small", "true").check.name == "small"
+    assert file.cells("small", "true")[0].check.name == "small"
     assert modelcheck.SearchOptions(until="Off").until == ("Off",)
     assert modelcheck.check(file["small"], engine="reference", until="Off")["Off"].trace

@@ -135,7 +135,7 @@ def test_a_witness_is_recorded_for_the_first_check_that_has_its_property(tmp_pat
 def test_a_check_that_leaves_a_property_out_is_still_its_cell_of_the_matrix(tmp_path: Path) -> None:
     fast = "check fast\n  Client = 1, FAST = true\n  expect Ends fails\n"
     file = api.load(written(tmp_path, DIAL + fast))
-    cell = file.cell("safety", ("true",))
+    cell = file.cells("safety", ("true",))[0]
     assert cell.check.name == "fast" and not cell.check.model.settings.left_out
 
 
