@@ -101,15 +101,19 @@ class File:
         return self.resolved.protocol
 
     @property
+    def syntax(self) -> tree.File:
+        """The file's syntax tree."""
+        assert self.resolved.module.file is not None
+        return self.resolved.module.file
+
+    @property
     def about(self) -> str:
         """The first paragraph of the file's doc comment, in one line; "" without one.
 
         >>> load("fencing/fenced_leader").about.partition(":")[0]
         'Fencing tokens'
         """
-        file = self.resolved.module.file
-        doc = None if file is None else file.doc
-        return " ".join((doc or "").split("\n\n")[0].split())
+        return " ".join((self.syntax.doc or "").split("\n\n")[0].split())
 
     @property
     def checks(self) -> tuple[CheckInfo, ...]:
@@ -131,8 +135,7 @@ class File:
         """The names of the file's own `reachable` properties."""
         from modelcheck.parse import tree
 
-        file = self.resolved.module.file
-        declared = () if file is None else file.declarations
+        declared = self.syntax.declarations
         return frozenset(each.name.name for each in declared if isinstance(each, tree.Reachable))
 
     @property
@@ -787,10 +790,9 @@ def sources(file: File) -> dict[str, Source]:
     The path of an import is taken relative to the importing file, even for a shipped file.
     """
     from modelcheck.parse import tree
-    from modelcheck.parse.stored import parse
 
     found = {file.path: file.resolved.source}
-    todo = [(file.path, file.resolved.source.path, parse(file.resolved.source))]
+    todo = [(file.path, file.resolved.source.path, file.syntax)]
     while todo:
         place, path, parsed = todo.pop()
         for each in parsed.declarations:

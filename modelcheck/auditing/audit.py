@@ -29,7 +29,7 @@ from modelcheck.auditing.mutation.mutants import constant_mutants, mutants_of
 from modelcheck.auditing.mutation.observers import Observers
 from modelcheck.auditing.mutation.result import LargerInstance, MutantResult, MutantVerdict
 from modelcheck.auditing.mutation.searcher import MutantSearcher
-from modelcheck.auditing.mutation.separation import separated, syntax_tree
+from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.targets import Targets
 from modelcheck.auditing.mutation.trials import Target
 from modelcheck.auditing.mutation.unmutated import Unmutated, ill_typed, unmutated_parts
@@ -124,7 +124,7 @@ def audit_with(
     started = time.monotonic()
     file.require_checks()
     names = list(dict.fromkeys(checks or file))
-    tree = syntax_tree(file)
+    tree = file.syntax
     parts = separated(tree)
     monitor = Monitor(settings.seconds, progress)
     others = (file[name].model for name in names[1:] if not monitor.is_over())

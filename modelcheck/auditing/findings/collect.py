@@ -30,7 +30,6 @@ from modelcheck.auditing.mutation.result import (
     MutantVerdict,
     Violation,
 )
-from modelcheck.auditing.mutation.separation import syntax_tree
 from modelcheck.auditing.phrases import command_for, sizes_text, violation_text
 from modelcheck.auditing.result import Audit, Finding
 from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
@@ -76,7 +75,7 @@ def file_findings(file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnosti
     """
     found = [e for e in file_warnings(outcomes, error=True) if e.severity is Severity.ERROR]
     found += hollow_warnings(outcomes, file.rule_guards, found)
-    parsed = syntax_tree(file)
+    parsed = file.syntax
     models = [each.check.model for each in outcomes]
     found += never_lost(parsed, models)
     return [_in_own_file(each, parsed) for each in found]
@@ -179,7 +178,7 @@ def _survivors(audit: Audit) -> Iterator[Diagnostic]:
 def _single_members(audit: Audit) -> Iterator[Diagnostic]:
     if audit.is_whole:
         models = [outcome.check.model for outcome in audit.outcomes]
-        yield from single_members(syntax_tree(audit.file), models)
+        yield from single_members(audit.file.syntax, models)
 
 
 def _unneeded_rules(audit: Audit, idle: Collection[object]) -> Iterator[Diagnostic]:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from modelcheck.auditing.mutation.separation import syntax_tree
 from modelcheck.auditing.result import Audit
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.model.model import Model
@@ -19,7 +18,7 @@ from modelcheck.source import Span, one_line
 
 def declaration_of(audit: Audit, name: str) -> Span:
     """The place in the audited file that declares a property: for a template's, the `use`."""
-    included = included_at(syntax_tree(audit.file), name)
+    included = included_at(audit.file.syntax, name)
     return included or audit.file.resolved.table.properties[name][1]
 
 

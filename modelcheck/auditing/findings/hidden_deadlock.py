@@ -12,7 +12,7 @@ from itertools import islice
 from attrs import evolve
 
 from modelcheck import api
-from modelcheck.auditing.mutation.separation import separated, syntax_tree
+from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
@@ -51,7 +51,7 @@ def hidden_deadlock(searcher: Searcher, audit: Audit) -> tuple[list[Diagnostic],
 
     Cost: nothing unless `ignores_deadlock`; then at most one search of each check without faults.
     """
-    parsed = syntax_tree(audit.file)
+    parsed = audit.file.syntax
     stops = next((each for each in parsed.declarations if isinstance(each, tree.StopsWhen)), None)
     if stops is None or not ignores_deadlock(audit):
         return [], []

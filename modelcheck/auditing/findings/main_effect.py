@@ -20,7 +20,6 @@ from modelcheck.auditing import guarantees
 from modelcheck.auditing.mutation.controls import controls_of
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation, code_of
 from modelcheck.auditing.mutation.searcher import MutantSearcher
-from modelcheck.auditing.mutation.separation import syntax_tree
 from modelcheck.auditing.mutation.trials import Effort, Target
 from modelcheck.auditing.result import Audit
 from modelcheck.diagnostics import SpecError
@@ -108,7 +107,7 @@ def _makes_all_trivial(lost: set[str], groups: Sequence[tuple[list[str], list[st
 
 def _premises(audit: Audit, prop: Property) -> Iterator[str]:
     """Yield `exists x in X: p` for each line `forall x in X: p implies q` of an invariant."""
-    for each in syntax_tree(audit.file).declarations:
+    for each in audit.file.syntax.declarations:
         if not (isinstance(each, tree.Invariant) and each.name.name == prop.name):
             continue
         for line in each.body:
@@ -128,7 +127,7 @@ def _changes(audit: Audit, prop: Property) -> Iterator[str]:
     model = next(e.check.model for e in audit.outcomes if prop in e.check.model.properties)
     variables = (model.variables[position] for position in read_by([prop]) if position >= 0)
     read = {(each.owner.name, each.name) for each in variables}
-    states = (e for e in syntax_tree(audit.file).declarations if isinstance(e, tree.State))
+    states = (e for e in audit.file.syntax.declarations if isinstance(e, tree.State))
     for group in (each for state in states for each in state.groups):
         for variable in group.variables:
             if (group.name.name, variable.name.name) in read and variable.initial is not None:

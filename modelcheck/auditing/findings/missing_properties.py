@@ -15,7 +15,6 @@ from modelcheck.auditing.findings.declarations import declaration_of
 from modelcheck.auditing.findings.main_effect import LostEffect
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
 from modelcheck.auditing.mutation.result import MutantResult, MutantVerdict
-from modelcheck.auditing.mutation.separation import syntax_tree
 from modelcheck.auditing.result import Audit
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import frozen
@@ -119,7 +118,7 @@ def _examples(missed: Sequence[MutantResult]) -> Iterator[str]:
 
 
 def _protocol_name(audit: Audit) -> Span:
-    file = syntax_tree(audit.file)
+    file = audit.file.syntax
     return file.protocol.span if file.protocol else file.span
 
 

@@ -23,7 +23,6 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.auditing.bounds import with_fixed_bounds
-from modelcheck.auditing.mutation.separation import syntax_tree
 from modelcheck.auditing.mutation.trials import Target
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
@@ -104,7 +103,7 @@ def weak_properties(
 
 
 def _candidates(file: api.File, claimed: frozenset[str]) -> Iterator[_Stronger]:
-    for declaration in syntax_tree(file).declarations:
+    for declaration in file.syntax.declarations:
         if not isinstance(declaration, _Property) or declaration.name.name not in claimed:
             continue
         if isinstance(declaration, tree.Invariant) and declaration.lemma:
@@ -190,11 +189,9 @@ def _has_margin(low: tree.Term, high: tree.Term) -> bool:
 
 def _with_copies(file: api.File, copies: Sequence[_Stronger]) -> api.File:
     """Resolve the file with the given properties added. Raises SpecError."""
-    kept = (each for each in syntax_tree(file).declarations if not isinstance(each, tree.Proof))
+    kept = (each for each in file.syntax.declarations if not isinstance(each, tree.Proof))
     declarations = (*kept, *(each.declaration for each in copies))
-    return api.load_parsed(
-        file.resolved.source, evolve(syntax_tree(file), declarations=declarations)
-    )
+    return api.load_parsed(file.resolved.source, evolve(file.syntax, declarations=declarations))
 
 
 def _is_well_typed(file: api.File, copies: Sequence[_Stronger]) -> bool:

@@ -7,7 +7,6 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
@@ -30,13 +29,6 @@ class Separated:
 
     file: tree.File
     protocol: tuple[tree.AnyDeclaration, ...]
-
-
-def syntax_tree(file: api.File) -> tree.File:
-    """Return the syntax tree of a loaded file."""
-    parsed = file.resolved.module.file
-    assert parsed is not None
-    return parsed
 
 
 def separated(file: tree.File) -> Separated:

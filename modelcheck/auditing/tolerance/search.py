@@ -17,7 +17,7 @@ from attrs import evolve
 
 from modelcheck.auditing.bounds import Bounds, giving_up_beyond
 from modelcheck.auditing.guarantees import is_guarantee
-from modelcheck.auditing.mutation.separation import separated, syntax_tree
+from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.searcher import INTERPRETED_STATES, Searcher
 from modelcheck.auditing.tolerance.budget_parameters import parameters_read
 from modelcheck.auditing.tolerance.occurrences import max_occurrences_by_budgets, max_occurrences_in
@@ -96,7 +96,7 @@ class _BudgetSearch(FrontierSearch):
         self.faults = _faults_to_vary(base)
         varied = {each.name for each in self.faults}
         self.fixed = [each for each in model.actions if each.fault and each.name not in varied]
-        parts = separated(syntax_tree(searcher.file))
+        parts = separated(searcher.file.syntax)
         self.parameters = [parameters_read(parts, each.name) for each in self.faults]
         guarantees = (each.name for each in model.properties if is_guarantee(each))
         self.names = [*guarantees, "deadlock", *ERROR_KINDS]

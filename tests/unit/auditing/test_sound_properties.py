@@ -9,7 +9,7 @@ import pytest
 import modelcheck
 from modelcheck.auditing.findings.weak_properties import weak_properties
 from modelcheck.auditing.mutation.mutants import Mutation, constant_mutants
-from modelcheck.auditing.mutation.separation import separated, syntax_tree
+from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.trials import Target
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.model.stopping import OutOfTime
@@ -142,7 +142,7 @@ action answer
 check small
   expect holds
 """)
-    mutants = constant_mutants(separated(syntax_tree(file)), file["small"].model)
+    mutants = constant_mutants(separated(file.syntax), file["small"].model)
     assert [e.description for e in mutants] == ["with `Nack` for `Ack`", "with `false` for `true`"]
 
 
