@@ -20,7 +20,7 @@ from contextlib import contextmanager
 from functools import partial
 from math import prod
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from attrs import evolve
 
@@ -479,48 +479,26 @@ def check(
     limits: Limits | None = None,
     engine: str = "native",
     *,
-    keep_going: bool = False,
-    until: Sequence[str] = (),
     threads: int | None = None,
-    least: bool = False,
-    unexpected_only: bool = False,
-    symmetry: bool = True,
-    cache: str | os.PathLike[str] | None = None,
-    checkpoint: str | os.PathLike[str] | None = None,
     disk: str | os.PathLike[str] | bool = True,
-    cluster: str | Exchange | None = None,
-    hand_over: int | None = None,
     hunt: bool = False,
     progress: Progress | None = None,
+    **options: Any,
 ) -> Outcome:
     """Search a check's states and return the outcome. Raises SpecError if nothing can be checked.
 
-    engine           "native", or the slow and simple "reference"; both give the same results
-    keep_going       search everything, even when all that the check lists is decided. Without it,
-                     a large search also ends at an unexpected violation
-    until            if given, search until each of these properties, or of `deadlock` and the
-                     runtime errors, is violated (for `reachable`: satisfied); other properties may
-                     then be undecided
-    threads          the number of search threads; None is one for each processor. The outcome does
-                     not depend on it
-    least            choose the shortest trace that is first in file order, not the one with the
-                     fewest context switches
-    unexpected_only  only violations that the check does not expect need a trace: the others may
-                     lack theirs, or have one that is not `shortest`, which takes less time
-    symmetry         use symmetry reduction. Verdicts, counts and traces do not depend on it
-    cache            a folder that keeps outcomes: what was searched before is not searched again
-    checkpoint       a folder that keeps each finished level: a search that was stopped goes on
-                     there
-    disk             the folder in which the native search continues when memory is full; true for a
-                     temporary folder, false to stop instead. Liveness is undecided on disk
-    cluster          "auto", or the HOST:PORT of a Ray cluster. It takes over when memory is short,
-                     or a level has `hand_over` states (a million). Liveness must still fit here
-    hunt             make random runs beside a long search, as the command does. If the search is
-                     stopped, or they decide the check first, the outcome has their violations, so
-                     it depends on timing
-    progress         called now and then with the counts so far. If it returns true, the search ends
-                     as soon as it can, and so it does if it is interrupted and progress then
-                     returns true
+    engine    "native", or the slow and simple "reference"; both give the same results
+    threads   the number of search threads; None is one for each processor. The outcome does not
+              depend on it
+    disk      the folder in which the native search continues when memory is full; true for a
+              temporary folder, false to stop instead. Liveness is undecided on disk
+    hunt      make random runs beside a long search, as the command does. If the search is stopped,
+              or they decide the check first, the outcome has their violations, so it depends on
+              timing
+    progress  called now and then with the counts so far. If it returns true, the search ends as
+              soon as it can, and so it does if it is interrupted and progress then returns true
+    options   further fields of `SearchOptions`, which describes them, such as `keep_going`,
+              `until`, `least`, `cache`, `checkpoint` and `cluster`. A folder may be a string
 
     A search that is stopped by a limit also returns an outcome, which is never a success:
 
@@ -529,23 +507,18 @@ def check(
     >>> outcome.verdict, outcome.as_expected, outcome.limits[0].reason.name
     ('unfinished', None, 'STATES')
     """
-    options = SearchOptions(
+    for folder in ("cache", "checkpoint"):
+        if options.get(folder) is not None:
+            options[folder] = Path(options[folder])
+    search_options = SearchOptions(
         limits=limits or Limits(),
         engine=engine,
-        keep_going=keep_going,
-        until=as_names(until),
-        least=least,
-        unexpected_only=unexpected_only,
-        symmetry=symmetry,
         threads=threads or processors(),
-        cache=None if cache is None else Path(cache),
-        checkpoint=None if checkpoint is None else Path(checkpoint),
         disk=disk if isinstance(disk, bool) else Path(disk),
-        cluster=cluster,
-        hand_over=hand_over or HAND_OVER,
         hunt=Hunting() if hunt else None,
+        **options,
     )
-    return check_with(check, options, progress)
+    return check_with(check, search_options, progress)
 
 
 @_rejecting_long_chains()
