@@ -14,127 +14,73 @@ import sys
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
-if TYPE_CHECKING:
-    from modelcheck.api import File, check, check_with, load, prove, simulate
-    from modelcheck.api.readable import (
-        Plain,
-        Position,
-        Record,
-        arguments_as_dict,
-        describe_trace,
-        state_as_dict,
-        violation_message,
-        walk,
-    )
-    from modelcheck.auditing.audit import audit
-    from modelcheck.auditing.mutation.result import MutantVerdict
-    from modelcheck.auditing.progress import AuditProgress
-    from modelcheck.auditing.result import Audit
-    from modelcheck.conformance.drive.adapters.events import (
-        EventStep,
-        may_take,
-        must_take,
-        take_if_enabled,
-    )
-    from modelcheck.conformance.drive.library import (
-        Mismatch,
-        Undecided,
-        drive,
-        drive_async,
-    )
-    from modelcheck.conformance.drive.options import DriveOptions
-    from modelcheck.conformance.drive.pausing.pauses import Interruption
-    from modelcheck.conformance.drive.pausing.stage import pause, through
-    from modelcheck.conformance.drive.result import DriveResult
-    from modelcheck.conformance.histories.checker import check_history
-    from modelcheck.conformance.histories.result import HistoryResult
-    from modelcheck.conformance.logs.checker import LogProgress, conform
-    from modelcheck.conformance.logs.result import LogResult
-    from modelcheck.description import describe
-    from modelcheck.diagnostics import Diagnostic, SpecError
-    from modelcheck.model.limits import Limits, Stop, StopReason
-    from modelcheck.model.model import Check, Model
-    from modelcheck.model.settings import Settings
-    from modelcheck.native.options import SearchOptions
-    from modelcheck.native.simulation.simulate import SimulationOptions
-    from modelcheck.report.reasons import reason_text
-    from modelcheck.results.caveats import Caveats, Gap
-    from modelcheck.results.outcome import Outcome, PropertyResult, Stats, Verdict
-    from modelcheck.results.progress import Snapshot
-    from modelcheck.results.proof import ProofResult, ProofResults, ProofVerdict
-    from modelcheck.results.result import Result, Status
-    from modelcheck.results.sample import SimulationResult
-    from modelcheck.results.trace import Step, Trace
-    from modelcheck.solver.queries import ProofOptions
+if TYPE_CHECKING:  # the public names; `as` tells a type checker that they are exported
+    from modelcheck.api import File as File
+    from modelcheck.api import check as check
+    from modelcheck.api import check_with as check_with
+    from modelcheck.api import load as load
+    from modelcheck.api import prove as prove
+    from modelcheck.api import simulate as simulate
+    from modelcheck.api.readable import Plain as Plain
+    from modelcheck.api.readable import Position as Position
+    from modelcheck.api.readable import Record as Record
+    from modelcheck.api.readable import arguments_as_dict as arguments_as_dict
+    from modelcheck.api.readable import describe_trace as describe_trace
+    from modelcheck.api.readable import state_as_dict as state_as_dict
+    from modelcheck.api.readable import violation_message as violation_message
+    from modelcheck.api.readable import walk as walk
+    from modelcheck.auditing.audit import audit as audit
+    from modelcheck.auditing.mutation.result import MutantVerdict as MutantVerdict
+    from modelcheck.auditing.progress import AuditProgress as AuditProgress
+    from modelcheck.auditing.result import Audit as Audit
+    from modelcheck.conformance.drive.adapters.events import EventStep as EventStep
+    from modelcheck.conformance.drive.adapters.events import may_take as may_take
+    from modelcheck.conformance.drive.adapters.events import must_take as must_take
+    from modelcheck.conformance.drive.adapters.events import take_if_enabled as take_if_enabled
+    from modelcheck.conformance.drive.library import Mismatch as Mismatch
+    from modelcheck.conformance.drive.library import Undecided as Undecided
+    from modelcheck.conformance.drive.library import drive as drive
+    from modelcheck.conformance.drive.library import drive_async as drive_async
+    from modelcheck.conformance.drive.options import DriveOptions as DriveOptions
+    from modelcheck.conformance.drive.pausing.pauses import Interruption as Interruption
+    from modelcheck.conformance.drive.pausing.stage import pause as pause
+    from modelcheck.conformance.drive.pausing.stage import through as through
+    from modelcheck.conformance.drive.result import DriveResult as DriveResult
+    from modelcheck.conformance.histories.checker import check_history as check_history
+    from modelcheck.conformance.histories.result import HistoryResult as HistoryResult
+    from modelcheck.conformance.logs.checker import LogProgress as LogProgress
+    from modelcheck.conformance.logs.checker import conform as conform
+    from modelcheck.conformance.logs.result import LogResult as LogResult
+    from modelcheck.description import describe as describe
+    from modelcheck.diagnostics import Diagnostic as Diagnostic
+    from modelcheck.diagnostics import SpecError as SpecError
+    from modelcheck.model.limits import Limits as Limits
+    from modelcheck.model.limits import Stop as Stop
+    from modelcheck.model.limits import StopReason as StopReason
+    from modelcheck.model.model import Check as Check
+    from modelcheck.model.model import Model as Model
+    from modelcheck.model.settings import Settings as Settings
+    from modelcheck.native.options import SearchOptions as SearchOptions
+    from modelcheck.native.simulation.simulate import SimulationOptions as SimulationOptions
+    from modelcheck.report.reasons import reason_text as reason_text
+    from modelcheck.results.caveats import Caveats as Caveats
+    from modelcheck.results.caveats import Gap as Gap
+    from modelcheck.results.outcome import Outcome as Outcome
+    from modelcheck.results.outcome import PropertyResult as PropertyResult
+    from modelcheck.results.outcome import Stats as Stats
+    from modelcheck.results.outcome import Verdict as Verdict
+    from modelcheck.results.progress import Snapshot as Snapshot
+    from modelcheck.results.proof import ProofResult as ProofResult
+    from modelcheck.results.proof import ProofResults as ProofResults
+    from modelcheck.results.proof import ProofVerdict as ProofVerdict
+    from modelcheck.results.result import Result as Result
+    from modelcheck.results.result import Status as Status
+    from modelcheck.results.sample import SimulationResult as SimulationResult
+    from modelcheck.results.trace import Step as Step
+    from modelcheck.results.trace import Trace as Trace
+    from modelcheck.solver.queries import ProofOptions as ProofOptions
 
     __version__: str
-
-__all__ = [
-    "Audit",
-    "AuditProgress",
-    "Caveats",
-    "Check",
-    "Diagnostic",
-    "DriveOptions",
-    "DriveResult",
-    "EventStep",
-    "File",
-    "Gap",
-    "HistoryResult",
-    "Interruption",
-    "Limits",
-    "LogProgress",
-    "LogResult",
-    "Mismatch",
-    "Model",
-    "MutantVerdict",
-    "Outcome",
-    "Plain",
-    "Position",
-    "ProofOptions",
-    "ProofResult",
-    "ProofResults",
-    "ProofVerdict",
-    "PropertyResult",
-    "Record",
-    "Result",
-    "SearchOptions",
-    "Settings",
-    "SimulationOptions",
-    "SimulationResult",
-    "Snapshot",
-    "SpecError",
-    "Stats",
-    "Status",
-    "Step",
-    "Stop",
-    "StopReason",
-    "Trace",
-    "Undecided",
-    "Verdict",
-    "arguments_as_dict",
-    "audit",
-    "check",
-    "check_history",
-    "check_with",
-    "conform",
-    "describe",
-    "describe_trace",
-    "drive",
-    "drive_async",
-    "load",
-    "may_take",
-    "must_take",
-    "pause",
-    "prove",
-    "reason_text",
-    "simulate",
-    "state_as_dict",
-    "take_if_enabled",
-    "through",
-    "violation_message",
-    "walk",
-]
 
 
 @functools.cache
@@ -145,7 +91,7 @@ def _homes() -> dict[str, str]:
 
     nodes = ast.walk(ast.parse(inspect.getsource(sys.modules[__name__])))
     imports = (each for each in nodes if isinstance(each, ast.ImportFrom))
-    return {alias.name: each.module or "" for each in imports for alias in each.names}
+    return {name.name: each.module or "" for each in imports for name in each.names if name.asname}
 
 
 if not TYPE_CHECKING:  # or every misspelt name would have a type
@@ -158,10 +104,12 @@ if not TYPE_CHECKING:  # or every misspelt name would have a type
                 return version("modelcheck")
             except PackageNotFoundError:  # run from a checkout that is not installed
                 return "0+unknown"
-        if name not in __all__:
+        if name == "__all__":
+            return sorted(_homes())
+        if name not in _homes():
             raise AttributeError(f"module 'modelcheck' has no attribute {name!r}")
         return getattr(import_module(_homes()[name]), name)
 
 
 def __dir__() -> list[str]:
-    return [*globals(), *__all__]
+    return [*globals(), *_homes()]
