@@ -7,11 +7,9 @@ the package is imported only when a `.model` file is found.
 from __future__ import annotations
 
 import json
-import math
 import sys
 import threading
 from _thread import interrupt_main
-from argparse import ArgumentTypeError
 from collections.abc import Callable, Generator, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from ctypes import ArgumentError
@@ -58,35 +56,22 @@ class _Options(NamedTuple):
     depth: int | None
     seconds: float | None
     memory: int | None
-    vacuity: str | None = None
-    disk: Path | bool = True
-    html: Path | None = None
+    vacuity: str | None
+    disk: Path | bool
+    html: Path | None
 
 
 _OPTIONS = pytest.StashKey[_Options]()
 
 
-def _count(least: int) -> Callable[[str], int]:
-    def parse(text: str) -> int:
-        try:
-            number = int(text)
-        except ValueError:
-            number = least - 1
-        if number < least:
-            raise ArgumentTypeError(f"{text!r} is not a whole number of at least {least}")
-        return number
+def _number(kind: Callable[[str], float], least: int, what: str) -> Callable[[str], float]:
+    def parse(text: str) -> float:
+        with suppress(ValueError):
+            if (number := kind(text)) >= least:  # false for NaN
+                return number
+        raise ValueError(f"{text!r} is not a {what} of at least {least}")
 
     return parse
-
-
-def _duration(text: str) -> float:
-    try:
-        seconds = float(text)
-    except ValueError:
-        seconds = math.nan
-    if math.isnan(seconds) or seconds < 0:
-        raise ArgumentTypeError(f"{text!r} is not a number of seconds")
-    return seconds
 
 
 def _size(text: str) -> int:
@@ -94,44 +79,43 @@ def _size(text: str) -> int:
 
     size = parse_size(text)
     if size is None:
-        raise ArgumentTypeError(f"{text!r} is not a size such as 500M or 8G")
+        raise ValueError(f"{text!r} is not a size such as 500M or 8G")
     return size
 
 
-_VACUITY = ("error", "warn", "off")
+def _engine(text: str) -> str:
+    from modelcheck.api import ENGINES
 
-_LIMITS: tuple[tuple[str, str, Callable[[str], Any], str], ...] = (
-    ("states", "N", _count(1), "stop each check when N states have been seen"),
-    ("depth", "N", _count(0), "search at most N steps from the initial states"),
-    ("seconds", "T", _duration, "stop each check or proof after T seconds"),
-    ("memory", "SIZE", _size, "limit the memory for the states of each check to SIZE"),
-)
+    if text not in ENGINES:
+        raise ValueError(f"no engine {text!r}; the engines are {', '.join(ENGINES)}")
+    return text
+
+
+def _vacuity(text: str) -> str:
+    if text not in ("error", "warn", "off"):
+        raise ValueError(f"{text!r} is not error, warn or off")
+    return text
+
+
+_DECLARED = {
+    "engine": ("NAME", "the search engine"),
+    "vacuity": ("MODE", "for properties that hold vacuously: error, warn, or off (the default)"),
+    "disk": ("DIR", "continue a search in DIR when memory is full, or stop if DIR is `off`"),
+    "html": ("DIR", "write an HTML report into DIR, with a page for each trace"),
+    "states": ("N", "stop each check when N states have been seen; an undecided check fails"),
+    "depth": ("N", "search at most N steps from the initial states"),
+    "seconds": ("T", "stop each check or proof after T seconds"),
+    "memory": ("SIZE", "limit the memory for the states of each check to SIZE"),
+}
+"""The placeholder and the help text of each option, which is also an ini setting."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Register the plugin's command-line options and ini settings (a pytest hook)."""
     group = parser.getgroup("modelcheck", "checks of .model files (modelcheck)")
-    group.addoption("--modelcheck-engine", metavar="NAME", help="the search engine")
-    parser.addini(
-        "modelcheck_engine", "the search engine for the checks of .model files", default=""
-    )
-    does = "what to do about properties that hold vacuously in a check: error, warn, off"
-    group.addoption("--modelcheck-vacuity", choices=_VACUITY, help=f"{does} (default: off)")
-    parser.addini("modelcheck_vacuity", does, default="")
-    does = "the directory in which a search continues when memory is full, or `off` to stop instead"
-    group.addoption("--modelcheck-disk", metavar="DIR", help=f"{does} (default: a temporary one)")
-    parser.addini("modelcheck_disk", does, default="")
-    does = "the directory for an HTML report of the checks and proofs, with a page for each trace"
-    group.addoption("--modelcheck-html", metavar="DIR", help=does)
-    parser.addini("modelcheck_html", does, default="")
-    for name, metavar, parse, does in _LIMITS:
-        group.addoption(
-            f"--modelcheck-{name}",
-            metavar=metavar,
-            type=parse,
-            help=f"{does}; an undecided result fails",
-        )
-        parser.addini(f"modelcheck_{name}", f"{does} of a .model file; empty: no limit", default="")
+    for name, (metavar, does) in _DECLARED.items():
+        group.addoption(f"--modelcheck-{name}", metavar=metavar, help=does)
+        parser.addini(f"modelcheck_{name}", does, default="")
     parser.addini(
         "modelcheck_collect",
         "collect .model files; if false, only those named on the command line",
@@ -143,25 +127,25 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     """Register the `modelcheck` marker, and validate and store the options (a pytest hook)."""
     config.addinivalue_line("markers", "modelcheck: a check or proof of a .model file")
-    engine = config.getoption("--modelcheck-engine") or config.getini("modelcheck_engine") or None
-    if engine is not None:
-        _require_engine(engine)
-    limits = {name: _limit(config, name, parse) for name, _, parse, _ in _LIMITS}
-    vacuity = config.getoption("--modelcheck-vacuity") or config.getini("modelcheck_vacuity")
-    if vacuity and vacuity not in _VACUITY:
-        raise pytest.UsageError(f"modelcheck_vacuity: {vacuity!r} is not {', '.join(_VACUITY)}")
-    collect = config.getini("modelcheck_collect")
-    text, base = _directory(config, "html")
+    text, base = _given(config, "html")
     html = base / text if text else None
     config.stash[_OPTIONS] = _Options(
-        collect, engine, **limits, vacuity=vacuity or None, disk=_disk(config), html=html
+        collect=config.getini("modelcheck_collect"),
+        engine=_parsed(config, "engine", _engine),
+        states=_parsed(config, "states", _number(int, 1, "whole number")),
+        depth=_parsed(config, "depth", _number(int, 0, "whole number")),
+        seconds=_parsed(config, "seconds", _number(float, 0, "number of seconds")),
+        memory=_parsed(config, "memory", _size),
+        vacuity=_parsed(config, "vacuity", _vacuity),
+        disk=_disk(config),
+        html=html,
     )
     if html is not None and not config.option.collectonly:
         config.pluginmanager.register(_HtmlReport(html, is_worker=hasattr(config, "workerinput")))
 
 
-def _directory(config: pytest.Config, name: str) -> tuple[str, Path]:
-    """Return the text of an option for a directory, and the directory to which it is relative."""
+def _given(config: pytest.Config, name: str) -> tuple[str, Path]:
+    """Return the text of an option or its ini setting, and the base of a relative path in it."""
     if (text := config.getoption(f"--modelcheck-{name}")) is not None:
         return text, config.invocation_params.dir
     base = config.inipath.parent if config.inipath else config.invocation_params.dir
@@ -170,7 +154,7 @@ def _directory(config: pytest.Config, name: str) -> tuple[str, Path]:
 
 def _disk(config: pytest.Config) -> Path | bool:
     """Return the setting for searches on disk, as `api.check` takes it."""
-    text, base = _directory(config, "disk")
+    text, base = _given(config, "disk")
     if text in ("", "off"):
         return text != "off"
     folder = base / text
@@ -179,23 +163,12 @@ def _disk(config: pytest.Config) -> Path | bool:
     return folder
 
 
-def _require_engine(name: str) -> None:
-    from modelcheck.api import ENGINES
-
-    if name not in ENGINES:
-        raise pytest.UsageError(
-            f"modelcheck: no engine {name!r}; the engines are {', '.join(ENGINES)}"
-        )
-
-
-def _limit(config: pytest.Config, name: str, parse: Callable[[str], Any]) -> Any:
-    given = config.getoption(f"--modelcheck-{name}")
-    if given is not None:
-        return given
-    text = config.getini(f"modelcheck_{name}")
+def _parsed(config: pytest.Config, name: str, parse: Callable[[str], object]) -> Any:
+    """Return the value of an option; None if it is empty. `parse` raises ValueError."""
+    text, _ = _given(config, name)
     try:
         return parse(text) if text else None
-    except ArgumentTypeError as error:
+    except ValueError as error:
         raise pytest.UsageError(f"modelcheck_{name}: {error}") from None
 
 
