@@ -18,7 +18,7 @@ import gc
 import sys
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -458,17 +458,7 @@ def matrix(
 )  # fmt: skip
 @reports()
 @shared("-j", "--color")
-def audit(
-    options: Options,
-    out: Console,
-    file: str,
-    checks: tuple[str, ...],
-    lines: tuple[int, ...],
-    max_faults: int,
-    larger: int,
-    strict: bool,
-    thorough: bool,
-) -> None:
+def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **own: Any) -> None:
     """Find gaps in the properties, and the fault tolerance.
 
     The command puts one small bug at a time into the protocol, and sees which property notices it.
@@ -480,21 +470,10 @@ def audit(
     `# audit(never-broken): REASON`, 1 if there is one or a check fails, and 3 if the audit did not
     finish.
     """
-    from modelcheck.auditing.settings import AuditSettings
     from modelcheck.commands.audit import audit_file
 
-    settings = AuditSettings(
-        lines=lines,
-        max_faults=max_faults,
-        larger=larger,
-        strict=strict,
-        thorough=thorough,
-        states=options.limits.states or AuditSettings().states,
-        seconds=options.limits.seconds,
-        processes=options.search.threads,
-    )
     for loaded in _single(out, file, "`audit` takes a single file"):
-        audit_file(options, out, loaded, checks, settings)
+        audit_file(options, out, loaded, checks, **own)
 
 
 # --- simulate --------------------------------------------------------------------------

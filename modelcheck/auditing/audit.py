@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import closing
 from itertools import product
 from math import inf
+from typing import Any
 
 from attrs import evolve
 
@@ -47,21 +48,13 @@ from modelcheck.model.model import Check, Liveness, Refinement
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Outcome, declared
 
-_DEFAULTS = AuditSettings()
-
 
 def audit(
     file: api.File | str | os.PathLike[str],
     *checks: str,
-    lines: Sequence[int] = (),
-    max_faults: int = _DEFAULTS.max_faults,
-    larger: int = _DEFAULTS.larger,
-    strict: bool = False,
-    thorough: bool = False,
-    states: int = _DEFAULTS.states,
-    seconds: float | None = None,
-    processes: int = 1,
     progress: Callable[[AuditProgress], object] | None = None,
+    on_section: Callable[[Audit, Section], None] = lambda _audit, _section: None,
+    **options: Any,
 ) -> Audit:
     """Find whether the checks of a protocol would notice a bug, and which faults it tolerates.
 
@@ -69,20 +62,10 @@ def audit(
     checks      the checks to audit; all if none is given. Fault tolerance and fairness are examined
                 for each one that is given, or else for the first one that requires the most
                 properties to hold, preferring checks that remove no named rule
-    lines       if given, only mutate these lines, and do not examine faults and properties
-    max_faults  try each fault budget from 0 to this number, the check's own, and any number
-    larger      raise the sizes of a check by up to this much in total; 0 tries no larger instance
-    strict      report the remarks as findings: above all, each ordinary line that no property
-                depends on. Every mutant can then fail the audit, and so is searched
-    thorough    make the allowances unlimited, search the mutants in every check and larger
-                instance, and do not pass if it is undecided whether the checks are too small
-    states      the unit of the allowances; see `queue.py`. An instance with more faults or
-                larger sizes is given up after at most this many states, and a named rule after at
-                least ten times as many. Larger sizes are then sampled, in twice as many steps
-    seconds     the time limit of the whole audit
-    processes   how many processes search mutants. More than one is used only on Linux, and only if
-                the calling process has no other threads
     progress    called often; if it returns true, the audit ends early and is not `clean`
+    on_section  called with the audit so far, as soon as each section of it is known
+    options     fields of `AuditSettings`, which describes them: `lines`, `max_faults`, `larger`,
+                `strict`, `thorough`, `states`, `seconds` and `processes`
 
     Raises SpecError if the file is invalid, a check is unknown, or there is nothing to audit, and
     ValueError for a setting that is too small.
@@ -92,35 +75,8 @@ def audit(
     with `strict`: up to one search per check for each of about two mutants per line of an action,
     and about 10 times `states` more in the larger instances.
     """
-    if min(max_faults, larger, states - 1, processes - 1) < 0:
-        raise ValueError(
-            "`max_faults` and `larger` must be at least 0, and `states` and `processes` at least 1"
-        )
+    settings = AuditSettings(**options)
     file = file if isinstance(file, api.File) else api.load(file)
-    settings = AuditSettings(
-        lines=tuple(lines),
-        max_faults=max_faults,
-        larger=larger,
-        strict=strict,
-        thorough=thorough,
-        states=states,
-        seconds=seconds,
-        processes=processes,
-    )
-    return audit_with(file, checks, settings, progress)
-
-
-def audit_with(
-    file: api.File,
-    checks: Sequence[str],
-    settings: AuditSettings,
-    progress: Callable[[AuditProgress], object] | None = None,
-    on_section: Callable[[Audit, Section], None] = lambda _audit, _section: None,
-) -> Audit:
-    """Audit a file as `audit` does, with the settings given as one value. Raises SpecError.
-
-    on_section  called with the audit so far, as soon as each section of it is known
-    """
     started = time.monotonic()
     file.require_checks()
     names = list(dict.fromkeys(checks or file))

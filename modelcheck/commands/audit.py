@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
+from typing import Any
 
 from attrs import evolve
 
 from modelcheck import api, shipped
-from modelcheck.auditing.audit import audit_with
+from modelcheck.auditing.audit import audit
 from modelcheck.auditing.progress import AuditProgress
 from modelcheck.auditing.report.audit_report import audit_report, diagnostics_of, paragraphs_of
 from modelcheck.auditing.result import Audit, Section
@@ -20,9 +21,14 @@ from modelcheck.commands.terminal import NOT_AS_EXPECTED, stages
 
 
 def audit_file(
-    options: Options, out: Console, file: api.File, checks: Sequence[str], settings: AuditSettings
+    options: Options, out: Console, file: api.File, checks: Sequence[str], **settings: Any
 ) -> None:
-    """Audit the named checks of a file, or all, and print each section of the result once known."""
+    """Audit the named checks of a file, or all, and print each section of the result once known.
+
+    settings  the fields of `AuditSettings` that are not among the shared options
+    """
+    settings["states"] = options.limits.states or AuditSettings().states
+    settings |= {"seconds": options.limits.seconds, "processes": options.search.threads}
     called = shipped.called(file.path)
     command = partial(options.command, called)
     interruption.start_item(None)  # the audit watches `--seconds` by itself
@@ -40,7 +46,7 @@ def audit_file(
                     for paragraph in paragraphs_of(so_far, section, out.report_options, command):
                         out.say_apart(paragraph)
 
-            result = audit_with(file, checks, settings, advance, show)
+            result = audit(file, *checks, progress=advance, on_section=show, **settings)
         with interruption.held():
             report = audit_report(result, out.report_options, command)
             out.record(report)
