@@ -10,7 +10,6 @@ Importing the package is cheap: the names below are loaded when they are used.
 from __future__ import annotations
 
 import functools
-import sys
 from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
@@ -87,9 +86,9 @@ if TYPE_CHECKING:  # the public names; `as` tells a type checker that they are e
 def _homes() -> dict[str, str]:
     """Return the module of each public name, as the imports for the type checker give it."""
     import ast
-    import inspect
 
-    nodes = ast.walk(ast.parse(inspect.getsource(sys.modules[__name__])))
+    with open(__file__, encoding="utf-8") as file:
+        nodes = ast.walk(ast.parse(file.read()))
     imports = (each for each in nodes if isinstance(each, ast.ImportFrom))
     return {name.name: each.module or "" for each in imports for name in each.names if name.asname}
 

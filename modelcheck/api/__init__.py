@@ -31,7 +31,7 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds, ExpectProperty, has_only_scenarios
 from modelcheck.model.settings import Settings, SettingsLike, as_names
-from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
+from modelcheck.native.options import Hunting, SearchOptions
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.source import Source, Span
 
@@ -40,7 +40,6 @@ if TYPE_CHECKING:
     from modelcheck.model.capacities import Inferred
     from modelcheck.model.proof_scope import ChosenScope
     from modelcheck.model.view import Change
-    from modelcheck.native.cluster.exchange import Exchange
     from modelcheck.native.simulation.simulate import SimulationOptions
     from modelcheck.parse import tree
     from modelcheck.resolve.file import CheckInfo, ProofInfo, Read, ResolvedFile
