@@ -25,7 +25,16 @@ import click
 from modelcheck.commands import completion
 from modelcheck.commands.help import HELP_WIDTH
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.options import Output, Seconds, reports, selection, shared, waive, weights
+from modelcheck.commands.options import (
+    Output,
+    Seconds,
+    output_format,
+    reports,
+    selection,
+    shared,
+    waive,
+    weights,
+)
 from modelcheck.commands.program import Program
 from modelcheck.commands.terminal import (
     CLOSED,
@@ -46,8 +55,6 @@ if TYPE_CHECKING:
     from modelcheck.commands.console import Console
     from modelcheck.commands.loader import Selection
     from modelcheck.commands.settings import Options
-    from modelcheck.conformance.drive.options import Cover
-    from modelcheck.report.trace.picture.svg import Theme
 
 _OUT = Output(dir_okay=False, path_type=Path)
 
@@ -168,7 +175,7 @@ def _only(checks: Iterable[str]) -> str:
     help="Write a report into DIR that needs no server: an index, and a page for each trace.",
 )  # fmt: skip
 @reports()
-@shared(but=("--format",))
+@shared()
 @selection("check")
 def check(
     options: Options, out: Console, selected: Selection, emit: str | None, watch: bool
@@ -235,22 +242,15 @@ def check(
     "--theme", type=click.Choice(["auto", "light", "dark"]), default="auto", show_default=True,
     help="Colours of the --svg picture. `auto` follows the viewer's colour scheme.",
 )  # fmt: skip
-@click.option(
-    "--format", "format_", type=click.Choice(["text", "mermaid", "json"]), default="text",
-    show_default=True, help="Output format.",
-)  # fmt: skip
-@shared(but=("--format", "--stats"))
+@output_format("text", "mermaid", "json")
+@shared(but=("--stats",))
 def trace(
     options: Options,
     out: Console,
     file: str,
     check: str | None,
     properties: tuple[str, ...],
-    full: bool,
-    only: tuple[str, ...],
-    svg: Path | None,
-    html: Path | None,
-    theme: Theme,
+    **own: Any,
 ) -> None:
     """Show a check's counterexample step by step.
 
@@ -272,14 +272,13 @@ def trace(
     if names_records(file):
         if out.as_json:
             raise click.UsageError("`--format json` needs a model; a record is JSON already")
-        if Path(file).is_dir() and (svg or check):
+        if Path(file).is_dir() and (own["svg"] or check):
             raise click.UsageError("`--svg` and PROPERTY need a single record, not a directory")
         wanted = () if check is None else (check, *properties)
-        TracingRecords(options, out, full, only, svg, html, theme).show(Path(file), wanted)
+        TracingRecords(options, out, **own).show(Path(file), wanted)
         return
-    tracing = Tracing(options, out, full=full, only=only, svg=svg, html=html, theme=theme)
     for each in _single(out, file, "`trace` takes a single file"):
-        tracing.trace(each, check or _only(each), properties)
+        Tracing(options, out, **own).trace(each, check or _only(each), properties)
 
 
 @program.command()
@@ -294,17 +293,8 @@ def trace(
     help="Listen on this port of 127.0.0.1.  [default: any free port]",
 )  # fmt: skip
 @click.option("--no-open", is_flag=True, help="Print the address, but do not open a browser.")
-@shared("-D", "--without", "--faults", "--seconds", "--memory", "-j", "--trace-order", "--color")
-def browse(
-    options: Options,
-    out: Console,
-    file: str | None,
-    check: str | None,
-    name: str | None,
-    at: int | None,
-    port: int,
-    no_open: bool,
-) -> None:
+@shared("-D", "--seconds", "--memory", "-j", "--trace-order", "--color")
+def browse(options: Options, out: Console, no_open: bool, **own: Any) -> None:
     """Explore runs in the browser, step by step.
 
     On the page you can take any enabled step, see why the other actions are disabled, change sizes
@@ -316,7 +306,7 @@ def browse(
     """
     from modelcheck.commands.browse import Browsing
 
-    Browsing(options, out).browse(file, check, name, at, port, opens=not no_open)
+    Browsing(options, out).browse(opens=not no_open, **own)
 
 
 # --- record, replay --------------------------------------------------------------------
@@ -384,18 +374,7 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
 @click.option("--html", type=_OUT, metavar="OUT", help="Write the table to OUT as a web page.")
 @waive
 @reports(markdown=False, formats=("text", "markdown", "json", "github"))
-@shared(
-    "-D",
-    "--without",
-    "--faults",
-    "--states",
-    "--depth",
-    "--seconds",
-    "--memory",
-    "--disk",
-    "-j",
-    "--color",
-)
+@shared("-D", "--states", "--depth", "--seconds", "--memory", "--disk", "-j", "--color")
 def matrix(
     options: Options,
     out: Console,
@@ -519,17 +498,8 @@ def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **
     help="Do all runs, even after the outcome of the check is known.",
 )
 @reports()
-@shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
-def simulate(
-    options: Options,
-    out: Console,
-    file: str,
-    check: str | None,
-    runs: int | None,
-    seed: int,
-    steps: int,
-    weights: tuple[tuple[str, float], ...],
-) -> None:
+@shared("-D", "--seconds", "-j", "--color")
+def simulate(options: Options, out: Console, file: str, check: str | None, **own: Any) -> None:
     """Try random runs of a model that is too large to search.
 
     CHECK is optional if the file has only one check. The simulation stops when it has found every
@@ -541,13 +511,10 @@ def simulate(
     from modelcheck.native.simulation.simulate import SimulationOptions
 
     simulation_options = SimulationOptions(
-        runs=runs,
-        seed=seed,
-        steps=steps,
         seconds=options.limits.seconds,
         threads=options.search.threads,
         keep_going=options.search.keep_going,
-        weights=weights,
+        **own,
     )
     for each in _single(out, file, "`simulate` takes a single file"):
         simulate(options, out, each, check or _only(each), simulation_options)
@@ -595,22 +562,17 @@ def simulate(
 @click.option("--svg", type=_OUT, metavar="OUT", help="Write a failed run as a picture.")
 @waive
 @reports()
-@shared("-D", "--without", "--faults", "--seconds", "--color")
+@shared("-D", "--seconds", "--color")
 def drive(
     options: Options,
     out: Console,
     file: str,
     check: str,
     command: tuple[str, ...],
-    cover: Cover,
-    steps: int | None,
-    seed: int,
-    patience: float,
-    timeout: float,
     schedule: tuple[str, ...],
-    reproduce: str | None,
     svg: Path | None,
     waivers: tuple[str, ...],
+    **own: Any,
 ) -> None:
     """Generate tests from a model and run them on your code.
 
@@ -623,18 +585,10 @@ def drive(
 
     if options.limits.seconds == 0:
         raise click.UsageError("`--seconds` must be positive")
-    if schedule and reproduce is not None:
+    if schedule and own["reproduce"] is not None:
         raise click.UsageError("--schedule and --reproduce each name the only run; give one")
     drive_options = DriveOptions(
-        cover=cover,
-        steps=steps,
-        seconds=options.limits.seconds,
-        seed=seed,
-        patience=patience,
-        timeout=timeout,
-        waive=waivers,
-        schedule=schedule or None,
-        reproduce=reproduce,
+        seconds=options.limits.seconds, waive=waivers, schedule=schedule or None, **own
     )
     for each in _single(out, file, "`drive` takes a single model file"):
         drive_command(options, out, each, check, drive_options, command=command, svg=svg)
@@ -701,7 +655,7 @@ def drive(
     "or 2,000,000 with --object]",
 )  # fmt: skip
 @reports()
-@shared("-D", "--without", "--faults", "--seconds", "--memory", "--color")
+@shared("-D", "--seconds", "--memory", "--color")
 def conform(
     options: Options,
     out: Console,
@@ -809,18 +763,8 @@ def _object_files(
     help="Use the trace of this property.  [default: the first violation]",
 )  # fmt: skip
 @click.option("--private", is_flag=True, help="Also show the private variables of modules.")
-@shared(
-    "-D",
-    "--without",
-    "--faults",
-    "--states",
-    "--depth",
-    "--seconds",
-    "--memory",
-    "-j",
-    "--format",
-    "--color",
-)
+@output_format("text", "json")
+@shared("-D", "--states", "--depth", "--seconds", "--memory", "-j", "--color")
 def why_not(
     options: Options,
     out: Console,
@@ -879,7 +823,7 @@ def why_not(
 )  # fmt: skip
 @waive
 @reports()
-@shared("-D", "--without", "--faults", "--seconds", "-j", "--color")
+@shared("-D", "--seconds", "-j", "--color")
 @selection("proof")
 def prove(
     options: Options,

@@ -187,10 +187,6 @@ _SHARED = (
         "--stats", is_flag=True, help="Print search statistics, such as time and memory."
     ),
     click.option(
-        "--format", "format_", type=click.Choice(["text", "json"]), default="text",
-        show_default=True, help="Output format.",
-    ),
-    click.option(
         "--color", type=click.Choice(["auto", "always", "never"]), default="auto",
         show_default=True, help="When to use colours.",
     ),
@@ -212,6 +208,14 @@ _REPORTS = {
 }
 
 
+def output_format(*formats: str, help: str = "Output format.") -> Callable[[Command], Command]:
+    """Give a command the option `--format`, whose default is "text"."""
+    return click.option(
+        "--format", "format_", type=click.Choice(formats), default="text", show_default=True,
+        help=help,
+    )  # fmt: skip
+
+
 def reports(
     *, markdown: bool = True, formats: tuple[str, ...] = ("text", "json", "github")
 ) -> Callable[[Command], Command]:
@@ -226,10 +230,8 @@ def reports(
         for name, help in reversed(_REPORTS.items()):
             if markdown or name != "markdown":
                 click.option(f"--{name}", type=file, metavar="OUT", help=help)(command)
-        return click.option(
-            "--format", "format_", type=click.Choice(formats), default="text", show_default=True,
-            help="Output format. `github` adds annotations and a job summary for GitHub Actions.",
-        )(command)  # fmt: skip
+        help = "Output format. `github` adds annotations and a job summary for GitHub Actions."
+        return output_format(*formats, help=help)(command)
 
     return add
 
@@ -340,10 +342,12 @@ def _read_settings(
 def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Command]:
     """Give a command the shared options of these names, or all except those in `but`.
 
-    `--seconds` brings `--total-seconds`. The command is called with `Options` and a `Console`
-    first. An option of its own goes into `SearchOptions` or `Options` if one of them has a field
-    of its name.
+    `-D` brings `--without` and `--faults`, and `--seconds` brings `--total-seconds`. The command is
+    called with `Options` and a `Console` first. An option of its own goes into `SearchOptions` or
+    `Options` if one of them has a field of its name.
     """
+    if "-D" in names:
+        names += ("--without", "--faults")
     if "--seconds" in names:
         names += ("--total-seconds",)
 
