@@ -16,7 +16,7 @@ from __future__ import annotations
 import atexit
 import gc
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -666,11 +666,8 @@ def conform(
     fields: tuple[str, ...],
     map: str | None,
     skew: float,
-    unlogged: tuple[str, ...],
-    opaque: tuple[str, ...],
-    unordered: bool,
-    require_stop: bool,
     waivers: tuple[str, ...],
+    **of_check: Any,
 ) -> None:
     """Check the logs of a real system against a model.
 
@@ -678,69 +675,34 @@ def conform(
     is the standard input. The exit code is 0 if a run of the model explains the logs, 1 if none
     does, 2 if a log is invalid, and 3 if the search was incomplete. See `modelcheck explain logs`.
     """
+    from modelcheck.commands.conform import Conforming
+
     named = {role: name for role, _, name in (each.partition("=") for each in fields)}
     if len(named) < len(fields):
         raise click.UsageError("--field names two fields for one role")
-    if object is not None:
-        if unlogged or opaque or unordered or require_stop or options.settings:
-            others = "-D, --without, --faults, --unlogged, --opaque, --unordered and --require-stop"
-            raise click.UsageError(f"{others} apply to a check, and --object uses none")
-        from modelcheck.commands.conform_history import check_histories
-
-        for declaring, histories in _object_files(out, arguments):
-            check_histories(
-                options,
-                out,
-                object,
-                declaring,
-                histories,
-                svg,
-                separately=separately,
-                fields=named,
-                map=map,
-                skew=skew,
-                waivers=waivers,
-            )
-        return
-    if separately:
-        raise click.UsageError("--separately applies to histories, so it needs --object")
-    if svg is not None:
-        raise click.UsageError("--svg draws a history, so it needs --object")
-    if len(arguments) < 3:
-        raise click.UsageError("give a model file, one of its checks, and at least one log")
-    from modelcheck.commands.conform import check_logs
-
-    file, check, *logs = arguments
-    for each in _single(out, file, "`conform` takes a single model file"):
-        check_logs(
-            options,
-            out,
-            each,
-            check,
-            logs=logs,
-            fields=named,
-            map=map,
-            skew=skew,
-            unlogged=unlogged,
-            opaque=opaque,
-            unordered=unordered,
-            require_stop=require_stop,
-            waivers=waivers,
-        )
-
-
-def _object_files(
-    out: Console, arguments: tuple[str, ...]
-) -> Iterator[tuple[File | None, Sequence[str]]]:
-    """Yield the file that declares the object, if the first argument is one, and the histories."""
-    first, *rest = arguments
-    if not first.endswith(".model"):
-        yield None, arguments
+    conforming = Conforming(options, out, named, map, skew, waivers)
+    only_one = "`conform` takes a single model file"
+    file, *rest = arguments
+    if object is None:
+        if separately:
+            raise click.UsageError("--separately applies to histories, so it needs --object")
+        if svg is not None:
+            raise click.UsageError("--svg draws a history, so it needs --object")
+        if len(rest) < 2:
+            raise click.UsageError("give a model file, one of its checks, and at least one log")
+        check, *logs = rest
+        for each in _single(out, file, only_one):
+            conforming.check_logs(each, check, logs, **of_check)
+    elif any(of_check.values()) or options.settings:
+        others = "-D, --without, --faults, --unlogged, --opaque, --unordered and --require-stop"
+        raise click.UsageError(f"{others} apply to a check, and --object uses none")
+    elif not file.endswith(".model"):
+        conforming.check_histories(object, None, arguments, svg, separately=separately)
     elif not rest:
         raise click.UsageError("give at least one history")
     else:
-        for file in _single(out, first, "`conform` takes a single model file"):
-            yield file, rest
+        for each in _single(out, file, only_one):
+            conforming.check_histories(object, each, rest, svg, separately=separately)
 
 
 # --- why-not ---------------------------------------------------------------------------
