@@ -79,10 +79,10 @@ class Browsing:
 
     def _search(self, check: Check) -> Outcome:
         interruption.leave()
-        options, limits = self.options, self.options.limits
+        limits = self.options.limits
         if limits.seconds is None:
             limits = evolve(limits, seconds=_SECONDS)
-        return search(options.with_search(evolve(options.search, limits=limits)), check, check.name)
+        return search(self.options, check, check.name, limits=limits)
 
 
 def _listening(port: int) -> Server:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Sequence
 from functools import partial
+from typing import Any
 
 from attrs import Factory, evolve
 
@@ -205,8 +206,7 @@ class Checking:
 
         def attempt(sizes: Settings, limits: Limits) -> Proposal:
             options = self.options.with_settings(sizes)
-            local = evolve(options.search, limits=limits, checkpoint=None, cluster=None, disk=False)
-            options = options.with_search(local)
+            options = options.with_search(limits=limits, checkpoint=None, cluster=None, disk=False)
             outcome = _search_resized(options, file, name, at_any_size)
             command = ["modelcheck", "check", shipped.called(file.path), name, *options.words]
             return Proposal(sizes, command_line(command), outcome)
@@ -222,8 +222,7 @@ class Checking:
         def larger(sizes: Settings, seconds: float) -> Outcome:
             nonlocal options
             limits = evolve(self.options.limits, seconds=seconds)
-            options = self.options.with_settings(sizes)
-            options = options.with_search(evolve(options.search, limits=limits))
+            options = self.options.with_settings(sizes).with_search(limits=limits)
             return _search_resized(options, file, name, _expecting_to_hold)
 
         grown = grow(first, seconds, larger)
@@ -298,7 +297,7 @@ class Checking:
                 until=until,
                 stop_at_failure=True,
                 unexpected_only=unexpected_only,
-                traced=traced,
+                traced=None if traced is None else tuple(traced),
             )
             outcome = narrowed_to(outcome, until)
             self.out.count(outcome)
@@ -364,7 +363,7 @@ def report_of(
 def vacuity_of(options: Options, file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic]:
     """Find the vacuous properties and unused actions, as warnings or errors as `--vacuity` says."""
     wanted = options.vacuity
-    whole = len(outcomes) == len(file.checks) and options.as_written
+    whole = len(outcomes) == len(file.checks) and not options.settings
     if wanted == "off" or (wanted is None and not whole):
         return []
     found = vacuity.file_warnings(outcomes, error=wanted == "error")
@@ -375,30 +374,14 @@ def vacuity_of(options: Options, file: api.File, outcomes: Sequence[Outcome]) ->
     ]
 
 
-def search(
-    options: Options,
-    check: Check,
-    label: str,
-    *,
-    keep_going: bool = False,
-    until: Sequence[str] = (),
-    stop_at_failure: bool = False,
-    unexpected_only: bool = False,
-    traced: Sequence[str] | None = None,
-) -> Outcome:
+def search(options: Options, check: Check, label: str, **purpose: Any) -> Outcome:
     """Search a check with the options of the command, and show a progress line. Raises SpecError.
 
-    The keyword arguments replace the fields of `SearchOptions` that depend on the purpose of the
-    search. So `--keep-going` does not reach the extra searches that a command makes on its own.
+    purpose  the fields of `SearchOptions` that depend on the purpose of the search. `keep_going`
+             and `stop_at_failure` are false unless they are given here, so `--keep-going` does not
+             reach the extra searches that a command makes on its own
     """
-    chosen = evolve(
-        options.search,
-        keep_going=keep_going,
-        until=tuple(until),
-        stop_at_failure=stop_at_failure,
-        unexpected_only=unexpected_only,
-        traced=None if traced is None else tuple(traced),
-    )
+    chosen = evolve(options.search, **({"keep_going": False, "stop_at_failure": False} | purpose))
     interruption.start_item(chosen.limits.seconds)
     with progress(label) as advance:
         return with_continuations(api.check_with(check, chosen, advance))
@@ -422,8 +405,7 @@ def _search_resized(
     should_hold = ExpectHolds() in expectations.wanted(check.expectations)
     until = (ANY_VIOLATION,) if should_hold else ()
     label = f"{name} {' '.join(options.words)}"
-    options = options.with_search(evolve(options.search, hunt=None))
-    return search(options, check, label, unexpected_only=True, until=until)
+    return search(options, check, label, unexpected_only=True, until=until, hunt=None)
 
 
 def _expecting_to_hold(check: Check) -> Check:

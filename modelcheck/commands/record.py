@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from pathlib import Path, PurePath
 
 from modelcheck import api, shipped
-from modelcheck.commands.check import Checking
+from modelcheck.commands.check import Checking, chosen_checks
 from modelcheck.commands.console import Console, rejecting_unwritable
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.settings import Options
@@ -67,9 +67,8 @@ class Recording:
         left = set(file)
         written: list[PropertyResult] = []
         others: list[str] = []
-        chosen = [each for each in file.checks if not names or each.name in names]
-        columns = summary.columns_for(((e.name, e.expectations) for e in chosen), file.reachable)
-        for name in (each.name for each in chosen):
+        chosen, columns = chosen_checks(file, names)
+        for name in chosen:
             if interruption.came:
                 break
             outcome = Checking(self.options, self.out).run(file, name)

@@ -47,11 +47,6 @@ class Options:
         return self.search.limits
 
     @property
-    def as_written(self) -> bool:
-        """True if the command line overrides no setting and no fault budget."""
-        return not self.settings
-
-    @property
     def allows_workers(self) -> bool:
         """True if no option rules out checking files in worker processes."""
         limited = {self.limits.seconds, self.limits.memory, self.grow} != {None}
@@ -64,9 +59,9 @@ class Options:
         """The overridden settings and fault budgets, as command-line arguments."""
         return self.settings.arguments()
 
-    def with_search(self, search: SearchOptions) -> Options:
-        """Return a copy with other options for its searches."""
-        return evolve(self, search=search)
+    def with_search(self, **changes: Any) -> Options:
+        """Return a copy with other values for some fields of `search`."""
+        return evolve(self, search=evolve(self.search, **changes))
 
     def with_settings(self, settings: Settings) -> Options:
         """Return a copy that also overrides the given settings."""
@@ -84,8 +79,7 @@ class Options:
             return self.command(path, check.name, name)
         # The runs beside a search skip liveness in these cases, so `simulate` must not stop there.
         keep_going = check.model.constraint is not None or self.limits.depth is not None
-        options = self.with_search(evolve(self.search, keep_going=keep_going))
-        return options.simulation(path, check.name, origin)
+        return self.with_search(keep_going=keep_going).simulation(path, check.name, origin)
 
     def simulation(
         self, path: str, check: str, origin: Origin, weights: Sequence[tuple[str, float]] = ()

@@ -14,17 +14,13 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TypeAlias
 
-from attrs import evolve
-
 from modelcheck import shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, Selection
 from modelcheck.commands.settings import Options
-from modelcheck.commands.terminal import (
-    write,
-)
+from modelcheck.commands.terminal import write
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.effort import effort_so_far
@@ -55,8 +51,7 @@ def watch_checks(options: Options, out: Console, selection: Selection) -> None:
         }
 
     with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
-        cache = options.search.cache or Path(scratch)
-        options = options.with_search(evolve(options.search, cache=cache))
+        options = options.with_search(cache=options.search.cache or Path(scratch))
         watch(out, selection, check)
 
 
