@@ -10,6 +10,8 @@ until one of these satisfies the condition:
 
 from __future__ import annotations
 
+from attrs import evolve
+
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import (
     Invariant,
@@ -69,10 +71,34 @@ def lines_of(each: Property) -> tuple[Line, ...]:
 
 
 def _line(term: Term) -> Line:
-    stronger = consequent(term)
-    if stronger is not None and _is_switched_off(stronger):
-        stronger = None
-    return Line(term.span, chosen(term), antecedent(term), stronger, _condition(term))
+    """Build the vacuity tests of a line: those of its implication, under its outer bindings."""
+    match term:
+        case Implies(left, right):
+            stronger = None if _is_switched_off(right) else right
+            return Line(term.span, None, left, stronger, left.span)
+        case And((only,)):
+            return evolve(_line(only), span=term.span)
+        case Forall(binders, body):
+            inner = _line(body)
+            chosen = inner.chosen or (None if _always_some(binders) else Truth(True))
+            return Line(
+                term.span,
+                chosen and Exists(binders, chosen),
+                inner.triggered and Exists(binders, inner.triggered),
+                inner.stronger and Forall(binders, inner.stronger),
+                inner.condition,
+            )
+        case Let(name, value, body):
+            inner = _line(body)
+            return Line(
+                term.span,
+                inner.chosen and Let(name, value, inner.chosen),
+                inner.triggered and Let(name, value, inner.triggered),
+                inner.stronger and Let(name, value, inner.stronger),
+                inner.condition,
+            )
+        case _:
+            return Line(term.span, None, None, None)
 
 
 def _obligation(each: Obligation) -> Line:
@@ -88,63 +114,6 @@ def _obligation(each: Obligation) -> Line:
     return Line(each.span, some, left, goal, None if premise is None else premise.span)
 
 
-def chosen(line: Term) -> Term | None:
-    """Build the condition that the outermost `forall`s of a line have a non-empty domain.
-
-    Return None if the line has no `forall`, or if the domains are never empty.
-    """
-    match line:
-        case Forall(binders, body):
-            inner = chosen(body)
-            if inner is None and _always_some(binders):
-                return None
-            return Exists(binders, Truth(True) if inner is None else inner)
-        case Let(name, value, body):
-            inner = chosen(body)
-            return None if inner is None else Let(name, value, inner)
-        case And((only,)):
-            return chosen(only)
-        case _:
-            return None
-
-
-def antecedent(line: Term) -> Term | None:
-    """Build the condition that the left side of a line's implication is true for some binding.
-
-    Return None if the line is not an implication.
-    """
-    match line:
-        case Implies(left, _):
-            return left
-        case Forall(binders, body):
-            inner = antecedent(body)
-            return None if inner is None else Exists(binders, inner)
-        case Let(name, value, body):
-            inner = antecedent(body)
-            return None if inner is None else Let(name, value, inner)
-        case And((only,)):
-            return antecedent(only)
-        case _:
-            return None
-
-
-def consequent(line: Term) -> Term | None:
-    """Return the line with its implication replaced by the right side; None if there is none."""
-    match line:
-        case Implies(_, right):
-            return right
-        case Forall(binders, body):
-            inner = consequent(body)
-            return None if inner is None else Forall(binders, inner)
-        case Let(name, value, body):
-            inner = consequent(body)
-            return None if inner is None else Let(name, value, inner)
-        case And((only,)):
-            return consequent(only)
-        case _:
-            return None
-
-
 def _is_switched_off(claim: Term) -> bool:
     """Return true if the claim reduces to `true`, as when a template gets `true` as argument."""
     match claim:
@@ -156,16 +125,6 @@ def _is_switched_off(claim: Term) -> bool:
             return _is_switched_off(body)
         case _:
             return False
-
-
-def _condition(line: Term) -> Span | None:
-    match line:
-        case Implies(left, _):
-            return left.span
-        case Forall(_, body) | Let(_, _, body) | And((body,)):
-            return _condition(body)
-        case _:
-            return None
 
 
 def _always_some(binders: tuple[Binder, ...]) -> bool:
