@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
+from modelcheck.lint.places import warning_at
 from modelcheck.lint.tautology import is_tautology
 from modelcheck.model.model import (
     AlwaysPossible,
@@ -23,7 +24,7 @@ from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Term
 from modelcheck.results.expectations import matters
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict, declared
-from modelcheck.source import Span, one_line
+from modelcheck.source import Span
 
 
 def hollow_warnings(
@@ -61,13 +62,12 @@ def _tautologies(outcomes: Sequence[Outcome]) -> Iterator[Diagnostic]:
         keeping = [e for e in outcomes if prop.name not in e.check.model.settings.left_out]
         if all(_cannot_fail(prop.name, each.check.model) for each in keeping):
             what = "step" if isinstance(prop, StepProperty) else "state"
-            yield Diagnostic(
+            yield warning_at(
                 "tautology",
                 f"`{prop.name}` is true for every {what} that the types allow",
-                Label(one_line(prop.span)),
+                [prop.span],
                 notes=(_why_it_cannot_fail(keeping),),
                 help=("state what the protocol must prevent, or add a larger check",),
-                severity=Severity.WARNING,
                 subject=prop.name,
             )
 
@@ -104,13 +104,12 @@ def _idle_rules(
 
 def idle_rule(name: str, at: Span, why: str) -> Diagnostic:
     """Build the warning that removing a named rule changes nothing, with `why` as its note."""
-    return Diagnostic(
+    return warning_at(
         "idle-rule",
         f"the named rule `{name}` has no effect in any check",
-        Label(one_line(at)),
+        [at],
         notes=(why,),
         help=("correct or remove the rule, or add a check in which it matters",),
-        severity=Severity.WARNING,
         subject=name,
     )
 

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
-from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
+from modelcheck.diagnostics import Diagnostic, listing
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Evaluators
-from modelcheck.lint.imported import at_use
+from modelcheck.lint.places import at_use, warning_at
 from modelcheck.model.model import Action, Check, ExpectProperty
 from modelcheck.model.statements import Guard, Place
 from modelcheck.model.visit import walk
 from modelcheck.results.conclude import without_fairness
 from modelcheck.results.outcome import Outcome
-from modelcheck.source import one_line
 
 _ENABLE_IT = "add a check that enables it, or remove the action"
 _CHECK_THE_USE = "check the arguments of this `use`, and that an action calls the module"
@@ -47,13 +46,12 @@ def always_disabled(
         if count or name in without or not (certain or any(each.complete for each in able)):
             continue
         where = "reachable state of any check" if certain else "state that was explored"
-        warning = Diagnostic(
+        warning = warning_at(
             "always-disabled",
             f"`{name}` is not enabled in any {where}",
-            _header(_action(outcomes[0], name)),
+            [action.span if action else None],
             notes=tuple(_false_guards(name, outcomes)),
             help=(_ENABLE_IT if certain else _GO_ON,),
-            severity=Severity.WARNING,
             subject=name,
         )
         advice = _CHECK_THE_USE if certain else _GO_ON
@@ -93,11 +91,6 @@ def _action(outcome: Outcome, name: str) -> Action | None:
     return next((a for a in outcome.check.model.actions if a.name == name), None)
 
 
-def _header(declared: Action | None) -> Label | None:
-    span = None if declared is None else declared.span
-    return None if span is None else Label(one_line(span))
-
-
 def _false_guards(name: str, outcomes: Sequence[Outcome]) -> list[str]:
     """Return a note for each constantly false guard of an action, naming the checks concerned."""
     checks_of: dict[str, list[str]] = {}
@@ -134,15 +127,11 @@ def no_fairness(check: Check) -> Diagnostic | None:
     names = [name for name in without_fairness(check.model) if name not in expected_to_fail]
     if not names:
         return None
-    spans = [check.model.property(name).span for name in names]
-    known = [Label(one_line(span)) for span in spans if span is not None]
-    warning = Diagnostic(
+    warning = warning_at(
         "no-fairness",
         f"no action is fair, so {listing(names)} must hold even if a run stops at any point",
-        known[0] if known else None,
-        tuple(known[1:]),
+        (check.model.property(name).span for name in names),
         notes=("without `fair`, an action may never be taken even if it stays enabled forever",),
         help=("mark an action `fair` if the implementation will eventually take it",),
-        severity=Severity.WARNING,
     )
     return at_use(warning, check.model, names[0])

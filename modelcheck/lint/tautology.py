@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from itertools import product
 from math import gcd, prod
 
+from modelcheck.analysis.members import types_in
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.memo import MemoizingEvaluators
 from modelcheck.model import terms as core
@@ -25,6 +26,7 @@ MOST_COMBINATIONS = 2048
 """Conditions that depend on more combinations of values than this are not examined."""
 _MOST_ITERATIONS = 1 << 18
 """The limit on the combinations times the choices of all quantifiers, which bounds the time."""
+_BOUNDED = types.Range | types.Set | types.Bag | types.Seq
 
 
 def is_tautology(conditions: Sequence[core.Term], model: Model) -> bool:
@@ -92,19 +94,7 @@ def _free_names(conditions: Sequence[core.Term]) -> dict[str, Type] | None:
 
 def _is_inferred(type_: Type) -> bool:
     """Return true if the search has chosen a bound anywhere in a type."""
-    match type_:
-        case types.Range():
-            return type_.inferred is not None
-        case types.Set() | types.Bag() | types.Seq():
-            return type_.inferred is not None or _is_inferred(type_.element)
-        case types.Option():
-            return _is_inferred(type_.item)
-        case types.Map():
-            return _is_inferred(type_.key) or _is_inferred(type_.value)
-        case types.Union():
-            return any(_is_inferred(each.type) for form in type_.forms for each in form.fields)
-        case _:
-            return False
+    return any(isinstance(e, _BOUNDED) and e.inferred is not None for e in types_in(type_))
 
 
 def _count(type_: Type, members: Type | None) -> int:

@@ -14,10 +14,9 @@ from attrs import evolve
 
 from modelcheck.analysis.antecedent import Line, lines_of
 from modelcheck.diagnose.after_error import unexpected_errors
-from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
-from modelcheck.lazy_attrs import frozen
-from modelcheck.lint.imported import at_use, is_imported
+from modelcheck.diagnostics import Diagnostic, Severity, listing
 from modelcheck.lint.lint import always_disabled
+from modelcheck.lint.places import at_use, is_imported, warning_at
 from modelcheck.model.model import (
     Action,
     Linearizable,
@@ -37,10 +36,17 @@ from modelcheck.results.outcome import (
     Verdict,
     declared,
 )
-from modelcheck.source import Span, one_line
 
 _SILENT = (Vacuity.NOTHING_TO_CHOOSE, Vacuity.NEVER_TRIGGERED)
 """The kinds of vacuity in which a line is never tested at all."""
+
+_NEVER: dict[type, str] = {
+    StepProperty: "no check takes a step that the property applies to",
+    Liveness: "its goal is never pending in any check",
+    Linearizable: "none of its operations returns in any check",
+    SequentiallyConsistent: "none of its operations returns in any check",
+}
+"""What it means for each kind of property that it is never triggered."""
 
 _CHECK_THE_USE = "check the arguments of this `use`, or add a check in which the property matters"
 
@@ -72,18 +78,6 @@ def file_warnings(outcomes: Sequence[Outcome], *, error: bool = False) -> list[D
 # --- lines of properties -------------------------------------------------------------
 
 
-@frozen
-class _Silent:
-    """The lines of a property that are vacuous for the same reason.
-
-    whole  whether no other line of the property says anything
-    """
-
-    prop: Property
-    lines: tuple[Line, ...]
-    whole: bool
-
-
 def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
     """A warning for each reason and property, and whether no longer search could refute it."""
     warnings = []
@@ -102,7 +96,7 @@ def _vacuous(outcomes: Sequence[Outcome]) -> list[tuple[Diagnostic, bool]]:
             these = tuple(line for line, why in zip(lines, reasons, strict=True) if why is reason)
             if these:
                 whole = all(why in _SILENT for why in reasons) or len(lines) == len(these)
-                warning = evolve(_warning(_Silent(prop, these, whole), reason), subject=prop.name)
+                warning = _warning(prop, these, reason, whole=whole)
                 is_redundant = reason is Vacuity.CONDITION_NOT_NEEDED
                 if (
                     is_redundant
@@ -132,28 +126,51 @@ def _merged_coverage(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] 
     return tuple(reduce(or_, column) for column in zip(*known, strict=True))
 
 
-def _warning(silent: _Silent, reason: Vacuity) -> Diagnostic:
+def _warning(prop: Property, lines: Sequence[Line], reason: Vacuity, *, whole: bool) -> Diagnostic:
+    """Build the warning about the lines of a property that are vacuous for the same reason.
+
+    whole  whether no other line of the property says anything
+    """
+    if whole:
+        what = f"`{prop.name}` holds"
+    elif len(lines) == 1:
+        what = f"a line of `{prop.name}` holds"
+    else:
+        what = f"{len(lines)} lines of `{prop.name}` hold"
+    help_: tuple[str, ...] = ()
     match reason:
         case Vacuity.NOTHING_TO_CHOOSE:
-            return _nothing_to_choose(silent)
+            spans = [line.span for line in lines]
+            names = dict.fromkeys(name for line in lines for name in _chosen(line.chosen))
+            missing = f"a {listing(names, 'or')}" if names else "anything"
+            why = f"only because there is never {missing} to choose"
+            note = "the collection that it quantifies over is empty in every state of every check"
         case Vacuity.NEVER_TRIGGERED:
-            return _never_triggered(silent)
+            spans = [line.condition for line in lines if line.triggered is not None]
+            why = "only because it is never triggered"
+            note = _NEVER.get(type(prop), "its condition is false in every state of every check")
+            if isinstance(prop, StepProperty) and len(spans) == len(lines):
+                note = "its condition is false for every step of every check"
         case Vacuity.CONDITION_NOT_NEEDED:
-            return _not_needed(silent)
+            spans = [line.condition or line.span for line in lines]
+            if isinstance(prop, Liveness):
+                why = "trivially, because its goal is always true"
+                note = "the goal is true in every state of every check"
+                help_ = ("write it as an invariant, which is stronger and cheaper to check",)
+            else:
+                why = "even without its condition"
+                where = "for every step" if isinstance(prop, StepProperty) else "in every state"
+                note = f"its conclusion is true {where} of every check"
+                help_ = ("remove the condition, or add a check in which it matters",)
         case _:
             assert_never(reason)
-
-
-def _nothing_to_choose(silent: _Silent) -> Diagnostic:
-    names = list(dict.fromkeys(name for line in silent.lines for name in _chosen(line.chosen)))
-    spans = [line.span for line in silent.lines]
-    return Diagnostic(
-        "vacuous",
-        f"{_what(silent)} only because there is never {_a(names)} to choose",
-        _first(spans, silent.prop),
-        _rest(spans),
-        notes=("the collection that it quantifies over is empty in every state of every check",),
-        severity=Severity.WARNING,
+    return warning_at(
+        "vacuous" if reason in _SILENT else "condition-not-needed",
+        f"{what} {why}",
+        spans if any(spans) else [prop.span],
+        notes=(note,),
+        help=help_,
+        subject=prop.name,
     )
 
 
@@ -166,73 +183,6 @@ def _chosen(term: Term | None) -> list[str]:
             return _chosen(body)
         case _:
             return []
-
-
-def _a(names: Sequence[str]) -> str:
-    return f"a {listing(names, 'or')}" if names else "anything"
-
-
-def _never_triggered(silent: _Silent) -> Diagnostic:
-    spans = [line.condition for line in silent.lines if line.triggered is not None]
-    never = {
-        StepProperty: "no check takes a step that the property applies to",
-        Liveness: "its goal is never pending in any check",
-        Linearizable: "none of its operations returns in any check",
-        SequentiallyConsistent: "none of its operations returns in any check",
-    }
-    note = never.get(type(silent.prop), "its condition is false in every state of every check")
-    if isinstance(silent.prop, StepProperty) and len(spans) == len(silent.lines):
-        note = "its condition is false for every step of every check"
-    return Diagnostic(
-        "vacuous",
-        f"{_what(silent)} only because it is never triggered",
-        _first(spans, silent.prop),
-        _rest(spans),
-        notes=(note,),
-        severity=Severity.WARNING,
-    )
-
-
-def _not_needed(silent: _Silent) -> Diagnostic:
-    spans = [line.condition or line.span for line in silent.lines]
-    where = "for every step" if isinstance(silent.prop, StepProperty) else "in every state"
-    if isinstance(silent.prop, Liveness):
-        headline = f"{_what(silent)} trivially, because its goal is always true"
-        note = "the goal is true in every state of every check"
-        help_ = "write it as an invariant, which is stronger and cheaper to check"
-    else:
-        headline = f"{_what(silent)} even without its condition"
-        note = f"its conclusion is true {where} of every check"
-        help_ = "remove the condition, or add a check in which it matters"
-    return Diagnostic(
-        "condition-not-needed",
-        headline,
-        _first(spans, silent.prop),
-        _rest(spans),
-        notes=(note,),
-        help=(help_,),
-        severity=Severity.WARNING,
-    )
-
-
-def _what(silent: _Silent) -> str:
-    name = silent.prop.name
-    if silent.whole:
-        return f"`{name}` holds"
-    count = len(silent.lines)
-    return f"a line of `{name}` holds" if count == 1 else f"{count} lines of `{name}` hold"
-
-
-def _first(spans: Sequence[Span | None], prop: Property) -> Label | None:
-    """Return a label at the first known span, or else at the property's declaration."""
-    known = [span for span in spans if span is not None]
-    if known:
-        return Label(one_line(known[0]))
-    return Label(one_line(prop.span)) if isinstance(prop.span, Span) else None
-
-
-def _rest(spans: Sequence[Span | None]) -> tuple[Label, ...]:
-    return tuple(Label(one_line(span)) for span in spans[1:] if span is not None)
 
 
 # --- unused faults -------------------------------------------------------------------
@@ -257,20 +207,16 @@ def _without_faults(faults: Sequence[Action]) -> list[Diagnostic]:
     """Return one warning for the whole file that no check allows these faults; [] if none."""
     if not faults:
         return []
-    spans = [action.span for action in faults]
-    known = [span for span in spans if span is not None]
     return [
-        Diagnostic(
+        warning_at(
             "without-faults",
             "no check lets a fault happen",
-            Label(one_line(known[0])) if known else None,
-            _rest(known),
+            (action.span for action in faults),
             notes=(
                 "every fault has a budget of 0 in every check",
                 "the properties may hold only because no fault happens",
             ),
             help=("add a check in which faults happen, or remove them from the file",),
-            severity=Severity.WARNING,
         )
     ]
 
@@ -285,11 +231,10 @@ def _cuts_nothing(outcomes: Sequence[Outcome]) -> list[Diagnostic]:
     if constraint is None or not complete or any(outcome.outside for outcome in outcomes):
         return []
     return [
-        Diagnostic(
+        warning_at(
             "constraint-cuts-nothing",
             "the constraint is true in every state of every check",
-            None if constraint.span is None else Label(one_line(constraint.span)),
+            [constraint.span],
             help=("remove it, or add a check in which it excludes some states",),
-            severity=Severity.WARNING,
         )
     ]

@@ -1,11 +1,25 @@
-"""Points a warning about a line of an imported template at the `use`, which the user can change."""
+"""Places warnings. One about an imported line points at the `use`, which the user can change."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from typing import Any
+
 from attrs import evolve
 
-from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.diagnostics import Diagnostic, Label, Severity
 from modelcheck.model.model import Model
+from modelcheck.source import Span, one_line
+
+
+def warning_at(id: str, headline: str, spans: Iterable[Span | None], **fields: Any) -> Diagnostic:
+    """Build a warning that points at the first line of each known span; the first is primary.
+
+    fields  further fields of `Diagnostic`
+    """
+    labels = tuple(Label(one_line(each)) for each in spans if each is not None)
+    primary = labels[0] if labels else None
+    return Diagnostic(id, headline, primary, labels[1:], severity=Severity.WARNING, **fields)
 
 
 def is_imported(warning: Diagnostic, model: Model, name: str) -> bool:
