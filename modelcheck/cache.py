@@ -31,14 +31,10 @@ def cached(key: Sequence[str], make: Callable[[], bytes]) -> bytes:
 
     Exceptions from `make` propagate.
     """
-    path = _path(key)
-    if path is None:
-        return make()
-    content = _read(path, _is_private)
+    content = read_entry(key)
     if content is None:
         content = make()
-        with suppress(OSError):
-            _write(path, content)
+        write_entry(key, content)
     return content
 
 

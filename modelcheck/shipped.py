@@ -99,19 +99,12 @@ def look_up(path: str) -> Path | None:
 def _below(root: Path, path: str) -> Path | None:
     if not path or "\0" in path:
         return None
-    return next(filter(_exists, (root / path, root / f"{path}{SUFFIX}")), None)
+    return next(filter(os.path.exists, (root / path, root / f"{path}{SUFFIX}")), None)
 
 
 def _own_copy(protocol: Path) -> Path:
     copy = _COPIES / protocol.relative_to(protocols_directory())
-    return copy if _exists(copy) else protocol
-
-
-def _exists(path: Path) -> bool:
-    try:
-        return path.exists()
-    except OSError:  # a name that the system cannot hold
-        return False
+    return copy if os.path.exists(copy) else protocol
 
 
 def shown(path: Path) -> Path:
@@ -127,7 +120,7 @@ def shown(path: Path) -> Path:
 def called(path: str) -> str:
     """Return a file's display name: `fencing/fenced_leader` if it is shipped, else its path."""
     absolute = Path(path).absolute()
-    copies = [_COPIES.absolute()] if _exists(_COPIES) else []
+    copies = [_COPIES.absolute()] if os.path.exists(_COPIES) else []
     for root in (*copies, protocols_directory(), specs_directory()):
         if absolute.is_relative_to(root):
             name = absolute.relative_to(root).with_suffix("").as_posix()
@@ -172,9 +165,9 @@ def _models_in(directory: Path) -> list[Path]:
 def read(path: Path) -> bytes:
     """Read a model file's bytes. Raises SpecError if it is missing, unreadable or too large."""
     name = path.as_posix()
-    if _exists(path) and not path.is_file():
+    if os.path.exists(path) and not path.is_file():
         raise _file_error("not-a-file", f"`{name}` is not a file")
-    if name.endswith(SUFFIX) and is_file(path) and not leads_to_model(path):
+    if name.endswith(SUFFIX) and os.path.isfile(path) and not leads_to_model(path):
         # A folder, a shell's `*.model` and pytest all pick up such a link by its name.
         headline = f"`{name}` is a link to a file whose name does not end in `{SUFFIX}`"
         raise _file_error("not-a-model-file", headline, help=("rename that file, or copy it here",))
@@ -222,7 +215,7 @@ def find_import(importing: str, path: str) -> Path | None:
     """
     directories = (Path(importing).parent, *import_directories())
     candidates = [Path(os.path.normpath(directory / path)) for directory in directories]
-    found = [each for each in candidates if is_file(each)]
+    found = [each for each in candidates if os.path.isfile(each)]
     others = [each for each in found if not is_same_file(each, importing)]
     chosen = next(iter(others or found), None)
     if chosen is not None and not leads_to_model(chosen):
@@ -252,7 +245,7 @@ def noting_hidden(error: SpecError, importing: str, origins: Mapping[str, str]) 
     diagnostics = list(error.diagnostics)
     for name, path in origins.items():
         found, spec = imported(importing, path), specs_directory() / path
-        is_readable = is_file(spec) and leads_to_model(spec)
+        is_readable = os.path.isfile(spec) and leads_to_model(spec)
         hidden = found and is_readable and not is_same_file(found, str(spec))
         if hidden and name in (path, *re.findall(r"\w+", spec.read_text("utf-8"))):
             note = (
@@ -306,7 +299,7 @@ def siblings(path: str) -> list[str]:
     """Return the model files in the directory of `path`, as suggestions for a misspelt path."""
     parent = Path(path).parent
     try:
-        beside = sorted(filter(is_file, parent.glob(f"*{SUFFIX}")))
+        beside = sorted(filter(os.path.isfile, parent.glob(f"*{SUFFIX}")))
         return [
             (each if path.endswith(SUFFIX) else each.with_suffix("")).as_posix() for each in beside
         ]
@@ -328,11 +321,3 @@ def _file_error(
 def is_same_file(path: Path, other: str) -> bool:
     """Return true if two paths are equal when made absolute; links are not followed."""
     return os.path.abspath(path) == os.path.abspath(other)
-
-
-def is_file(path: Path) -> bool:
-    """Return true if the path is a regular file; false also if the name is invalid."""
-    try:
-        return path.is_file()
-    except OSError:  # a name that the system cannot hold
-        return False

@@ -20,7 +20,7 @@ def names_records(argument: str) -> bool:
     """Return true for a path that ends in `.json`, or a directory with such files and no model."""
     path = Path(argument)
     if not os.path.isdir(path):
-        return path.suffix == ".json" and not shipped.is_file(Path(argument + shipped.SUFFIX))
+        return path.suffix == ".json" and not os.path.isfile(argument + shipped.SUFFIX)
     return any(path.rglob("*.json")) and not any(path.rglob(f"*{shipped.SUFFIX}"))
 
 
@@ -73,7 +73,7 @@ def _model_path(name: str, record: Path) -> str:
     """The file that a record names: above the record, or else where `check` would find it."""
     for folder in Path(os.path.abspath(record)).parents:
         for each in (folder / f"{name}{shipped.SUFFIX}", folder / name):
-            if shipped.is_file(each):
+            if os.path.isfile(each):
                 return str(each)
     return name
 
