@@ -381,7 +381,8 @@ def search(options: Options, check: Check, label: str, **purpose: Any) -> Outcom
              and `stop_at_failure` are false unless they are given here, so `--keep-going` does not
              reach the extra searches that a command makes on its own
     """
-    chosen = evolve(options.search, **({"keep_going": False, "stop_at_failure": False} | purpose))
+    chosen = evolve(options.search, keep_going=False, stop_at_failure=False)
+    chosen = evolve(chosen, **purpose)
     interruption.start_item(chosen.limits.seconds)
     with progress(label) as advance:
         return with_continuations(api.check_with(check, chosen, advance))

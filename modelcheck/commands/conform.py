@@ -80,7 +80,8 @@ class Conforming:
                     on_verdict=show_verdict,
                     **flags,
                 )
-            self.out.start_item()  # the report gets its own time, even if the search has used up its own
+            # The report gets its own time, even if the search has used up its own.
+            self.out.start_item()
             report = log_report(result, self.out.report_options, file.path)
             self.out.record(report)
             for paragraph in report.details:
@@ -115,7 +116,8 @@ class Conforming:
                 self.out.start_item()
                 with stages(files[0].path, "events") as bar:
                     result = checker.check(files, lambda so_far: bar.show(*so_far))
-                self.out.start_item()  # the report gets its own time, even if the search has used up its own
+                # The report gets its own time, even if the search has used up its own.
+                self.out.start_item()
                 self.out.add(history_report(result, self.out.report_options))
                 if svg is not None and result.violation is not None:
                     write_file(svg, picture(result))
