@@ -29,6 +29,7 @@ from modelcheck.model.statements import Change
 from modelcheck.model.types import Set
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import walk
+from modelcheck.parse import tree
 from modelcheck.results.expectations import matters
 from modelcheck.results.outcome import Outcome, declared
 from modelcheck.source import Source, Span, one_line
@@ -139,7 +140,7 @@ def _unchecked(audit: Audit) -> Iterator[Diagnostic]:
     properties = declared(outcomes)
     left_out = {name for each in outcomes for name in each.check.model.settings.left_out}
     table = audit.file.resolved.table.properties
-    refinements = [name for name, (kind, _) in table.items() if kind == "refines"]
+    refinements = [name for name, (each, _) in table.items() if isinstance(each, tree.Refines)]
     for name in dict.fromkeys((*properties, *sorted(left_out), *refinements)):
         if _is_checked(name, outcomes):
             continue
@@ -158,8 +159,8 @@ def _unchecked(audit: Audit) -> Iterator[Diagnostic]:
 
 def _fairness_without_liveness(audit: Audit) -> Iterator[Diagnostic]:
     # The file's table also has the properties that every check leaves out.
-    kinds = {kind for kind, _ in audit.file.resolved.table.properties.values()}
-    if not kinds.isdisjoint(("liveness", "refines")):
+    table = audit.file.resolved.table.properties
+    if any(isinstance(each, tree.Liveness | tree.Refines) for each, _ in table.values()):
         return
     actions = audit.outcomes[0].check.model.actions
     fair = [action for action in actions if action.fairness and not action.is_of_module]
