@@ -59,6 +59,7 @@ from modelcheck.solver.formulas.symbols import (
 from modelcheck.solver.formulas.terms import frame_of
 from modelcheck.solver.formulas.unknowns import (
     has_unseen_capacity,
+    of_any_shape,
     typed,
     typed_entries,
     unknown,
@@ -67,6 +68,10 @@ from modelcheck.solver.formulas.unknowns import (
 from modelcheck.solver.formulas.updates import Written, execute
 
 COUNTER = Range(0, 1 << 62)
+
+MOST_SHAPES = 16
+"""The most shapes of a parameter that get a step each. Each line is encoded anew after each step,
+and a quantifier over the same type has as many cases again, so the work grows with the square."""
 
 
 @frozen(eq=False)
@@ -359,9 +364,14 @@ def _failing(action: Action, frame: Frame, depth: int) -> Transition:
 
 
 def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
-    """List a parameter's alternatives, with one symbolic set for all subsets of a set."""
+    """List a parameter's alternatives, with one for all subsets of a set or for many shapes."""
     if not isinstance(binder.domain, Subsets):
-        return alternatives(binder, frame)
+        options = alternatives(binder, frame)
+        if not frame.space.is_open or sum(bool(e.variables) for e in options) <= MOST_SHAPES:
+            return options
+        value = of_any_shape(binder.type, binder.name)
+        is_allowed = both(typed(binder.type, value), _in_domain(binder.domain, value, frame))
+        return [Alternative(value, is_allowed)]
     whole = frame.value(binder.domain.of)
     assert isinstance(whole, Members) and isinstance(binder.type, Set)
     label = fresh_name(binder.name)
@@ -386,7 +396,7 @@ def _begins(variable: Variable, first: Initial, value: Sym, frame: Frame) -> Exp
 
 
 def _in_domain(domain: Domain, value: Sym, frame: Frame) -> Expr:
-    """Build the formula that a variable's value belongs to the domain."""
+    """Build the formula that a value belongs to the domain."""
     match domain:
         case Values(Universe(of)):
             return typed(of, value)

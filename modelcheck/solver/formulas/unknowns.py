@@ -191,6 +191,20 @@ def _with_handle(type_: Set | Bag | Seq | Map, name: str) -> tuple[Any, Sym, Exp
     return handle, value, typed(type_, value)
 
 
+def of_any_shape(type_: Type, name: str) -> Sym:
+    """Create one fresh value that covers all `shapes` of a type, with a handle for a collection."""
+    match type_:
+        case Union(_, forms):
+            fields = tuple(tuple(of_any_shape(f.type, name) for f in e.fields) for e in forms)
+            return Tagged(_unknown_tag(len(forms), lambda sort, _: fresh(sort, name)), fields)
+        case Option(item):
+            return Tagged(fresh(TRUTH, name), ((), (of_any_shape(item, name),)))
+        case Set() | Bag() | Seq() | Map():
+            return with_handle(type_, name)[1]
+        case _:
+            return unknown(type_, fresh_name(name))
+
+
 def _unknown_tag(forms: int, leaf: Callable[..., Any]) -> Expr:
     if forms == 1:
         return 0
