@@ -54,13 +54,13 @@ constants, so a model in the main context would change the solver's work on all 
 class Effort(Enum):
     """Which of the solver's strategies `ask` tries, as the start and end of a slice of them."""
 
-    LITTLE = 0, 13
+    LITTLE = 0, 14
     """Those with a small limit on their work. Together they take under a second when they fail,
     or a few seconds if the query has a filtered sequence."""
-    BOUNDED = 0, 20
+    BOUNDED = 0, 21
     """Those before the first long one. Together they take a few seconds when they fail."""
-    MORE = 13, 22
-    REST = 13, None
+    MORE = 14, 23
+    REST = 14, None
     ALL = 0, None
 
 
@@ -252,6 +252,9 @@ _STRATEGIES = (
     *_for_filters(3_000_000),
     _Strategy(0.2, _shallow(5.0, 20.0, rlimit=200_000), simple=True),
     _Strategy(0.2, {**_MATCHING, **_FEW_MODELS, "rlimit": 600_000}, counting=True),
+    # Z3 eliminates `x` from `forall x: f(x) and x == t implies ...`. If `t` has an if-then-else, as
+    # a local of a process does, `f(t)` is no pattern. This option moves the condition out of it.
+    _Strategy(0.2, _shallow(5.0, 20.0, rlimit=600_000) | {"q.lift_ite": 1}, simple=True),
     _Strategy(0.2, _shallow(3.0, 8.0, rlimit=500_000), simple=True),
     *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in _DEPTHS),
     _Strategy(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
@@ -499,7 +502,10 @@ def _attempt(
     status = interruptible.check(solver, cancelled=is_over)
     is_late = seconds is not None and time.monotonic() - started >= 0.9 * seconds
     is_repeatable = not (is_late or is_over())
-    return _Outcome(status, solver.reason_unknown(), rewritten is not None, is_repeatable)
+    reason = solver.reason_unknown()
+    if is_repeatable and ("canceled" in reason or "resource limit" in reason):
+        reason = "the solver has reached its limit on work"  # Z3 has both words for `rlimit`
+    return _Outcome(status, reason, rewritten is not None, is_repeatable)
 
 
 def _copied(assertions: Sequence[Any]) -> list[Any]:

@@ -117,8 +117,8 @@ def _kind(ast: Any) -> Any:
 def excludes(premise: Expr, condition: Expr) -> bool:
     """Return true if a cheap syntactic test shows that the two formulas contradict each other.
 
-    The premise is, or has among a few conjuncts, the condition's negation, or `x == 1` where the
-    condition is `x == 2`.
+    The premise is, or has among a few conjuncts, the condition's negation, or `x == 1` or
+    `x == 1 or x == 3` where the condition is `x == 2`.
     """
     if isinstance(premise, int) or isinstance(condition, int):
         return False
@@ -142,6 +142,9 @@ def _excludes(premise: Any, condition: Any, seen: set[int]) -> bool:
         return bool(part(premise, 0).value == condition.value)
     if kind == z3.Z3_OP_AND and (count := z3.Z3_get_app_num_args(_C, premise)) <= _AT_A_GLANCE:
         return any(_excludes(part(premise, i), condition, seen) for i in range(count))
+    if kind == z3.Z3_OP_OR and other == z3.Z3_OP_EQ:  # as for `w.x` after `w at {read, write}`
+        cases = (part(premise, i) for i in range(z3.Z3_get_app_num_args(_C, premise)))
+        return all(_kind(each) == other and _excludes(each, condition, seen) for each in cases)
     if kind == other == z3.Z3_OP_EQ and part(premise, 0).value == part(condition, 0).value:
         a, b = part(premise, 1), part(condition, 1)
         return a.value != b.value and all(z3.Z3_is_numeral_ast(_C, each) for each in (a, b))

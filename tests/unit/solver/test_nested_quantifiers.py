@@ -5,8 +5,10 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.resolve.proof import open_proof
-from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import ProofOptions, Query, ask
+from modelcheck.results.query_subject import InductiveStep
+from modelcheck.solver.formulas.algebra import NUMBER, applied, either, equal, excludes
+from modelcheck.solver.induction import Induction, Situation
+from modelcheck.solver.queries import Effort, ProofOptions, Query, ask
 
 from .tokens import opened
 
@@ -75,3 +77,69 @@ def test_an_assumed_line_does_not_double_with_each_binder() -> None:
         return consequence(line, NOT_EMPTY).text().count("(exists")
 
     assert quantifiers(4) - quantifiers(3) == quantifiers(3) - quantifiers(2) == 1
+
+
+HOLDERS = """\
+protocol Holders
+sort Worker, Key
+type Part = First | Second(key: Key) | Third(keys: Keys)
+type Keys = set of Key
+type Write(key: Key, old: Part?, new: Part?, other: Key?)
+state
+  v
+    used: set of Key = {{}}
+    late: bag of Write = {{}}
+    last: Part? = none
+process work(w in Worker)
+  action take(k in Key where k not in v.used)
+    v.used += k
+  action wait
+    v.last := none
+  action send
+    v.late += Write(k, none, Second(k), none)
+action arrive(r in v.late)
+  v.late -= r
+  v.last := r.{field}
+lemma Held
+  forall w in Worker: w at {{wait, send}} implies w.k in v.used
+  forall a in Worker, b in Worker:
+      a at {{wait, send}} and b at {{wait, send}} and a.k == b.k implies a == b
+  forall r in v.late: r.key in v.used and r.old == none
+  forall w in Worker, r in v.late: w at {{wait, send}} implies r.key != w.k
+invariant Goal
+  v.last == none
+proof Any
+  for any Worker, Key
+  Goal by induction using Held
+"""
+
+
+def holders(action: str, name: str, line: int, field: str = "old") -> Situation:
+    """The query whether an action of `HOLDERS` preserves a line."""
+    proof = open_proof(opened(HOLDERS.format(field=field)).resolved, "Any")
+    situation = Induction(proof, proof.arguments[0]).situation_of(InductiveStep(action), name, line)
+    assert situation is not None
+    return situation
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("field", "is_preserved"), [("old", True), ("new", False)])
+def test_a_parameter_of_many_shapes_has_one_step(field: str, is_preserved: bool) -> None:
+    situation = holders("arrive", "Goal", 0, field)
+    assert len(situation.ends) == 1
+    answer = ask(situation.query, ProofOptions(effort=Effort.LITTLE))
+    assert (answer.status == "unsat") is is_preserved
+
+
+@pytest.mark.slow
+def test_a_line_may_compare_a_bound_variable_with_a_local_of_several_actions() -> None:
+    query = holders("take", "Held", 3).query
+    assert ask(query, ProofOptions(effort=Effort.LITTLE)).status == "unsat"
+
+
+def test_a_local_is_defined_after_a_test_of_several_actions() -> None:
+    form = applied("form", NUMBER, ())
+    premise = either(equal(form, 1), equal(form, 3))
+    assert [excludes(premise, equal(form, n)) for n in range(4)] == [True, False, True, False]
+    other = applied("other", NUMBER, ())
+    assert not excludes(either(equal(form, 1), equal(other, 3)), equal(form, 2))
