@@ -24,7 +24,7 @@ def module_page(name: str) -> str:
     paragraphs = []
     for file, each in _templates(name):
         path = Path(file.span.source.path).relative_to(shipped.specs_directory()).as_posix()
-        paragraphs += [f"# `{name}`, in `{path}`", each.doc, _parameters(each)]
+        paragraphs += [f"# `{name}`, in `{path}`", each.doc, _parameters(each), _for_proofs(each)]
     paragraphs += _assumed_by(name)
     return "\n".join(visible_lines("\n\n".join(filter(None, paragraphs))))
 
@@ -49,6 +49,14 @@ def _parameters(template: tree.Template) -> str:
     """List the parameters of a template with their types and defaults; "" if it has none."""
     lines = [_INDENT + " ".join(each.span.text.split()) for each in template.parameters]
     return "\n".join(["Parameters:", *lines]) if lines else ""
+
+
+def _for_proofs(template: tree.Template) -> str:
+    """Quote the types, the state and the lemmas of a template; "" if it has no lemmas."""
+    lemmas = [e for e in template.properties if isinstance(e, tree.Invariant) and e.lemma]
+    state = [e for e in template.members if isinstance(e, tree.Alias | tree.Union | tree.State)]
+    quoted = (textwrap.indent(f"  {each.span.text}".rstrip(), "  ") for each in (*state, *lemmas))
+    return "\n".join(["Types, variables and lemmas, for proofs:", *quoted]) if lemmas else ""
 
 
 def assumption_page(name: str) -> str:

@@ -27,7 +27,7 @@ from modelcheck.results.proof import (
 from modelcheck.text import WIDTH, visible, wrap, wrap_values
 
 _NO_ERRORS = "the absence of runtime errors"
-_CONDITIONAL = "a `conditional` line is proved only if the other lines are"
+_CONDITIONAL = "a `conditional` line holds if the lines above it do and no runtime error occurs"
 _NOT_ALIVE = (
     "no instance was found in which the axioms hold and a step can be taken, "
     "so the proof may be vacuous and is not accepted"

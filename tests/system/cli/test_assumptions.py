@@ -247,6 +247,12 @@ def test_explain_has_the_details_of_a_shipped_module(monkeypatch: pytest.MonkeyP
     assert "`Disk`" in page and "What was written is read back." in page and "no_loss" not in page
 
 
+def test_explain_lists_the_private_variables_and_the_lemmas_of_a_module() -> None:
+    page = run("explain", "ObjectStore").out
+    assert "    type Write(" in page and "        private abandoned: bag of Write" in page
+    assert "    lemma RequestOrStatus\n      forall c in Client" in page
+
+
 @pytest.mark.parametrize("old", ["in_time", "hurry", "wipe"])
 def test_a_rename_reaches_the_assumption(old: str) -> None:
     workspace = Workspace()
