@@ -12,7 +12,7 @@ from time import monotonic
 
 from attrs import evolve
 
-from modelcheck.checking.bisection import Bisection
+from modelcheck.checking.allowance import stored_states
 from modelcheck.checking.grow import LEAST_SECONDS_TO_TRY, lack_of_capacity
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.deadline import Clock, Deadline
@@ -30,6 +30,8 @@ from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInsta
 
 _MIN_SECONDS, _SHARE_OF_TIME, _MAX_SECONDS = 10, 0.25, 60
 """The time for all attempts together: a share of the first search's time, within these bounds."""
+_MAX_TRIES = 5
+"""Each instance that is tried has to be compiled anew, so there are only a few."""
 _MAX_STORED = 2_000_000
 """The limit on stored states for each attempt, when the result must not depend on timing."""
 
@@ -59,41 +61,39 @@ def largest_that_fits(
     search  called with the sizes that differ and the limits; may raise SpecError
     """
     plain = first.check.sizes()
-    bisection = Bisection(list(candidates(first.check.sizes(ranges=True))))
+    row = list(candidates(first.check.sizes(ranges=True)))  # those that are left
     limits = _allowance(first, limits)
     instances = SmallerInstances()
     deadline = Deadline(limits.seconds, clock=clock)
-    is_interrupted = needs_whole_ranges = False
-
-    def does_not_finish(sizes: Settings) -> bool:
-        nonlocal instances, is_interrupted, needs_whole_ranges
+    while row and instances.tried < _MAX_TRIES:
+        if (left := deadline.remaining()) is not None:
+            if left < LEAST_SECONDS_TO_TRY:
+                break
+            limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
+        middle = len(row) // 2
+        sizes, smaller = row[middle], row[middle + 1 :]
+        # Only an instance that does not finish is too large. If it is useless for another reason,
+        # such as an error, the smaller ones are likely to be useless as well.
+        row = row[:middle]
+        instances = evolve(instances, tried=instances.tried + 1)
         try:
             tried = search(sizes, limits)
         except SpecError:
             tried = None
         if tried is None or (not tried.outcome.as_expected and lack_of_capacity(tried.outcome)):
             shortens_a_range = bool(sizes.values.keys() - plain.values.keys())
-            needs_whole_ranges = shortens_a_range and instances.fits is None
+            if shortens_a_range and instances.fits is None:
+                # Start again, and leave the ends of range types alone.
+                row = list(candidates(plain)) or row
         elif INTERRUPTION in tried.outcome.limits:
-            is_interrupted = True
+            break
         elif tried.outcome.as_expected is None:
-            return True
+            row = smaller
         elif tried.outcome.as_expected and not _lacks_something(tried.outcome, first):
             instances = evolve(instances, fits=tried)
         elif instances.failed is None and _shows_a_flaw(tried.outcome):
             instances = evolve(instances, failed=tried)
-        return False
-
-    while not (bisection.is_over or is_interrupted):
-        if (left := deadline.remaining()) is not None:
-            if left < LEAST_SECONDS_TO_TRY:
-                break
-            limits = evolve(limits, seconds=round(left * 2 / 3 if bisection.row[1:] else left, 2))
-        bisection.step(does_not_finish)
-        if needs_whole_ranges:  # start again, and leave the ends of range types alone
-            bisection.row = list(candidates(plain)) or bisection.row
-            needs_whole_ranges = False
-    return evolve(instances, tried=bisection.tried)
+    return instances
 
 
 def _allowance(first: Outcome, limits: Limits) -> Limits:
@@ -104,8 +104,7 @@ def _allowance(first: Outcome, limits: Limits) -> Limits:
     stats = first.stats
     by_states = Stop(StopReason.STATES, limits.states) in first.limits
     if limits.seconds is None and limits.states and by_states:
-        stored = stats.measured.stored if stats.measured else stats.distinct
-        most = stats.distinct * _MAX_STORED // max(1, stored)
+        most = stats.distinct * _MAX_STORED // max(1, stored_states(first))
         return evolve(limits, states=min(limits.states, most))
     seconds = min(max(_MIN_SECONDS, _SHARE_OF_TIME * stats.seconds), _MAX_SECONDS)
     return evolve(limits, seconds=min(seconds, inf if limits.seconds is None else limits.seconds))
