@@ -59,13 +59,8 @@ def with_fairness_needed(outcome: Outcome, decide: Decide) -> Outcome:
 
 def _holds_by_fairness(each: Property, outcome: Outcome) -> bool:
     """Return true for a liveness property that holds and is relevant to the check."""
-    match each:
-        case Liveness():
-            pass
-        case Refinement() if each.liveness:
-            pass
-        case _:
-            return False
+    if not (isinstance(each, Liveness) or (isinstance(each, Refinement) and each.liveness)):
+        return False
     return matters(outcome.check, each.name) and outcome[each.name].verdict is Verdict.HOLDS
 
 

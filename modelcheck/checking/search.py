@@ -89,35 +89,23 @@ def _freed(outcome: Outcome) -> Outcome:
 
 
 def _search(
-    check: Check,
-    options: SearchOptions,
-    progress: Progress | None,
-    deadline: Deadline,
+    check: Check, options: SearchOptions, progress: Progress | None, deadline: Deadline
 ) -> Outcome:
-    if check.model.history is None or not (options.checkpoint or options.cluster):
-        return _run(check, options, progress, deadline)
     # Histories get the numbers that other processes have for them.
-    outcome = _run(evolve(check, model=with_new_history(check.model)), options, progress, deadline)
-    return with_own_histories(evolve(outcome, check=check))
-
-
-def _run(
-    check: Check,
-    options: SearchOptions,
-    progress: Progress | None,
-    deadline: Deadline,
-) -> Outcome:
+    renumbers = check.model.history is not None and (options.checkpoint or options.cluster)
+    searched = evolve(check, model=with_new_history(check.model)) if renumbers else check
     count_one("searches")
     try:
-        with charged_to("searching"), closing(Run(check, options, progress, deadline)) as run:
-            return _outcome(run)
+        with charged_to("searching"), closing(Run(searched, options, progress, deadline)) as run:
+            outcome = _outcome(run)
     except NotCompiled as stopped:
-        return broken_off(check, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
+        outcome = broken_off(searched, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
     except NoCheckpoint as error:
         help = ("try again, give `--checkpoint` another directory, or omit the option",)
         raise SpecError([Diagnostic("no-checkpoint", str(error), help=help)]) from None
     except NoCluster as error:
         raise SpecError([Diagnostic("no-cluster", error.reason, help=error.help)]) from None
+    return with_own_histories(evolve(outcome, check=check)) if renumbers else outcome
 
 
 @charged_to("concluding")

@@ -506,26 +506,23 @@ class Run:
         untraced = PropertyResult(kind, kind, Verdict.FAILS, steps)
         if not self.options.error_traces:
             return untraced
-        result, path = self.traced(untraced, self.error_goal(kind, steps))
+        result, path = self.traced(untraced, self.error_goal(kind, steps, self.events))
         if path is None:
             return result
         if (explained := self.in_time(lambda: self.explain(kind, path))) is None:
             return evolve(untraced, reason=NoTimeForTrace())
         return evolve(result, failure=explained[0], reason=explained[1])
 
-    def error_goal(self, kind: ErrorKind, steps: int) -> Goal:
-        """Build the trace goal that matches a runtime error of `kind` at depth `steps`."""
-        events = self.events
+    def error_goal(self, kind: ErrorKind, steps: int, events: Events) -> Goal:
+        """Build the trace goal that matches a runtime error of `kind` at depth `steps`.
+
+        events  those of the stepper that is to build the trace
+        """
         number = ERROR_KINDS.index(kind)
-        expanding = events.expanding + number
         # States at this depth count only if the search expanded them.
-        expanded = _at(self.explored.first_hit[expanding], 0) == steps
-        return Goal(
-            steps,
-            events.checking + number,
-            expanding if expanded else None,
-            events.stepping + number,
-        )
+        expanded = _at(self.explored.first_hit[self.events.expanding + number], 0) == steps
+        expanding = events.expanding + number if expanded else None
+        return Goal(steps, events.checking + number, expanding, events.stepping + number)
 
     def _absent(self, kind: PropertyKind) -> PropertyResult:
         verdict = Verdict.HOLDS if self.why_open is None else Verdict.UNDECIDED

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Sequence
 from functools import reduce
 from itertools import product
-from typing import Protocol
+from typing import TypeAlias
 
 from modelcheck.analysis.members import Member, renamed
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Invariant, Model, Obligation, Refinement
+from modelcheck.model.model import Invariant, Liveness, Model, Obligation, Refinement
 from modelcheck.model.terms import Term
 from modelcheck.model.values import Binding, cardinality
 from modelcheck.native.lower.claims import Names, Predicate
@@ -35,22 +35,18 @@ class BoundObligation:
     premise: int | None
 
 
-class Choices(Protocol):
-    """A callback that enumerates the values of a liveness obligation's bound variables.
+Choices: TypeAlias = Callable[[Obligation, Model], Iterable[tuple[Binding, Names]]]
+"""Enumerates the values of the bound variables of an obligation of the model.
 
-    Their domains do not depend on the state.
-
-    Each choice is a binding and its `Names`, which also include the names bound by patterns.
-    """
-
-    def __call__(self, each: Obligation, model: Model) -> Iterable[tuple[Binding, Names]]:
-        """Enumerate the choices for an obligation whose expressions belong to `model`."""
+Their domains do not depend on the state. Each choice is a binding and its `Names`, which also
+include the names bound by patterns.
+"""
 
 
 def claims_of(
-    name: str,
-    obligations: Sequence[Obligation],
-    choices: Callable[[Obligation], Iterable[tuple[Binding, Names]]],
+    liveness: Liveness,
+    model: Model,
+    choices: Choices,
     predicates: list[Predicate],
     through: Refinement | None = None,
 ) -> tuple[BoundObligation, ...]:
@@ -63,12 +59,12 @@ def claims_of(
     found = list[BoundObligation]()
 
     def number(term: Term, names: Names) -> int:
-        predicates.append(Predicate(Invariant(name, (term,)), names, through))
+        predicates.append(Predicate(Invariant(liveness.name, (term,)), names, through))
         return len(predicates) - 1
 
-    for line, each in enumerate(obligations):
+    for line, each in enumerate(liveness.obligations):
         first = len(predicates)
-        for binding, names in choices(each):
+        for binding, names in choices(each, model if through is None else through.abstract):
             goal = number(each.goal, names)
             premise = None if each.premise is None else number(each.premise, names)
             found.append(BoundObligation(line, first, each, binding, goal, premise))

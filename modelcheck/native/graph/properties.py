@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Sequence
 from contextlib import closing
-from functools import partial
+from functools import cached_property, partial
 from itertools import chain
 
 from attrs import evolve
@@ -92,7 +92,6 @@ class GraphChecker:
         """The names of the liveness properties known so far to be violated."""
         self._evaluated: list[tuple[Predicate, Where]] = []
         self._mappings: list[str] = []
-        self._whole_stepper: Stepper | None = None
         began = time.monotonic()
         deadline = run.deadline.at_least(_LEAST_SECONDS)
         self._monitor = PassMonitor(Reports(run.watch.progress), run.explored.snapshot, deadline)
@@ -158,6 +157,14 @@ class GraphChecker:
             return False
         for each in properties:
             self._undecided(each, reason)
+        return True
+
+    def _lacks_runs(self, *properties: Refinement | Liveness) -> bool:
+        """Do as `_lacks_graph`, but also if the constraint has cut off runs."""
+        if not self.run.explored.counts.outside:
+            return self._lacks_graph(*properties)
+        for each in properties:
+            self._undecided(each, Undecided.CONSTRAINED)
         return True
 
     def _is_enough(self) -> bool:
@@ -297,11 +304,7 @@ class GraphChecker:
 
     def _check_liveness(self, properties: list[Liveness]) -> dict[str, list[Predicate]]:
         """Check all liveness properties, and return the predicates of each by its name."""
-        if self.run.explored.counts.outside:
-            for each in properties:
-                self._undecided(each, Undecided.CONSTRAINED)
-            return {}
-        if self._lacks_graph(*properties):
+        if self._lacks_runs(*properties):
             return {}
         wanted = self.run.options.until
         first = sorted(properties, key=lambda each: each.name not in wanted)
@@ -319,10 +322,7 @@ class GraphChecker:
         late = self.results.get(each.name)
         if not each.liveness or late is None or late.verdict is not Verdict.HOLDS:
             return
-        if self.run.explored.counts.outside:
-            self._undecided(each, Undecided.CONSTRAINED)
-            return
-        if self._lacks_graph(each):
+        if self._lacks_runs(each):
             return
         claimed = (e for e in each.abstract.properties if isinstance(e, Liveness))
         groups = [evolve(e, name=f"{each.name}.{e.name}") for e in claimed]
@@ -361,14 +361,11 @@ class GraphChecker:
         if not groups:
             return answers, None, own
         name = groups[0].name
-        choices = partial(self._choices, model=self.model if through is None else through.abstract)
 
         def run_check() -> None:
             for each in groups:
                 first = len(predicates)
-                claims[each.name] = claims_of(
-                    each.name, each.obligations, choices, predicates, through
-                )
+                claims[each.name] = claims_of(each, self.model, self._choices, predicates, through)
                 own[each.name] = predicates[first:]
             runs = FairRuns.of(self.run, tuple(own), tuple(predicates), self._monitor)
             self._unseen[name] = runs.code.program.may_meet
@@ -406,8 +403,10 @@ class GraphChecker:
 
         Raises OutOfTime.
         """
-        stepper = self._stepper()
-        goal = self._error_goal(kind, late, stepper, met_early=met_early)
+        stepper = self._stepper
+        goal = self.run.error_goal(kind, late, stepper.program.events)
+        if not met_early:
+            goal = Goal(late, goal.checking)
         backtracker = Backtracker(
             stepper, self.run.explored, least=self.run.options.least, mappings=self._mappings
         )
@@ -433,24 +432,12 @@ class GraphChecker:
             return evolve(result, verdict=Verdict.UNDECIDED, reason=self.cut)
         return result
 
+    @cached_property
     def _stepper(self) -> Stepper:
-        """Return a stepper that also evaluates the predicates and mappings checked here."""
-        if self._whole_stepper is None:
-            predicates = tuple(predicate for predicate, _ in self._evaluated)
-            write = partial(lower_claims, self.model, predicates, detailed=True)
-            self._whole_stepper = Stepper(self.model, self.run.shape, write)
-        return self._whole_stepper
-
-    def _error_goal(
-        self, kind: ErrorKind, steps: int, stepper: Stepper, *, met_early: bool
-    ) -> Goal:
-        events = stepper.program.events
-        number = ERROR_KINDS.index(kind)
-        if not met_early:
-            return Goal(steps, events.checking + number)
-        own = self.run.error_goal(kind, steps)
-        expanding = None if own.expanding is None else events.expanding + number
-        return Goal(steps, events.checking + number, expanding, events.stepping + number)
+        """A stepper that also evaluates the predicates and mappings checked here."""
+        predicates = tuple(predicate for predicate, _ in self._evaluated)
+        write = partial(lower_claims, self.model, predicates, detailed=True)
+        return Stepper(self.model, self.run.shape, write)
 
 
 def _liveness_result(each: Liveness, answer: LivenessResult) -> PropertyResult:
