@@ -24,10 +24,9 @@ from modelcheck.native.simulation.simulate import (
     Progress,
     Simulation,
     SimulationOptions,
-    Sizes,
 )
 from modelcheck.native.simulation.verdicts import Verdicts
-from modelcheck.native.simulation.walks import compile_walks, liveness_claims
+from modelcheck.native.simulation.walks import Walks, compile_walks
 from modelcheck.native.tier_up import stop_optimising
 from modelcheck.reference.confirm import confirmed
 from modelcheck.results.conclude import broken_off
@@ -128,12 +127,7 @@ class Sampler:
                 except (SpecError, Unsupported):  # too wide for the arithmetic, or for a state
                     continue
         self._largest |= frozenset(small)
-        old = self.simulation
-        limited = Sizes(sizes, self._largest)
-        self.simulation = Simulation(
-            old.check, old.walks, limited, self._settings, self._deadline, self._progress
-        )
-        return None
+        return self._begin(self.simulation.check, self.simulation.walks)
 
     def _start(self, sizes: dict[Inferred, int]) -> None:
         """Compile the model with these sizes, and begin a new simulation of it."""
@@ -142,19 +136,16 @@ class Sampler:
         with stopping_when(self._deadline.is_over, grace):
             model = check.resized(sizes) if sizes and check.resized else check.model
             check = evolve(check, model=evolve(model, inferred=()))
-            is_wanted = partial(matters, check) if self._settings.liveness else lambda _: False
-            claims = liveness_claims(check.model, liveness_choices, is_wanted)
-            walks = compile_walks(check.model, claims)
+            choices = liveness_choices if self._settings.liveness else None
+            walks = compile_walks(check.model, choices, partial(matters, check))
         stop_optimising(keep=False)  # the code for smaller sizes
         self._sizes = sizes
         self._largest |= {each for each, size in sizes.items() if each.after(size) is None}
+        self._begin(check, walks)
+
+    def _begin(self, check: Check, walks: Walks) -> None:
         self.simulation = Simulation(
-            check,
-            walks,
-            Sizes(sizes, self._largest),
-            self._settings,
-            self._deadline,
-            self._progress,
+            check, walks, self._sizes, self._largest, self._settings, self._deadline, self._progress
         )
 
 

@@ -11,9 +11,10 @@ from __future__ import annotations
 
 import ctypes
 from collections.abc import Sequence
+from functools import cached_property
 from itertools import accumulate
 
-from attrs import Factory, field
+from attrs import Factory
 
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import fair_number
@@ -65,10 +66,10 @@ class RunGraph:
     _steps: dict[int, list[Taken]] = Factory(dict)
     _enabled: dict[int, frozenset[int]] = Factory(dict)
     _truths: dict[bytes, bytes] = Factory(dict)
-    _ghosts: GhostBits = field(init=False)
 
-    def __attrs_post_init__(self) -> None:
-        self._ghosts = ghost_bits(self.replayer.model, self.walks.program.layout)
+    @cached_property
+    def _ghosts(self) -> GhostBits:
+        return ghost_bits(self.replayer.model, self.walks.program.layout)
 
     def packed(self, state: int) -> bytes:
         """Convert a state of this graph to the bytes that a `Path` holds."""
@@ -113,7 +114,7 @@ class RunGraph:
         if state not in self._truths:
             walks = self.walks
             words = state_words(_number(state), walks.shape.words)
-            truths = ctypes.create_string_buffer(len(walks.claims.predicates))
+            truths = ctypes.create_string_buffer(len(walks.predicates))
             function = walks.code.native.function("evaluate_predicates", 2)
             evaluate = stoppable(function, polls=walks.program.module.polls)
             evaluate(ctypes.addressof(words), ctypes.addressof(truths))

@@ -193,9 +193,8 @@ class Shortener:
             before, position = step
             labels.append(self.replayer.label(before, position))
             states.append(before)
-        path, tail = self.path, rest or Path((end,), ())
-        self.path = Path(
-            (*path.states[:first], *reversed(states), *tail.states[1:]),
-            (*path.labels[:first], *reversed(labels), *tail.labels),
-        )
+        # A shortcut from position 0 may begin in another initial state.
+        shortcut = Path(tuple(reversed(states)), tuple(reversed(labels)))
+        path = self.path.up_to(first) + shortcut if first else shortcut
+        self.path = path + rest if rest else path
         return True

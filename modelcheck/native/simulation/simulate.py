@@ -10,13 +10,11 @@ from __future__ import annotations
 
 import time
 from array import array
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Mapping
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from functools import cache
 from math import inf
 from typing import TypeAlias
-
-from attrs import Factory
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
@@ -123,17 +121,11 @@ class Occurrence:
         return self.place[1] + (self.outside is not None)
 
 
-@frozen
-class Sizes:
-    """The sizes of a model's inferred bounds, and the bounds that cannot be raised any further."""
-
-    of: Mapping[Inferred, int] = Factory(dict)
-    largest: Collection[Inferred] = frozenset()
-
-
 class Simulation:
     """A simulation of one compiled model, which can be paused and resumed.
 
+    sizes        the size of each inferred bound
+    largest      the bounds that cannot be raised any further
     met          the first occurrence of each event
     end          the occurrence that ends the simulation; None until there is one
     out_of_time  true if the deadline has ended it
@@ -144,7 +136,8 @@ class Simulation:
         self,
         check: Check,
         walks: Walks,
-        sizes: Sizes,
+        sizes: Mapping[Inferred, int],
+        largest: frozenset[Inferred],
         settings: SimulationOptions,
         deadline: Deadline,
         progress: Progress | None = None,
@@ -155,7 +148,7 @@ class Simulation:
         self.deadline = deadline
         self.events = walks.program.events
         self.replayer = cache(lambda: Replayer(check.model))
-        self.bounds = Bounds(sizes.of, self.events, self.replayer)
+        self.bounds = Bounds(sizes, self.events, self.replayer)
         self.met: dict[int, Occurrence] = {}
         self.end: Occurrence | None = None
         self.out_of_time = False
@@ -164,7 +157,7 @@ class Simulation:
         self.seconds = 0.0
         self.processor_seconds = 0.0
         """The processor time of the threads that make the runs."""
-        self._largest = frozenset(sizes.largest)
+        self._largest = largest
         self._progress = progress
         self._overflow: tuple[Occurrence, frozenset[Inferred]] | None = None
         self._last = ENDLESS if settings.wanted is None else settings.wanted
@@ -355,7 +348,7 @@ class Simulation:
         stage = walker.place[-1]
         legs = () if stage == C.BEFORE else walker.legs
         tally = walker.tally(with_current=True)
-        if stage == C.LOOPED and event not in self.walks.claims.of_property:
+        if stage == C.LOOPED and event not in self.walks.claims:
             position, state = walker.outside
             return Occurrence(walker.place, legs, state, position, tally)
         return Occurrence(walker.place, legs, walker.state, None, tally)

@@ -142,7 +142,7 @@ class Verdicts:
 
     def _of_property(self, number: int, each: Property) -> PropertyResult:
         kind = KINDS[type(each)]
-        is_checked = number in self._simulation.walks.claims.of_property
+        is_checked = number in self._simulation.walks.claims
         if isinstance(each, AlwaysPossible | Liveness | Refinement) and not is_checked:
             reason = Undecided.NOT_SIMULATED if kind == "liveness" else Undecided.BEYOND_SIMULATION
             return PropertyResult(each.name, kind, Verdict.UNDECIDED, reason=reason)
@@ -199,7 +199,7 @@ class Verdicts:
         simulation = self._simulation
         graph = RunGraph(simulation.walks, simulation.replayer(), simulation.bounds)
         path = path_of(graph.replayer, simulation.path(met))
-        claims = simulation.walks.claims.of_property[number]
+        claims = simulation.walks.claims[number]
         lassos = ((claim, lasso_of(graph, claim, path)) for claim in claims)
         claim, lasso = next((e for e in lassos if e[1]), (claims[0], None))
         if lasso is None:  # two states had the same fingerprint

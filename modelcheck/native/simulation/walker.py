@@ -132,7 +132,8 @@ class Walker:
                 goal=claim.goal,
                 premise=claim.goal if claim.premise is None else claim.premise,
             )
-            for event, claim in walks.each_claim()
+            for event, claims in walks.claims.items()
+            for claim in claims
         ]
         c.status_words = -(-len(self._claims) // _WORD_BYTES)
         c.allocate("status", c.status_words)
@@ -149,7 +150,7 @@ class Walker:
         loops = struct("Loops", claim_count=len(self._claims))
         loops.allocate("claims", len(self._claims))[:] = [each.address for each in self._claims]
         loops.status = self.c.status
-        loops.allocate("truths", len(self.walks.claims.predicates) // _WORD_BYTES + 1)
+        loops.allocate("truths", len(self.walks.predicates) // _WORD_BYTES + 1)
         loops.allocate("fingerprints", self.most_steps + 1)
         loops.allocate("earlier", self.most_steps + 1)
         loops.bucket_mask = (2 << self.most_steps.bit_length()) - 1

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from functools import partial
 
-from attrs import Factory, evolve, field
+from attrs import evolve, field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Liveness, Model
@@ -20,38 +20,20 @@ from modelcheck.native.tier_up import TieredCode
 
 
 @frozen(eq=False)
-class Claims:
-    """The liveness claims that random runs check, and the state predicates that they refer to.
-
-    of_property  the claims of each property, by its position in the model
-    """
-
-    of_property: dict[int, tuple[BoundObligation, ...]] = Factory(dict)
-    predicates: tuple[Predicate, ...] = ()
-
-
-def liveness_claims(model: Model, choices: Choices, is_wanted: Callable[[str], bool]) -> Claims:
-    """Instantiate those liveness properties of a model whose names `is_wanted` accepts."""
-    predicates: list[Predicate] = []
-    of_property = {
-        number: claims_of(each.name, each.obligations, partial(choices, model=model), predicates)
-        for number, each in enumerate(model.properties)
-        if isinstance(each, Liveness) and is_wanted(each.name)
-    }
-    return Claims(of_property, tuple(predicates))
-
-
-@frozen(eq=False)
 class Walks:
     """A model compiled for random runs, with its candidate initial states.
 
-    code    all its versions make the same runs
-    tables  the kernel's tables of initial values; None if some variable has none
+    claims      the liveness claims that runs check, by the position of their property in the model.
+                That is also the event that reports their violation
+    predicates  the state predicates that the claims refer to
+    code        all its versions make the same runs
+    tables      the kernel's tables of initial values; None if some variable has none
     """
 
     program: Program
     shape: Shape
-    claims: Claims
+    claims: dict[int, tuple[BoundObligation, ...]]
+    predicates: tuple[Predicate, ...]
     combinations: Combinations = field(repr=False)
     tables: InitialTables | None = field(repr=False)
     code: TieredCode = field(repr=False)
@@ -61,20 +43,25 @@ class Walks:
         """The number of candidate initial states, before `init` filters them."""
         return math.prod(len(choice.values) for choice in self.combinations.choices)
 
-    def each_claim(self) -> Iterable[tuple[int, BoundObligation]]:
-        """Yield each liveness claim with the event that reports its violation."""
-        for event, claims in self.claims.of_property.items():
-            yield from ((event, claim) for claim in claims)
 
+def compile_walks(
+    model: Model, choices: Choices | None = None, is_wanted: Callable[[str], bool] = bool
+) -> Walks:
+    """Compile a model for random runs, without optimisation. Raises Unsupported, OutOfMemory.
 
-def compile_walks(model: Model, claims: Claims | None = None) -> Walks:
-    """Compile a model for random runs, without optimisation. Raises Unsupported, OutOfMemory."""
-    claims = claims or Claims()
-    write = partial(lower_walks, model, claims.predicates)
+    choices  if given, the runs check the liveness properties whose names `is_wanted` accepts
+    """
+    predicates: list[Predicate] = []
+    claims = {
+        number: claims_of(each, model, choices, predicates)
+        for number, each in enumerate(model.properties)
+        if choices is not None and isinstance(each, Liveness) and is_wanted(each.name)
+    }
+    write = partial(lower_walks, model, tuple(predicates))
     program = write(AT_ONCE)
     shape = evolve(shape_of(program), actions=len(model.actions) + model.limit_counts)
     code = TieredCode("walk", shape, program.module, write)
     first = combinations(program, code.native)
     empty = any(not choice.values for choice in first.choices)
     tables = None if empty else InitialTables(first, shape, 0)
-    return Walks(program, shape, claims, first, tables, code)
+    return Walks(program, shape, claims, tuple(predicates), first, tables, code)
