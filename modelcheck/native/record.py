@@ -24,7 +24,6 @@ from modelcheck.model.model import Model
 from modelcheck.model.terms import Binder
 from modelcheck.model.types import Int, Range, Type
 from modelcheck.model.values import Value, cardinality, values_of
-from modelcheck.native import record
 from modelcheck.native.ir import MASK
 from modelcheck.native.layout import WORD, unpack, width
 from modelcheck.results.trace import Process
@@ -65,7 +64,7 @@ def value_at(type_: Type, words: Sequence[int], at: int) -> Value:
     """Decode the value that starts at word `at` of a record."""
     if isinstance(type_, Int | Range):
         return words[at]
-    return unpack(type_, joined(words[at : at + record.words_of(type_)]))
+    return unpack(type_, joined(words[at : at + words_of(type_)]))
 
 
 def values_at(types: Iterable[Type], words: Sequence[int], at: int) -> tuple[Value, ...]:

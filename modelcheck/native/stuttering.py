@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.types import Union
+from modelcheck.native.ir import low_bits
 from modelcheck.native.layout import Layout, field_offsets, tag_offset, tag_width, width
 
 
@@ -34,14 +35,14 @@ class GhostBits:
         """Return true if two packed states differ only in ghosts."""
         ignored = self.variables
         for each in self.locals:
-            if (before >> each.tag_offset) & _ones(each.tag_width) == each.point:
+            if (before >> each.tag_offset) & low_bits(each.tag_width) == each.point:
                 ignored |= each.mask
         return not (before ^ after) & ~ignored
 
     def masks(self) -> list[tuple[int, int, int]]:
         """Return triples (tag, value, ghosts): where `state & tag == value`, these are ghosts."""
         conditional = (
-            (_ones(each.tag_width) << each.tag_offset, each.point << each.tag_offset, each.mask)
+            (low_bits(each.tag_width) << each.tag_offset, each.point << each.tag_offset, each.mask)
             for each in self.locals
         )
         return [(0, 0, self.variables), *conditional]
@@ -50,7 +51,7 @@ class GhostBits:
 def ghost_bits(model: Model, layout: Layout) -> GhostBits:
     """Find the bits of a packed state that belong to ghost variables and ghost locals."""
     entries = (layout.entries[each.position] for each in model.variables if each.ghost)
-    variables = sum(_ones(entry.bits) << entry.offset for entry in entries)
+    variables = sum(low_bits(entry.bits) << entry.offset for entry in entries)
     return GhostBits(variables, tuple(_of_locals(model, layout)))
 
 
@@ -60,11 +61,7 @@ def _of_locals(model: Model, layout: Layout) -> Iterator[GhostLocalBits]:
         for point, ghosts in enumerate(variable.ghost_locals):
             assert isinstance(union, Union)
             fields, offsets = union.forms[point].fields, field_offsets(union, point)
-            mask = sum(_ones(width(fields[each].type)) << offsets[each] for each in ghosts)
+            mask = sum(low_bits(width(fields[each].type)) << offsets[each] for each in ghosts)
             for member in range((entry.copies or 1) if mask else 0):
                 at = entry.offset + member * entry.stride
                 yield GhostLocalBits(at + tag_offset(union), tag_width(union), point, mask << at)
-
-
-def _ones(count: int) -> int:
-    return (1 << count) - 1

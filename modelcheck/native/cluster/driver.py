@@ -39,7 +39,7 @@ from modelcheck.native.search.breadth_first import NEVER, Explored, Search
 from modelcheck.native.search.checkpoint import Extent, NoCheckpoint, Record, damage
 from modelcheck.native.search.marks import Goal, Marked, StatesLost, joined
 from modelcheck.native.search.prepare import Prepared
-from modelcheck.native.search.searcher import Counts
+from modelcheck.native.search.searcher import Counts, Ended
 from modelcheck.results.outcome import Machines
 from modelcheck.results.progress import Snapshot
 from modelcheck.results.reasons import NeedsOneMachine, Reason, Stopped
@@ -62,10 +62,6 @@ _TABLE_BYTES = 9
 """A lower bound on the hash table's bytes per state."""
 
 _log = logging.getLogger(__name__)
-
-
-class _Ended(Exception):
-    """The search reached a limit, which is recorded in `cut`."""
 
 
 class _Uneven(Exception):
@@ -141,7 +137,7 @@ class ClusterSearch(Search):
             self._handed = self.exact
         try:
             record = self._surviving(lambda: self._level(self.finished, self.exact))
-        except _Ended:
+        except Ended:
             return False
         self.records.append(record)
         self._ends.append((self._ends or [self.levels.states])[-1] + record.sizes[0])
@@ -157,7 +153,7 @@ class ClusterSearch(Search):
     # --- the parts ---
 
     def _surviving(self, work: Callable[[], T]) -> T:
-        """Return the result of `work`, restarting the parts after each loss. Raises _Ended."""
+        """Return the result of `work`, restarting the parts after each loss. Raises Ended."""
         losses = 0
         while True:
             try:
@@ -177,7 +173,7 @@ class ClusterSearch(Search):
                 self._ready = False
                 self.between_levels = True
                 self.cut = (*self.cut, _LOST)
-                raise _Ended from None
+                raise Ended from None
             except _Uneven:
                 _log.info(f"one machine has too many of the states; {self._what_follows()}")
                 self._learns = False
@@ -185,7 +181,7 @@ class ClusterSearch(Search):
             self.between_levels = True
             if losses == MOST_LOSSES:
                 self.cut += (Stop(StopReason.MACHINE_LOST, losses),)
-                raise _Ended
+                raise Ended
 
     def _what_follows(self) -> str:
         kept = max(self.first, 0 if self.checkpoint is None else self.checkpoint.end)
@@ -285,7 +281,7 @@ class ClusterSearch(Search):
         """Call `method` on all parts, then run further turns until every part is done."""
         while True:
             if self._must_end():
-                raise _Ended
+                raise Ended
             self._turn(method, arguments)
             if all(each.done for each in self._reports):
                 return
@@ -308,11 +304,11 @@ class ClusterSearch(Search):
             self._end_full(part)
         if self.beside() > self.budget:
             self._out_of_memory()
-            raise _Ended
+            raise Ended
 
     def _end_full(self, part: int) -> None:
         self.cut += (Stop(StopReason.MEMORY, self._sizes[part][1], self._names[part]),)
-        raise _Ended
+        raise Ended
 
     def _is_uneven(self, factor: float) -> bool:
         total = sum(each.inserted for each in self._reports)
@@ -351,7 +347,7 @@ class ClusterSearch(Search):
         self._must_end()
         self._ready = False
         self.between_levels = True
-        raise _Ended
+        raise Ended
 
     def _answer(self, query: Any) -> Any:
         """Answer a part's history query, so that all parts use the same history numbers."""
@@ -435,7 +431,7 @@ class ClusterSearch(Search):
         counts = self._so_far()
         try:
             self._call("cut_level")
-        except (Lost, NoCluster, _Ended):
+        except (Lost, NoCluster, Ended):
             self._ready = False
             self.between_levels = True
             return self.exact
@@ -465,8 +461,8 @@ class ClusterSearch(Search):
             for level, record in enumerate(self.records, 2):
                 packets = self._surviving(partial(self._call, "packets", level))
                 if not self._restore(record, (each for some in packets for each in some)):
-                    raise _Ended
-        except _Ended:
+                    raise Ended
+        except Ended:
             if (stop := self.cut[0]) != Stop(StopReason.MEMORY, self.budget):
                 self.reason = Stopped((stop,))
             return False
@@ -519,13 +515,13 @@ class ClusterSearch(Search):
 
         def work() -> list[Any]:
             if self._cut_short and self.between_levels:  # a partial level is not reproducible
-                raise _Ended
+                raise Ended
             return self._call(method, *arguments)
 
         self._is_over = is_over
         self._given_up_at = inf
         if not self._lost:
-            with suppress(_Ended):
+            with suppress(Ended):
                 return self._surviving(work)
         self._lost = True
         raise StatesLost(self.cut[0] if self.cut else _LOST)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ctypes
-from contextlib import closing
+from contextlib import ExitStack, closing
 from functools import partial
 
 from attrs import field
@@ -87,8 +87,7 @@ class ComponentFinder:
             raise OutOfMemory(f"liveness is decided on up to {MOST_STATES:,} states")
         self._key_words = key_words(program.model)
         self.edges = KeptEdges(store, program)
-        self._taken = 0
-        self._regions = list[Region]()
+        self._memory = ExitStack()
         self._marks = self._region(4 * self.size)
         self._path = self._region(8 * self.size)
         self._unvisited = self._region(4 * self.size)
@@ -109,16 +108,13 @@ class ComponentFinder:
 
     def _region(self, size: int) -> Region:
         self.store.reserve(size)
-        self._taken += size
-        self._regions.append(Region.of(size, reserved=True))
-        return self._regions[-1]
+        self._memory.callback(self.store.reserve, -size)
+        return self._memory.enter_context(closing(Region.of(size, reserved=True)))
 
     def close(self) -> None:
         """Free the component search's arrays, and return their bytes to the store's budget."""
         self.edges.close()
-        for region in self._regions:
-            region.close()
-        self.store.reserve(-self._taken)
+        self._memory.close()
 
     def _make_instances(self, capacity: int) -> None:
         """Allocate an empty table and empty sets for the given number of fairness instances."""

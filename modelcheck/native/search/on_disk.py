@@ -36,7 +36,7 @@ from modelcheck.native.search.breadth_first import Decided, Explored, Search
 from modelcheck.native.search.checkpoint import Record
 from modelcheck.native.search.levels import Range, length
 from modelcheck.native.search.marks import StatesLost
-from modelcheck.native.search.searcher import Counts
+from modelcheck.native.search.searcher import Counts, Ended
 from modelcheck.native.search.sieve import new_states, short_ranges
 from modelcheck.native.search.state_file import StateFile, default_folder
 from modelcheck.results.progress import Snapshot
@@ -56,10 +56,6 @@ _MOST_NAMES = 3
 """A note lists at most this many properties by name."""
 
 _log = logging.getLogger(__name__)
-
-
-class _Ended(Exception):
-    """The search reached a limit, which is recorded in `cut`."""
 
 
 class Undecidable(NamedTuple):
@@ -112,7 +108,7 @@ class DiskSearch(Search):
         """Call `work`; return false if a limit or a failure of the disk ended it."""
         try:
             work()
-        except _Ended:
+        except Ended:
             return False
         except OutOfMemory:
             self.cut += (self._full,)
@@ -248,12 +244,12 @@ class DiskSearch(Search):
     def _collect(self, calls: Sequence[Callable[[], int]]) -> bool:
         """Run kernel calls that collect candidates; return false if they wait for memory.
 
-        Raises _Ended.
+        Raises Ended.
         """
         if self._run(calls):
             return True
         if self.cut != (self._full,):
-            raise _Ended
+            raise Ended
         self.cut = ()
         return False
 
@@ -291,7 +287,7 @@ class DiskSearch(Search):
     def _in_parallel(
         self, work: Callable[[int, T], object], items: Iterable[T], threads: int | None = None
     ) -> None:
-        """Do as `InParallel`, and report progress meanwhile. Raises _Ended."""
+        """Do as `InParallel`, and report progress meanwhile. Raises Ended."""
         store, left, lock = self._store, iter(items), threading.Lock()
 
         def take(thread: int) -> int:
@@ -319,7 +315,7 @@ class DiskSearch(Search):
                 if not self._must_end():  # it was a `tick` that raised it
                     raise
                 self.was_cancelled = True
-        raise _Ended
+        raise Ended
 
     # --- progress and the result ---
 

@@ -27,6 +27,10 @@ _PATIENCE_SECONDS = 0.2
 """How long stopping threads get to finish their current states before they are cancelled."""
 
 
+class Ended(Exception):
+    """The search reached a limit, which is recorded in `Searcher.cut`."""
+
+
 @frozen
 class Counts:
     """The numbers of states, steps and levels that a search has found.

@@ -304,11 +304,7 @@ class Stepper:
         program = self.program
         site = program.sites()[words[record.SITE]]
         at = record.ARGUMENTS + program.argument_words + program.result_words
-        values = []
-        for type_ in site.shown:
-            values.append(value_at(type_, words, at))
-            at += record.words_of(type_)
-        return site.failure(values)
+        return site.failure(list(record.values_at(site.shown, words, at)))
 
     def _arguments(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:
         bound = words[record.BOUND]
