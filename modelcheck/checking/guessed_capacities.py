@@ -177,9 +177,7 @@ class _Runs:
         # The numbers that the search gives to histories must not depend on these runs.
         self._semantics = Semantics(with_new_history(model))
         self._measured = [
-            (each.position, Map(each.owner.key, each.type) if each.owner.key else each.type)
-            for each in model.variables
-            if _bounds_in(each.type)
+            (each.position, each.whole_type) for each in model.variables if _bounds_in(each.type)
         ]
 
     def _initial_state(self) -> State | None:

@@ -7,7 +7,7 @@ from typing import Literal
 from attrs import field
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.types import Type, Union
+from modelcheck.model.types import Map, Type, Union
 from modelcheck.source import Documented, Spanned
 
 
@@ -60,6 +60,11 @@ class Variable(Documented):
         All variables are within "", which stands for the protocol.
         """
         return not module or f"{self.module}.".startswith(f"{module}.")
+
+    @property
+    def whole_type(self) -> Type:
+        """The type of the variable's item in a State: in an `each` group, a map from members."""
+        return self.type if self.owner.key is None else Map(self.owner.key, self.type)
 
     @property
     def is_process(self) -> bool:

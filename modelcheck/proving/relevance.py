@@ -15,7 +15,6 @@ from random import Random
 from modelcheck.analysis.dependencies import read_in
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.model import Model
-from modelcheck.model.types import Map
 from modelcheck.model.values import State, Value, cardinality, is_finite, values_of
 from modelcheck.model.variables import Variable
 from modelcheck.reference.replay import selector
@@ -74,8 +73,7 @@ def variables_of_step(
 
 
 def _some_values(variable: Variable) -> Iterator[Value]:
-    key = variable.owner.key
-    type_ = variable.type if key is None else Map(key, variable.type)
+    type_ = variable.whole_type
     if is_finite(type_) and cardinality(type_) <= _MOST_LISTED:
         values = values_of(type_)
         yield from (*values[:1], *values[-1:])

@@ -83,8 +83,7 @@ class Samples:
         """
         static = 0
         for each in self.proof.model.variables:
-            key = each.owner.key
-            type_ = each.type if key is None else Map(key, each.type)
+            type_ = each.whole_type
             values = (state[each.position] for state in chain(*self._states.values()))
             entries = (entry for value in set(values) for entry in _entries(type_, value))
             if len(set(entries)) == 1 and each.position not in self.proof.fixed:

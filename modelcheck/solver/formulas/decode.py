@@ -118,15 +118,7 @@ class Decoder:
         if self.solution.num_sorts():
             # In a finite instance only handles have such a sort, and it may lack some values.
             raise Unsupported("nested collections with this many possible values")
-        values: list[Value] = []
-        for variable in model.variables:
-            sym = state[variable.position]
-            key = variable.owner.key
-            if key is None:
-                values.append(self.value(variable.type, sym))
-            else:
-                assert isinstance(sym, Entries)
-                values.append(tuple(self.value(variable.type, sym.table[k]) for k in universe(key)))
+        values = [self.value(each.whole_type, state[each.position]) for each in model.variables]
         for action in model.counters:
             assert action.counter is not None
             values.append(self.number(scalar(state[action.counter])))

@@ -38,9 +38,7 @@ def ranges_in(model: Model, state: Sequence[Sym]) -> dict[int, Range]:
     """
     found: dict[int, Range] = {}
     for variable in model.variables:
-        key = variable.owner.key
-        type_ = variable.type if key is None else Map(key, variable.type)
-        for number, bounds in _numbers(type_, state[variable.position]):
+        for number, bounds in _numbers(variable.whole_type, state[variable.position]):
             if isinstance(number, z3.ExprRef):
                 found[number.get_id()] = bounds
     return found

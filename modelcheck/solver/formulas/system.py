@@ -18,7 +18,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.statements import Bind, Guard
 from modelcheck.model.terms import Binder, Domain, Interval, Subsets, Term, Universe, Values
-from modelcheck.model.types import Bag, Int, Map, Range, Set
+from modelcheck.model.types import Bag, Int, Range, Set
 from modelcheck.model.values import is_finite
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import dependence, has_open_size, rebuilt
@@ -61,9 +61,7 @@ from modelcheck.solver.formulas.unknowns import (
     has_unseen_capacity,
     of_any_shape,
     typed,
-    typed_entries,
     unknown,
-    unknown_entries,
 )
 from modelcheck.solver.formulas.updates import Written, execute
 
@@ -122,30 +120,17 @@ class System:
 
     def state(self, name: str) -> list[Sym]:
         """Create an unconstrained symbolic state whose constants' names begin with `name`."""
-        listing = self.space.listing
-        values: list[Sym] = []
-        for variable in self.model.variables:
-            label = f"{name}.{variable.full_name}"
-            key = variable.owner.key
-            if key is None:
-                values.append(unknown(variable.type, label, listing=listing))
-            else:
-                values.append(unknown_entries(key, variable.type, label, listing=listing))
+        values = [
+            unknown(each.whole_type, f"{name}.{each.full_name}", listing=self.space.listing)
+            for each in self.model.variables
+        ]
         for action in self.model.counters:
             values.append(unknown(COUNTER, f"{name}.{action.name}:count"))  # no variable's name
         return values
 
     def typed(self, state: Sequence[Sym]) -> Expr:
         """Build the formula that every variable of the state is within the bounds of its type."""
-        parts = []
-        for variable in self.model.variables:
-            value = state[variable.position]
-            key = variable.owner.key
-            if key is None:
-                parts.append(typed(variable.type, value))
-            else:
-                assert isinstance(value, Entries)
-                parts.append(typed_entries(key, variable.type, value))
+        parts = [typed(each.whole_type, state[each.position]) for each in self.model.variables]
         for action in self.model.counters:
             assert action.counter is not None and action.at_most is not None
             parts.append(typed(Range(0, action.at_most), state[action.counter]))
@@ -158,8 +143,7 @@ class System:
         """
         parts = []
         for variable in self.model.variables:
-            key = variable.owner.key
-            type_ = variable.type if key is None else Map(key, variable.type)
+            type_ = variable.whole_type
             if has_unseen_capacity(type_):
                 frame = frame_of(self.space, PathCondition(True), state)
                 with suppress(Unsupported):  # to assume less is sound
