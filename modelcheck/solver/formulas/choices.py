@@ -7,6 +7,7 @@ variables, one group for each shape (combination of variants) of its elements.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from itertools import combinations
 from operator import itemgetter
 from typing import Any, NamedTuple, assert_never
@@ -277,6 +278,20 @@ def bind_lets(binder: Binder, frame: Frame) -> None:
         frame.names[name] = frame.value(value)
 
 
+@contextmanager
+def filtered(binder: Binder, value: Sym, frame: Frame) -> Iterator[Any]:
+    """Bind a binder to a value, and open a block under the condition that it is `accepted`.
+
+    Yields that condition. If it is False, the names of the pattern are not bound.
+    """
+    frame.names[binder.name] = value
+    fits = accepted(binder, frame)
+    with frame.reach.under(fits):
+        if fits is not False:
+            bind_lets(binder, frame)
+        yield fits
+
+
 # --- expressions over choices ------------------------------------------------------
 
 
@@ -317,14 +332,13 @@ def _assume_all(binders: Sequence[Binder], body: Term, frame: Frame) -> Any:
     first = binders[0]
     parts = []
     for option in [each for each in alternatives(first, frame) if each.condition is not False]:
-        frame.names[first.name] = option.value
-        with frame.reach.for_any(option.variables, option.condition):
-            fits = accepted(first, frame)
+        with (
+            frame.reach.for_any(option.variables, option.condition),
+            filtered(first, option.value, frame) as fits,
+        ):
             if fits is False:
                 continue
-            with frame.reach.under(fits):
-                bind_lets(first, frame)
-                inner = _assume_all(binders[1:], body, frame)
+            inner = _assume_all(binders[1:], body, frame)
         parts.append(for_all(option.variables, implied(both(option.condition, fits), inner)))
     return every(parts)
 
@@ -381,16 +395,14 @@ def _for_option(
     deciding  receives a function that builds the condition that one of its values decides the
               quantifier without an error; a function, because the condition is seldom needed
     """
-    first = binders[0]
     reach = frame.reach
-    frame.names[first.name] = option.value
-    with reach.quantified(option.variables, option.condition, ordered=option.ordered):
-        fits = accepted(first, frame)
+    with (
+        reach.quantified(option.variables, option.condition, ordered=option.ordered),
+        filtered(binders[0], option.value, frame) as fits,
+    ):
         if fits is False:
             return universal
-        with reach.under(fits):
-            bind_lets(first, frame)
-            inner = _quantify(binders[1:], body, frame, universal)
+        inner = _quantify(binders[1:], body, frame, universal)
         failed = list(reach.failed.values())
     chosen = both(option.condition, fits)
 
@@ -434,13 +446,11 @@ def _summands(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choi
             continue
         if option.variables:
             frame.space.open_sets(over or first.type, "counting")
-        frame.names[first.name] = option.value
-        with frame.reach.quantified(option.variables, option.condition):
-            fits = accepted(first, frame)
-            if fits is False:
-                continue
-            with frame.reach.under(fits):
-                bind_lets(first, frame)
+        with (
+            frame.reach.quantified(option.variables, option.condition),
+            filtered(first, option.value, frame) as fits,
+        ):
+            if fits is not False:
                 choice = _Choice(
                     both(so_far.condition, option.condition, fits),
                     _times(so_far.weight, option.weight),
@@ -514,13 +524,8 @@ def _listed(binders: Sequence[Binder], frame: Frame, condition: Expr = True) -> 
             raise Unsupported("listing an unbounded number of values")
         if option.condition is False:
             continue
-        frame.names[first.name] = option.value
-        with frame.reach.under(option.condition):
-            fits = accepted(first, frame)
-            if fits is False:
-                continue
-            with frame.reach.under(fits):
-                bind_lets(first, frame)
+        with frame.reach.under(option.condition), filtered(first, option.value, frame) as fits:
+            if fits is not False:
                 yield from _listed(binders[1:], frame, both(condition, option.condition, fits))
 
 
@@ -617,14 +622,13 @@ def _the(term: The, frame: Frame) -> Sym:
     for option in alternatives(binder, frame):
         if option.condition is False:
             continue
-        frame.names[binder.name] = option.value
-        with reach.quantified(option.variables, option.condition):
-            fits = accepted(binder, frame)
+        with (
+            reach.quantified(option.variables, option.condition),
+            filtered(binder, option.value, frame) as fits,
+        ):
             if fits is False:
                 continue
-            with reach.under(fits):
-                bind_lets(binder, frame)
-                every_fit = both(option.condition, fits, frame.truth(term.body))
+            every_fit = both(option.condition, fits, frame.truth(term.body))
         value, fits, *_ = _one_of(option._replace(condition=every_fit), 0, binder.type, frame)
         if option.variables:
             another = both(every_fit, negated(same(option.value, value)))

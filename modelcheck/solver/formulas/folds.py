@@ -13,7 +13,13 @@ from modelcheck.model.types import Seq, Set, Type
 from modelcheck.model.visit import walk
 from modelcheck.solver.formulas.algebra import both, choose, less, minus, plus
 from modelcheck.solver.formulas.bounds import check_bounds
-from modelcheck.solver.formulas.choices import Alternative, accepted, alternatives, bind_lets
+from modelcheck.solver.formulas.choices import (
+    Alternative,
+    accepted,
+    alternatives,
+    bind_lets,
+    filtered,
+)
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.renaming import renamed
 from modelcheck.solver.formulas.shared_calls import remembering
@@ -43,15 +49,11 @@ def fold(term: Fold, frame: Frame) -> Sym:
     if head is not None and len(listed) == 1 and _is_over_numbers(listed[0], of_set):
         return _comprehension(binder, head, listed[0], of_set, frame)
     for element in _elements(term, listed):
-        frame.names[binder.name] = element.value
-        with frame.reach.under(element.condition):
-            fits = accepted(binder, frame)
+        with frame.reach.under(element.condition), filtered(binder, element.value, frame) as fits:
             if fits is False:
                 continue
-            with frame.reach.under(fits):
-                bind_lets(binder, frame)
-                frame.names[term.name] = accumulator
-                after = _checked(term, term.body, frame)
+            frame.names[term.name] = accumulator
+            after = _checked(term, term.body, frame)
         accumulator = merge(both(element.condition, fits), after, accumulator)
     return accumulator
 

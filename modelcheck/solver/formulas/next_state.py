@@ -323,17 +323,10 @@ def _into(
         assert isinstance(written, Entries)
         return Indexed(wider(old.element, type_.element), old.length, written.at)
     index = renamed(step[0], renaming)
+    hits = (both(hit, equal(scalar(index), i + 1)) for i in range(len(old.slots)))
     slots = tuple(
-        _into(
-            each,
-            type_.element,
-            rest,
-            write,
-            renaming,
-            both(hit, equal(scalar(index), i + 1)),
-            space,
-        )
-        for i, each in enumerate(old.slots)
+        _into(each, type_.element, rest, write, renaming, here, space)
+        for each, here in zip(old.slots, hits, strict=True)
     )
     return Slots(old.element, old.length, slots)
 

@@ -8,7 +8,7 @@ are built only where an error is possible.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import contextmanager
 from typing import Any, Final, Literal, TypeAlias
 
 from attrs import Factory
@@ -139,18 +139,17 @@ class PathCondition:
             with self.under(domain):
                 yield
             return
-        with self._each_of(variables, domain, recorded=self.strict):
+        with self.for_any(variables, domain, recorded=self.strict):
             yield
 
-    def for_any(self, variables: Sequence[Any], domain: Expr) -> AbstractContextManager[None]:
+    @contextmanager
+    def for_any(
+        self, variables: Sequence[Any], domain: Expr, *, recorded: bool = True
+    ) -> Iterator[None]:
         """Open a block that is evaluated for all values of the variables in the domain.
 
-        No value settles the evaluation early, so its failures are exact and always recorded.
+        If no value settles the evaluation early, its failures are exact and can be `recorded`.
         """
-        return self._each_of(variables, domain, recorded=True)
-
-    @contextmanager
-    def _each_of(self, variables: Sequence[Any], domain: Expr, *, recorded: bool) -> Iterator[None]:
         self.bound += variables
         self._domains += (domain,)
         try:

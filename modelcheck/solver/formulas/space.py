@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from itertools import combinations
+from math import comb
 from typing import Any
 
 from attrs import Factory
@@ -94,9 +95,6 @@ def whole_of(of: Type) -> Whole | None:
 
 def _more_than_half(bits: list[Expr]) -> Expr:
     needed = len(bits) // 2 + 1
-    majorities = 1
-    for i in range(needed):
-        majorities = majorities * (len(bits) - i) // (i + 1)
-    if majorities <= _MOST_MAJORITIES:
+    if comb(len(bits), needed) <= _MOST_MAJORITIES:
         return some(every(chosen) for chosen in combinations(bits, needed))
     return less(len(bits) // 2, counted(bits))

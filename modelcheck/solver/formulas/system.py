@@ -56,7 +56,7 @@ from modelcheck.solver.formulas.symbols import (
     same,
     shapes,
 )
-from modelcheck.solver.formulas.terms import frame_of
+from modelcheck.solver.formulas.terms import evaluate
 from modelcheck.solver.formulas.unknowns import (
     has_unseen_capacity,
     of_any_shape,
@@ -145,7 +145,7 @@ class System:
         for variable in self.model.variables:
             type_ = variable.whole_type
             if has_unseen_capacity(type_):
-                frame = frame_of(self.space, PathCondition(True), state)
+                frame = Frame(evaluate, self.space, PathCondition(True), state)
                 with suppress(Unsupported):  # to assume less is sound
                     check_bounds(type_, state[variable.position], _without_capacities(type_), frame)
                     parts.append(frame.reach.fine())
@@ -190,7 +190,9 @@ class System:
         result: tuple[Expr, Sym] | None = None,
     ) -> Frame:
         """Create the environment for evaluating expressions about a state or a step."""
-        return frame_of(self.space, PathCondition(self.strict), state, names, after, result)
+        return Frame(
+            evaluate, self.space, PathCondition(self.strict), state, names or {}, after, result
+        )
 
     def lines(self, parts: Sequence[Term], frame: Frame) -> Expr:
         """Build the formula that all lines are defined and true, evaluating them in order."""
@@ -210,7 +212,7 @@ class System:
         all elements, which may be stronger than the invariant. An assumption must not be stronger:
         with `assumed`, one deciding element is enough.
         """
-        frame = frame_of(self.space, PathCondition(True, assumed=assumed), state)
+        frame = Frame(evaluate, self.space, PathCondition(True, assumed=assumed), state)
         return self.lines(parts, frame)
 
     def step_holds(
@@ -238,7 +240,7 @@ class System:
                 pairs = () if event is None else zip(event.names, step.arguments, strict=True)
                 names = {name: argument for name, argument in pairs if name is not None}
                 reach = PathCondition(True)
-                frame = frame_of(self.space, reach, before, names, step.after, step.result)
+                frame = Frame(evaluate, self.space, reach, before, names, step.after, step.result)
                 yield returns if each.reads_result else True, frame
 
     # --- steps ---

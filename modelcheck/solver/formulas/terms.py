@@ -7,7 +7,6 @@ frame's `PathCondition`.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.analysis.shared_calls import is_shared
@@ -87,10 +86,8 @@ from modelcheck.solver.formulas.choices import quantified
 from modelcheck.solver.formulas.containers import container, entry
 from modelcheck.solver.formulas.folds import fold
 from modelcheck.solver.formulas.frame import Frame
-from modelcheck.solver.formulas.path_condition import PathCondition
 from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.shared_calls import call_once_per_state, call_shared, is_fresh_value
-from modelcheck.solver.formulas.space import Space
 from modelcheck.solver.formulas.symbols import (
     ABSENT,
     Sym,
@@ -157,18 +154,6 @@ def evaluate(term: Term, frame: Frame) -> Sym:
             return fold(term, frame)
         case _:
             assert_never(term)
-
-
-def frame_of(
-    space: Space,
-    reach: PathCondition,
-    state: Sequence[Sym],
-    names: dict[str, Sym] | None = None,
-    after: Sequence[Sym] | None = None,
-    result: tuple[Expr, Sym] | None = None,
-) -> Frame:
-    """Create the `Frame` for evaluating expressions symbolically in a state or a step."""
-    return Frame(evaluate, space, reach, state, names or {}, after, result)
 
 
 def _read(term: Read, frame: Frame) -> Sym:

@@ -42,7 +42,7 @@ from modelcheck.solver.formulas.algebra import (
     negated,
 )
 from modelcheck.solver.formulas.bounds import check_bounds
-from modelcheck.solver.formulas.choices import Alternative, accepted, alternatives, bind_lets
+from modelcheck.solver.formulas.choices import Alternative, alternatives, filtered
 from modelcheck.solver.formulas.containers import is_key
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
@@ -178,15 +178,14 @@ def _repeat(
     for option in alternatives(first, frame, once=True):
         if option.condition is False:
             continue
-        frame.names[first.name] = option.value
         if option.variables:
             written.outer.append((_outside(frame, written), option))
-        with frame.reach.quantified(option.variables, option.condition):
-            fits = accepted(first, frame)
+        with (
+            frame.reach.quantified(option.variables, option.condition),
+            filtered(first, option.value, frame) as fits,
+        ):
             if fits is not False:
-                with frame.reach.under(fits):
-                    bind_lets(first, frame)
-                    _repeat(binders[1:], body, frame, written)
+                _repeat(binders[1:], body, frame, written)
         if option.variables:
             written.outer.pop()
 
