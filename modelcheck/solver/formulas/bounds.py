@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from typing import assert_never
 
@@ -39,6 +38,7 @@ from modelcheck.solver.formulas.symbols import (
     Slots,
     Sym,
     Tagged,
+    field_types,
     is_small,
     lift,
     members_by,
@@ -74,14 +74,9 @@ def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             return
         case Range() | Int():
             _exceed("range", type_, negated(in_bounds(type_, sym)), frame)
-        case Union(_, forms):
-            assert isinstance(sym, Tagged) and isinstance(source, Union)
-            types = [[f.type for f in form.fields] for form in forms]
-            sources = [[f.type for f in form.fields] for form in source.forms]
-            _check_variants(types, sources, sym, frame)
-        case Option(item):
-            assert isinstance(sym, Tagged) and isinstance(source, Option)
-            _check_variants([[], [item]], [[], [source.item]], sym, frame)
+        case Union() | Option():
+            assert isinstance(sym, Tagged)
+            _check_variants(type_, sym, source, frame)
         case Set(element) | Bag(element):
             assert isinstance(sym, Members | Counts) and isinstance(source, Set | Bag)
             check_element_bounds(element, sym, source.element, frame)
@@ -179,13 +174,10 @@ def _as_set(bag: Counts) -> Members:
     return Members(bag.element, lambda value: less(0, bag.count(value)))
 
 
-def _check_variants(
-    types: list[list[Type]], sources: list[list[Type]], sym: Tagged, frame: Frame
-) -> None:
-    for number, (form, other) in enumerate(zip(types, sources, strict=True)):
-        fields: Sequence[Sym] = sym.forms[number] or ()
-        if not fields:
-            continue
-        with frame.reach.under(sym.is_form(number)):
-            for type_, source, value in zip(form, other, fields, strict=True):
-                check_bounds(type_, value, source, frame)
+def _check_variants(type_: Type, sym: Tagged, source: Type, frame: Frame) -> None:
+    for number, fields in enumerate(sym.forms):
+        if fields:
+            types, sources = field_types(type_, number), field_types(source, number)
+            with frame.reach.under(sym.is_form(number)):
+                for part in zip(types, fields, sources, strict=True):
+                    check_bounds(*part, frame)

@@ -199,6 +199,14 @@ def universe(type_: Type) -> Sequence[Value]:
     return values_of(type_)
 
 
+def field_types(type_: Type, form: int) -> list[Type]:
+    """Return the types of the fields of one variant of a union or an option."""
+    if isinstance(type_, Option):
+        return [type_.item] * form
+    assert isinstance(type_, Union)
+    return [each.type for each in type_.forms[form].fields]
+
+
 # --- constants ---------------------------------------------------------------------
 
 
@@ -364,33 +372,21 @@ def _constant(type_: Type, sym: Sym) -> Any:
     if not isinstance(sym, Tagged) or not isinstance(sym.tag, int):
         return None
     form = int(sym.tag)
-    if (fields := sym.forms[form]) is None:
+    # The elements of an empty literal have no type.
+    if (fields := sym.forms[form]) is None or not isinstance(type_, Union | Option):
         return None
-    if isinstance(type_, Union):
-        head, types = [form], [each.type for each in type_.forms[form].fields]
-    elif isinstance(type_, Option):
-        head, types = [], [type_.item] * form
-    else:  # the elements of an empty literal have no type
-        return None
-    values = [_constant(*pair) for pair in zip(types, fields, strict=True)]
+    head = [form] if isinstance(type_, Union) else []
+    values = [_constant(*pair) for pair in zip(field_types(type_, form), fields, strict=True)]
     return None if None in values else (*head, *values)
 
 
 def is_value(type_: Type, sym: Sym, value: Any) -> Expr:
     """Build the formula that a symbolic value equals a concrete value."""
     if isinstance(sym, Tagged):
-        form = value[0] if isinstance(type_, Union) else len(value)
-        fields = sym.forms[form]
-        if fields is None:
+        form, values = (value[0], value[1:]) if isinstance(type_, Union) else (len(value), value)
+        if (fields := sym.forms[form]) is None:
             return False
-        types: Sequence[Type]
-        if isinstance(type_, Union):
-            types = [f.type for f in type_.forms[form].fields]
-            values = value[1:]
-        else:
-            assert isinstance(type_, Option)
-            types = [type_.item] * form
-            values = value
+        types = field_types(type_, form)
         parts = (is_value(t, f, v) for t, f, v in zip(types, fields, values, strict=True))
         return both(sym.is_form(form), *parts)
     if isinstance(sym, Collection):
@@ -649,10 +645,7 @@ def shapes(type_: Type, name: str) -> list[Shape]:
     """List generic values that cover a type: one per choice of variants, with fresh variables."""
     if has_collection(type_) and dependence(type_) is None and is_finite(type_):
         raise Unsupported("nested collections with this many possible values")
-    return [
-        Shape(forms, tuple(scalars), value, typed)
-        for forms, scalars, value, typed in _shapes(type_, name)
-    ]
+    return list(_shapes(type_, name))
 
 
 def has_collection(type_: Type) -> bool:
@@ -671,31 +664,27 @@ def with_handle(type_: Type, name: str) -> tuple[Any, Sym, Expr]:
     raise TypeError("not a collection")
 
 
-def _shapes(type_: Type, name: str) -> Iterator[tuple[tuple[int, ...], list[Any], Sym, Expr]]:
+def _shapes(type_: Type, name: str) -> Iterator[Shape]:
     match type_:
         case Bool() | Range() | Int() | Sort():
             variable = fresh(solver_sort(type_), name)
-            yield (), [variable], variable, in_bounds(type_, variable)
-        case Union(_, forms):
-            for number, form in enumerate(forms):
-                yield from _form_shapes(number, len(forms), [f.type for f in form.fields], name)
-        case Option(item):
-            yield (0,), [], ABSENT, True
-            yield from _form_shapes(1, 2, [item], name)
+            yield Shape((), (variable,), variable, in_bounds(type_, variable))
+        case Union() | Option():
+            count = len(type_.forms) if isinstance(type_, Union) else 2
+            for number in range(count):
+                yield from _form_shapes(number, count, field_types(type_, number), name)
         case Set() | Bag() | Seq() | Map():
             handle, value, typed = with_handle(type_, name)
-            yield (), [handle], value, typed
+            yield Shape((), (handle,), value, typed)
         case Nothing():
             return
         case _:
             assert_never(type_)
 
 
-def _form_shapes(
-    number: int, count: int, types: list[Type], name: str
-) -> Iterator[tuple[tuple[int, ...], list[Any], Sym, Expr]]:
+def _form_shapes(number: int, count: int, types: list[Type], name: str) -> Iterator[Shape]:
     for chosen in product(*(list(_shapes(t, name)) for t in types)):
-        forms = (number, *(f for each in chosen for f in each[0]))
-        scalars = [s for each in chosen for s in each[1]]
-        value = tagged(number, count, tuple(each[2] for each in chosen))
-        yield forms, scalars, value, every(each[3] for each in chosen)
+        forms = (number, *(f for each in chosen for f in each.forms))
+        scalars = tuple(s for each in chosen for s in each.variables)
+        value = tagged(number, count, tuple(each.value for each in chosen))
+        yield Shape(forms, scalars, value, every(each.typed for each in chosen))

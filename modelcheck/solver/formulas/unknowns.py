@@ -68,6 +68,7 @@ from modelcheck.solver.formulas.symbols import (
     counts_of,
     either_outside,
     entries_of,
+    field_types,
     is_small,
     members_by,
     members_of,
@@ -297,14 +298,9 @@ def typed(type_: Type, sym: Sym) -> Expr:
             return _typed_list(type_, sym)
         case Bool() | Range() | Int() | Sort():
             return in_bounds(type_, sym)
-        case Union(_, forms):
+        case Union() | Option():
             assert isinstance(sym, Tagged)
-            inside = _is_some_form(sym)
-            types = [[f.type for f in form.fields] for form in forms]
-            return both(inside, *_typed_forms(types, sym))
-        case Option(item):
-            assert isinstance(sym, Tagged)
-            return every(_typed_forms([[], [item]], sym))
+            return both(_is_some_form(sym), *_typed_forms(type_, sym))
         case Set(element, bound):
             assert isinstance(sym, Members)
             if is_small(element):
@@ -370,10 +366,11 @@ def typed_entries(key: Type, item: Type, sym: Entries) -> Expr:
     )
 
 
-def _typed_forms(types: list[list[Type]], sym: Tagged) -> Iterator[Expr]:
-    for number, (form, fields) in enumerate(zip(types, sym.forms, strict=True)):
+def _typed_forms(type_: Type, sym: Tagged) -> Iterator[Expr]:
+    for number, fields in enumerate(sym.forms):
         if fields:
-            parts = every(typed(t, f) for t, f in zip(form, fields, strict=True))
+            types = field_types(type_, number)
+            parts = every(typed(t, f) for t, f in zip(types, fields, strict=True))
             yield implied(sym.is_form(number), parts)
 
 
