@@ -25,7 +25,6 @@ from attrs import Factory, evolve
 
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.analysis.fairness_instances import too_many
-from modelcheck.analysis.unread_ghosts import maybe_unread
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import LONGEST_RUN, MODERATE, SIZES, Inferred, Raised
@@ -85,15 +84,6 @@ def with_enough_capacity(
         return _Sizing(check, check.resized, search, probe, remember, first, foresee).run()
     remember(smallest)
     return _Sizing(check, check.resized, search, probe, remember, smallest).run()
-
-
-def may_depend_on_sizes(model: Model) -> bool:
-    """Return true if a search may count other states when inferred bounds are larger than needed.
-
-    A ghost is not stored if nothing reads it and its updates cannot fail, and the types decide
-    whether they can.
-    """
-    return bool(maybe_unread(model))
 
 
 @define(eq=False)

@@ -18,8 +18,8 @@ from functools import cached_property
 from attrs import Factory, evolve
 
 from modelcheck.analysis.fingerprint import Content
+from modelcheck.analysis.unread_ghosts import maybe_unread
 from modelcheck.cache import code_digest, is_code_current, load, read_entry, store, write_entry
-from modelcheck.checking.capacities import may_depend_on_sizes
 from modelcheck.checking.guessed_capacities import guess, guess_again
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import MODERATE, SIZES, Inferred, Raised
@@ -57,7 +57,9 @@ class RememberedCapacities:
     def _may_guess(self) -> bool:
         # The reference engine compiles nothing, and shared code is compiled once for many searches.
         is_compiled = self.options.engine != "reference" and self.options.shared is None
-        return is_compiled and not may_depend_on_sizes(self.check.model)
+        # A ghost is not stored if nothing reads it and its updates cannot fail, and the types
+        # decide whether they can. So larger bounds than needed may change the number of states.
+        return is_compiled and not maybe_unread(self.check.model)
 
     def start(self) -> Raised | None:
         """Return the sizes to start with; None for the smallest. May make random runs."""

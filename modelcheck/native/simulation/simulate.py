@@ -267,12 +267,13 @@ class Simulation:
     def _report(self) -> None:
         if self._progress is not None:
             tallies = [self._counted, *self._finished.values()]
-            runs = sum(e.runs for e in tallies) + sum(e.run - e.first for e in self._busy)
-            self._progress(runs, sum(e.steps for e in tallies) + sum(e.steps for e in self._busy))
+            busy = [each.c for each in self._busy]
+            runs = sum(e.runs for e in tallies) + sum(e.run - e.first for e in busy)
+            self._progress(runs, sum(e.steps for e in tallies) + sum(e.steps for e in busy))
 
     def _expected_factor(self) -> float:
         """Return the estimated time of all runs, divided by the time so far."""
-        begun = self._next - sum(each.c.last - each.run for each in self._busy)
+        begun = self._next - sum(each.c.last - each.c.run for each in self._busy)
         left = self.deadline.remaining(self.seconds * (self._last / (begun + 1) - 1)) or 0.0
         return 1 + left / max(self.seconds, _TICK_SECONDS)
 
@@ -292,7 +293,7 @@ class Simulation:
         """Return true if the walker has runs left that come before the end of the simulation."""
         if self.empty or walker not in self._busy:
             return False
-        return self.end is None or walker.run < self.end.run
+        return self.end is None or walker.c.run < self.end.run
 
     # --- what a walker returns ---
 
@@ -307,7 +308,7 @@ class Simulation:
                 self._finish_series(walker)
 
     def _finish_series(self, walker: Walker) -> None:
-        self._finished[walker.first] = walker.tally()
+        self._finished[walker.c.first] = walker.tally()
         # Once all earlier series are finished, no later event can move the end into this one.
         while (first := self._counted_runs) in self._finished and not self._ends_before(
             first + SERIES
@@ -407,7 +408,7 @@ class Simulation:
 
     def tally(self) -> Tally:
         """Return the counts of the runs up to the end, or of all runs so far if there is none."""
-        series = self._finished | {each.first: each.tally() for each in self._busy}
+        series = self._finished | {each.c.first: each.tally() for each in self._busy}
         if self.end is not None:
             last = self.end.run - self.end.run % SERIES
             series = {first: each for first, each in series.items() if first < last}

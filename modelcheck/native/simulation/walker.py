@@ -218,21 +218,6 @@ class Walker:
         self._exceeded |= frozenset(exceeded)
 
     @property
-    def first(self) -> int:
-        """The number of the first run of the walker's series."""
-        return int(self.c.first)
-
-    @property
-    def run(self) -> int:
-        """The number of the random run that the walker is executing."""
-        return int(self.c.run)
-
-    @property
-    def steps(self) -> int:
-        """The number of steps taken since `begin`; approximate while the walker is running."""
-        return int(self.c.steps)
-
-    @property
     def place(self) -> tuple[int, int, int]:
         """The walker's current run, step and stage, as a tuple that sorts in simulation order."""
         return self.c.run, self.c.step, self.c.stage
