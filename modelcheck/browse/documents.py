@@ -44,7 +44,8 @@ def status_word(status: Status, check: Check, result: PropertyResult | None) -> 
         return "passed"
     if result.verdict not in VIOLATED:
         return "witness"
-    return "expected failure" if result.name in expected_failures(check) else "violation"
+    is_expected = result.name in expected_failures(check.expectations)
+    return "expected failure" if is_expected else "violation"
 
 
 def finding_document(

@@ -209,7 +209,7 @@ class Site:
 def _first_to_show(file: api.File) -> str:
     """The name of the first check that expects a counterexample, or else of the first check."""
     # There is no trace of something that is never reached.
-    failing = (e for e in file.checks if set(expected_failures(e)).difference(file.reachable))
+    failing = (e for e in file.checks if set(expected_failures(e.expectations)) - file.reachable)
     return next(failing, file.checks[0]).name
 
 

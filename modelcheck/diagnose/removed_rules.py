@@ -22,7 +22,7 @@ def with_removed_rules(outcome: Outcome) -> Outcome:
     """Add a note on each replaced named rule, if an expected failure did not occur."""
     removed = [each for each in outcome.check.removed if each.becomes != "nothing"]
     holding = {each.name for each in outcome.results if each.verdict is Verdict.HOLDS}
-    if holding.isdisjoint(expected_failures(outcome.check)):
+    if holding.isdisjoint(expected_failures(outcome.check.expectations)):
         return outcome
     in_order = sorted(removed, key=lambda each: (each.span.source.path, each.span.start))
     texts = dict.fromkeys(_described(each, in_order) for each in in_order)

@@ -45,9 +45,9 @@ def _is_failure(expected: Expectation) -> bool:
     return isinstance(expected, ExpectError)
 
 
-def expected_failures(check: Check) -> list[str]:
-    """Return the names of the properties and errors that the check expects to be violated."""
-    return [name for each in check.expectations if _is_failure(each) and (name := subject(each))]
+def expected_failures(expectations: Iterable[Expectation]) -> list[str]:
+    """Return the names of the properties and errors that a check expects to be violated."""
+    return [name for each in expectations if _is_failure(each) and (name := subject(each))]
 
 
 def subject(expected: Expectation) -> str | None:
@@ -71,7 +71,7 @@ def matters(check: Check, name: str) -> bool:
 
 def should_hold(check: Check, name: str) -> bool:
     """Return true if any violation of a property, deadlock or runtime error fails the check."""
-    return matters(check, name) and name not in expected_failures(check)
+    return matters(check, name) and name not in expected_failures(check.expectations)
 
 
 def narrowed_to(outcome: Outcome, names: Collection[str]) -> Outcome:

@@ -310,7 +310,7 @@ class Conditions:
             if values and any(argument is each for each in step.variables):
                 guesses.append([(argument, each) for each in values])
         for guess in islice(product(*guesses), _MOST_GUESSES if guesses else 0):
-            yield renamed_expr(helps, guess)
+            yield renamed_expr(helps, list(guess))
 
     def _helps(self, fair: _Fair, level: int) -> Expr:
         """Return `fair.helps[level]`, or a simpler formula that is equal in reachable states."""

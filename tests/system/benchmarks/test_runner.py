@@ -192,7 +192,10 @@ def test_a_result_that_differs_between_runs_is_shown_with_all_its_values() -> No
     [
         ("search/options/", ["search/options/twophase-n9"]),
         ("search/options --quick", ["search/options/twophase-n3"]),
-        ("proofs/*/paxos", ["proofs/with_lemmas/paxos", "proofs/inferred/paxos"]),
+        (
+            "proofs/*/paxos",
+            ["proofs/with_lemmas/paxos", "proofs/missing_lemma/paxos", "proofs/inferred/paxos"],
+        ),
     ],
 )
 def test_names_select_cases(
