@@ -11,6 +11,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import TypeAlias, assert_never
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.model.model import Action, Claim, Model, Property, Refinement
 from modelcheck.model.statements import (
     AbandonOperation,
@@ -99,13 +100,7 @@ class Influence:
 
     def cone(self, roots: Iterable[int]) -> set[int]:
         """Return these variables and all that can influence them."""
-        found = set(roots)
-        waiting = list(found)
-        while waiting:
-            new = self._sources[waiting.pop()] - found
-            found |= new
-            waiting += new
-        return found
+        return set(reachable(roots, self._sources.__getitem__))
 
     def affects_others(self, position: int) -> bool:
         """Return true if an update of another variable depends on this one."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import partial
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.model import AlwaysPossible
 from modelcheck.model.stopping import polling
@@ -50,11 +51,4 @@ def can_reach(graph: Graph, goals: Iterable[int]) -> set[int]:
         for edge in edges:
             if not edge.fault:
                 before[edge.target].append(source)
-    reached = set(goals)
-    waiting = list(reached)
-    while waiting:
-        for source in before[waiting.pop()]:
-            if source not in reached:
-                reached.add(source)
-                waiting.append(source)
-    return reached
+    return set(reachable(goals, before.__getitem__))

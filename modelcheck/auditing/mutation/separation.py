@@ -7,6 +7,7 @@ from typing import Any
 
 from attrs import evolve
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
@@ -80,13 +81,8 @@ def _is_limit(node: tree.Node) -> bool:
 
 def _used_lets(roots: Iterable[tree.Node], lets: dict[str, tree.Let]) -> set[str]:
     """The `let`s that the roots use, directly or not. A `limit` counts only if it is a root."""
-    used: set[str] = set()
-    waiting = list(roots)
-    while waiting:
-        for name in set(names_in(waiting.pop())) & lets.keys() - used:
-            used.add(name)
-            waiting.append(lets[name])
-    return used
+    named = (name for root in roots for name in names_in(root) if name in lets)
+    return set(reachable(named, lambda name: lets.keys() & names_in(lets[name])))
 
 
 def names_in(node: tree.Node) -> Iterator[str]:

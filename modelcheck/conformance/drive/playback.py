@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.conformance.drive.planning.graph import Graph, Node
 from modelcheck.conformance.drive.planning.scripts import Script, ScriptStep
 from modelcheck.conformance.drive.run import Run
@@ -89,9 +90,4 @@ def _after(graph: Graph, nodes: Iterable[Node], step: ScriptStep) -> set[Node]:
 
 
 def _with_own_steps(graph: Graph, nodes: Iterable[Node]) -> set[Node]:
-    found = set(nodes)
-    queue = sorted(found)
-    for node in queue:
-        queue += sorted(new := {target for _, target in graph.own_steps(node)} - found)
-        found |= new
-    return found
+    return set(reachable(sorted(nodes), lambda n: sorted(to for _, to in graph.own_steps(n))))

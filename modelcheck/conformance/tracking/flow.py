@@ -14,6 +14,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 from typing import Any, NamedTuple, TypeAlias
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.model import statements, terms, types
 from modelcheck.model.model import Model
 from modelcheck.model.types import Type
@@ -70,10 +71,11 @@ class Flow:
 
     def bounded_by(self, limits: Collection[str]) -> set[Holder]:
         """Return the holders that the `limit` guards with these texts bound."""
-        found = _connected(set().union(*map(self._in_limits.__getitem__, limits)), self._by_actions)
+        starts = (each for limit in limits for each in self._in_limits[limit])
+        found = reachable(starts, self._by_actions.__getitem__)
         # A property moves no number, so it adds only its own names.
-        named = {each for each in _connected(found, self._by_properties) if each.scope is not None}
-        return found | named
+        named = reachable(found, self._by_properties.__getitem__)
+        return {*found, *(each for each in named if each.scope is not None)}
 
     def _add(self, part: Any, scope: str, links: _Links) -> None:
         for node in walk(part):
@@ -120,14 +122,4 @@ def _holders_in(part: Any, scope: str) -> set[Holder]:
                 continue
         if not isinstance(type_, types.Bool | types.Sort):
             found.add(holder)
-    return found
-
-
-def _connected(start: set[Holder], links: _Links) -> set[Holder]:
-    found = set(start)
-    waiting = list(start)
-    while waiting:
-        new = links[waiting.pop()] - found
-        found |= new
-        waiting += new
     return found

@@ -11,6 +11,7 @@ from collections.abc import Hashable, Iterable, Iterator, Sequence
 from functools import cache
 from typing import Any, NamedTuple, TypeAlias
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.conformance.drive.adapters.adapter import Interface
 from modelcheck.conformance.drive.planning.parameters import with_parameter_guards
 from modelcheck.conformance.drive.schedule import Entry, Input
@@ -416,14 +417,7 @@ class Graph:
 
     def _compute_fair_closure(self, node: Node) -> dict[Node, None]:
         """Return the states that fair own steps lead to, nearest first, as an ordered set."""
-        found = {node: None}
-        queue = [node]
-        for each in queue:
-            for _, target in self.fair_steps(each):
-                if target not in found:
-                    found[target] = None
-                    queue.append(target)
-        return found
+        return reachable([node], lambda each: (target for _, target in self.fair_steps(each)))
 
     def _is_settled(self, node: Node) -> bool:
         """Return true if there is nothing to wait for in a state.

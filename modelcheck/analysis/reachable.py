@@ -1,0 +1,22 @@
+"""Breadth-first search in a graph whose edges are given by a function."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable
+from typing import TypeVar
+
+_Node = TypeVar("_Node", bound=Hashable)
+
+
+def reachable(
+    starts: Iterable[_Node], following: Callable[[_Node], Iterable[_Node]]
+) -> dict[_Node, None]:
+    """Return the starts and all nodes that they lead to, nearest first, as an ordered set."""
+    found = dict.fromkeys(starts)
+    queue = list(found)
+    for node in queue:
+        for each in following(node):
+            if each not in found:
+                found[each] = None
+                queue.append(each)
+    return found
