@@ -38,7 +38,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import State, Value, show, values_of
-from modelcheck.report.trace.cells import member_name, step_name
+from modelcheck.report.trace.cells import named_slots, step_name
 from modelcheck.report.trace.violation import report
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.trace import Step, Trace
@@ -151,19 +151,8 @@ def state_as_dict(model: Model, state: State) -> dict[str, Plain]:
     bounded faults have taken stands under their names: `faults.crash`. The `proof` variables of a
     check are left out, since a state alone does not have their values; `walk` computes them.
     """
-    named: dict[str, Plain] = {}
-    for owner in model.owners:
-        variables = [each for each in model.visible_variables if each.owner == owner]
-        if owner.key is None:
-            for each in variables:
-                named[each.full_name] = plain(each.type, state[each.position])
-            continue
-        for index, member in enumerate(values_of(owner.key)):
-            head = member_name(owner.name, owner.key, member)
-            for each in variables:
-                values = state[each.position]
-                assert isinstance(values, tuple)
-                named[f"{head}.{each.name}"] = plain(each.type, values[index])
+    slots = named_slots(model).items()
+    named = {name: plain(slot.variable.type, slot.value(state)) for name, slot in slots}
     for fault in model.counters:
         assert fault.counter is not None
         named[f"faults.{fault.name}"] = plain(Int(), state[fault.counter])

@@ -37,14 +37,14 @@ from modelcheck.diagnose.disabled import NothingToChoose, furthest
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import Model
 from modelcheck.model.types import Bag, Range, Seq, Set
-from modelcheck.model.values import State, naming_members, show, values_of
+from modelcheck.model.values import State, naming_members, show
 from modelcheck.report.checks.why_not import hindrance, reasons
 from modelcheck.report.json_output import place
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.snippet import Mark, excerpt
 from modelcheck.report.status import result_line
-from modelcheck.report.trace.cells import member_name
+from modelcheck.report.trace.cells import named_slots
 from modelcheck.report.trace.violation import excerpt_of, explanation_of
 from modelcheck.source import one_line
 from modelcheck.text import WIDTH, clipped, plural, visible, wrap_notes, wrap_values
@@ -342,19 +342,9 @@ def state_texts(model: Model, state: State, *, private: bool = True) -> Iterator
 
     private  whether to include the private variables of modules
     """
-    shown = [each for each in model.visible_variables if private or not each.private]
-    for owner in model.owners:
-        variables = [each for each in shown if each.owner == owner]
-        if owner.key is None:
-            for each in variables:
-                yield each.full_name, show(each.type, state[each.position])
-            continue
-        for slot, member in enumerate(values_of(owner.key)):
-            prefix = member_name(owner.name, owner.key, member)
-            for each in variables:
-                values = state[each.position]
-                assert isinstance(values, tuple)
-                yield f"{prefix}.{each.name}", show(each.type, values[slot])
+    for name, slot in named_slots(model).items():
+        if private or not slot.variable.private:
+            yield name, show(slot.variable.type, slot.value(state))
 
 
 def _after(step: RunStep | None) -> str:

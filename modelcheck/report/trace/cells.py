@@ -316,6 +316,20 @@ def lanes(model: Model, prefix: str = "") -> tuple[Lane, ...]:
     return (*(Lane(prefix + head, tuple(own)) for head, own in slots.items()), *channels)
 
 
+def named_slots(model: Model) -> dict[str, Slot]:
+    """Return the variables by their names in a trace, such as `n1.role`, group by group."""
+    found: dict[str, Slot] = {}
+    for owner in model.owners:
+        variables = [each for each in model.visible_variables if each.owner == owner]
+        if owner.key is None:
+            found |= {each.full_name: Slot(each) for each in variables}
+            continue
+        for member, position in key_positions(owner.key).items():
+            head = member_name(owner.name, owner.key, member)
+            found |= {f"{head}.{each.name}": Slot(each, position) for each in variables}
+    return found
+
+
 def merged_lanes(model: Model, prefix: str = "") -> tuple[Lane, ...]:
     """Return the lanes of a model, with one lane for a group `bank` and a module's client `Bank`.
 
