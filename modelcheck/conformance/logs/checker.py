@@ -619,7 +619,7 @@ class _Checker:
         return Caveats((*gaps, *self._growth_gaps), assumed, waivers)
 
     def _result(self, caveats: Caveats) -> LogResult:
-        survey, raised = self._survey, self._instance.raised
+        survey = self._survey
         failed = None if self._failure is None else self._failure.run
         verdict: LogVerdict = "explained"
         if self._failure is not None:
@@ -639,7 +639,7 @@ class _Checker:
             unlogged=self._unlogged_steps,
             states=self._states,
             seconds=time.monotonic() - self._started,
-            removed=tuple(b for b in raised if isinstance(b, str) and raised[b] == UNBOUNDED),
+            removed=self._instance.removed,
             members=names_in(survey.runs.values() if failed is None else [failed]),
             ordering=survey.ordering,
             caveats=caveats,

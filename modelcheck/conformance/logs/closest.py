@@ -71,8 +71,7 @@ def _mismatches(search: Search, node: Node, event: Event) -> Iterator[Mismatch]:
             yield OutOfOrder(taken)
         else:
             with suppress(Failed):  # the search has recorded it as an obstacle
-                violation = transitions.violation_by(node.state, step)
-                if violation := violation or transitions.violation_in(step.after):
+                if violation := transitions.violation(node.state, step, step.after):
                     yield evolve(violation, step=taken)
     if is_optional:
         if facts := differing(event.facts, node.state):

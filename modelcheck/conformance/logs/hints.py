@@ -12,7 +12,7 @@ from typing import TypeAlias
 from modelcheck.api import sort_sizes
 from modelcheck.conformance.logs.events import EventBeyondBounds
 from modelcheck.conformance.logs.search import Attempt
-from modelcheck.conformance.tracking.bounds import LARGEST_GROWTH, UNBOUNDED, Bound, Instance, Kind
+from modelcheck.conformance.tracking.bounds import LARGEST_GROWTH, Bound, Instance, Kind
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck, checks_allowing
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.settings import Settings
@@ -69,13 +69,12 @@ class Hints:
         own = sort_sizes(self._instance.request.file, check)
         sorts = {sort: len(each) for sort, each in names.items() if len(each) > own.get(sort, 0)}
         request = self._instance.request._replace(check=check, sorts=Settings(sorts))
-        raised = {b: size for b, size in self._instance.raised.items() if isinstance(b, str)}
-        grown: dict[Bound, int] = {b: size for b, size in raised.items() if size != UNBOUNDED}
+        grown = self._instance.grown
         attempt = self._attempt(Instance(request, grown, kept_limits=()), events)
         if attempt is None or (attempt.search.found is None and attempt.obstacles):
             # Only now is it worth analysing the bounds, which this check may use in another way.
             other = Instance(request, grown).without_removable_limits()
-            for bound in raised.keys() - grown.keys():
+            for bound in self._instance.removed:
                 if bound in other.influences and other.kind(bound) is Kind.REMOVABLE:
                     other = other.lifted(bound) or other
             attempt = self._attempt(other, events)

@@ -12,6 +12,7 @@ from contextlib import suppress
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.tracking.patterns import (
     KeyedNames,
+    Names,
     Pattern,
     SystemNames,
     ValuePatterns,
@@ -26,8 +27,9 @@ from modelcheck.model.visit import walk
 class _KnownNames(KeyedNames):
     """The names that the logs have introduced so far. Trying a type must not add a member."""
 
-    def __init__(self, names: SystemNames) -> None:
+    def __init__(self, names: Names) -> None:
         super().__init__()
+        assert isinstance(names, SystemNames)
         self._names = names
 
     def member(self, sort: types.Sort, name: str) -> int:
@@ -43,10 +45,7 @@ class ReplyParser:
 
     def __init__(self, model: Model, patterns: ValuePatterns) -> None:
         self._patterns = patterns
-        names = patterns.names
-        self._known = patterns.with_names(
-            _KnownNames(names) if isinstance(names, SystemNames) else names
-        )
+        self._known = patterns.with_names(_KnownNames(patterns.names))
         self._types = {
             action.name: [each.type for each in returned_values(action)] for action in model.actions
         }

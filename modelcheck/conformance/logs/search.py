@@ -24,7 +24,6 @@ from attrs import evolve
 
 from modelcheck.conformance.logs.index import Window
 from modelcheck.conformance.logs.opaque import Numbering, OpaqueNumbers
-from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.records.vector_clocks import happens_before
 from modelcheck.conformance.tracking.events import Event, RunStep
 from modelcheck.conformance.tracking.obstacles import Obstacle
@@ -200,7 +199,7 @@ class Search:
             return heads
         if continued := [head for head in heads if head[1].is_continuation]:
             return continued
-        heads.sort(key=_end)
+        heads.sort(key=lambda head: head[1].end)
         if heads[0][1].clock is not None:
             clocks = [event.clock or {} for _, event in heads]
             return [
@@ -232,23 +231,14 @@ class Search:
                     continue
                 after = step.after
                 assert after is not None
-                for fact in event.facts:
-                    if fact.pattern != fact.value(after):
-                        break
-                else:
-                    numbering = self.numbering_after(node, event, step)
-                    if numbering is not None:
-                        new = Node(
-                            consumed,
-                            after,
-                            numbering,
-                            depth,
-                            _extended(node, step, event),
-                            node.unlogged,
-                            0,
-                            node.unapplied,
-                        )
-                        self._add(new, node.state, step)
+                if differing(event.facts, after):
+                    continue
+                if (numbering := self.numbering_after(node, event, step)) is not None:
+                    last = _extended(node, step, event)
+                    new = Node(
+                        consumed, after, numbering, depth, last, node.unlogged, 0, node.unapplied
+                    )
+                    self._add(new, node.state, step)
             unchanged = node.numbering if event.maybe else None
             if is_optional and not differing(event.facts, node.state):
                 unchanged = self.numbering_without_step(node, event)
@@ -297,18 +287,15 @@ class Search:
         try:
             return not self.problem.must_stop or transitions.unmet_stop(state) is None
         except Failed as failed:
-            transitions.note(failed)
+            transitions.note(failed.failure)
             return False
 
     def _is_safe(self, node: Node, before: State | None, step: Instance | None) -> bool:
         transitions = self.problem.transitions
         try:
-            violation = None
-            if before is not None and step is not None:
-                violation = transitions.violation_by(before, step)
-            violation = violation or transitions.violation_in(node.state, before)
+            violation = transitions.violation(before, step, node.state)
         except Failed as failed:
-            transitions.note(failed)
+            transitions.note(failed.failure)
             return False
         if violation is not None and node.depth > self._violation_depth:
             self.violation = evolve(violation, step=None if step is None else node.steps[-1])
@@ -347,10 +334,6 @@ class Attempt(NamedTuple):
 
     search: Search
     obstacles: tuple[Obstacle, ...]
-
-
-def _end(head: tuple[int, Event]) -> Time:
-    return head[1].end
 
 
 def _extended(node: Node, step: Instance, event: Event | None) -> tuple[RunStep, ...]:

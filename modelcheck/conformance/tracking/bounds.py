@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from enum import Enum, auto
-from functools import cached_property
+from functools import cache, cached_property
 from typing import NamedTuple, TypeAlias
 
 from attrs import evolve
@@ -81,7 +81,7 @@ class Instance:
         kept_limits: Collection[str] | None = None,
     ) -> None:
         self._kept_limits = kept_limits
-        self._influences: dict[Bound, Influence | None] = {}
+        self.influence_of = cache(self._influence_of)
         self.request = request
         self.raised = dict(raised)
         numbers = {name: size for name, size in raised.items() if isinstance(name, str)}
@@ -111,6 +111,16 @@ class Instance:
             values[each] = AMPLE[each.kind]
         return values | self.raised
 
+    @property
+    def removed(self) -> tuple[str, ...]:
+        """The parameters that have a value which no log reaches."""
+        return tuple(b for b, n in self.raised.items() if isinstance(b, str) and n == UNBOUNDED)
+
+    @property
+    def grown(self) -> dict[Bound, int]:
+        """The other raised parameters. Only these carry over to another check of the file."""
+        return {b: n for b, n in self.raised.items() if isinstance(b, str) and n != UNBOUNDED}
+
     @cached_property
     def _constants(self) -> Constants:
         return Constants(self.checked)
@@ -121,13 +131,8 @@ class Instance:
         found = ((bound, self.influence_of(bound)) for bound in self.values)
         return {bound: influence for bound, influence in found if influence is not None}
 
-    def influence_of(self, bound: Bound) -> Influence | None:
+    def _influence_of(self, bound: Bound) -> Influence | None:
         """Return the effects of one bound; None if it has been removed, or bounds nothing."""
-        if bound not in self._influences:
-            self._influences[bound] = self._find_influence(bound)
-        return self._influences[bound]
-
-    def _find_influence(self, bound: Bound) -> Influence | None:
         value = self.values.get(bound, UNBOUNDED)
         if value == UNBOUNDED:
             return None

@@ -24,6 +24,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import cache, partial
 from typing import Any, NamedTuple, TypeAlias
 
+from modelcheck.analysis.members import sorts_in
 from modelcheck.conformance.records.errors import BadValue, unknown_name
 from modelcheck.diagnostics import listing
 from modelcheck.model import types
@@ -295,6 +296,7 @@ _Place: TypeAlias = tuple[Variable, Callable[[], int | None], _Convert]
 class ValuePatterns:
     """Converts reported data to patterns of given types. All methods raise BadValue.
 
+    names      the names of the members of sorts
     opaque     the names of the number types whose values become `Opaque`
     on_opaque  is called with each `Opaque` that is created
     """
@@ -305,25 +307,15 @@ class ValuePatterns:
         opaque: Iterable[str] = (),
         on_opaque: Callable[[Opaque], None] = lambda _: None,
     ) -> None:
-        self._names = names or Names()
-        self._opaque = frozenset(opaque)
+        self.names = names or Names()
+        self.opaque = frozenset(opaque)
         self._on_opaque = on_opaque
         # Keyed by identity, because equal ranges may belong to differently named types.
         self._converters: dict[int, tuple[Type, _Convert]] = {}
 
-    @property
-    def names(self) -> Names:
-        """The names of the members of sorts."""
-        return self._names
-
-    @property
-    def opaque(self) -> frozenset[str]:
-        """The names of the opaque number types."""
-        return self._opaque
-
     def with_names(self, names: Names) -> ValuePatterns:
         """Return a converter that differs only in the names of members."""
-        return ValuePatterns(names, self._opaque, self._on_opaque)
+        return ValuePatterns(names, self.opaque, self._on_opaque)
 
     def pattern(self, type_: Type, data: object) -> Pattern:
         """Convert JSON data to a pattern of the given type."""
@@ -345,7 +337,7 @@ class ValuePatterns:
                 raise _mismatch(data, f"the name of a member of `{key.name}`")
             return int(self.pattern(key, data))
         if isinstance(key, types.Range):
-            if key.declared is not None and key.declared.name in self._opaque:
+            if key.declared is not None and key.declared.name in self.opaque:
                 message = f"the opaque type `{key.declared.name}` is used as a key"
                 raise BadValue(message, "leave this variable out", data)
             if not re.fullmatch(r"-?[0-9]{1,100}", str(data)):
@@ -353,7 +345,7 @@ class ValuePatterns:
             if not key.low <= int(data) <= key.high:
                 raise KeyOutOfRange(key, int(data))
             return int(data) - key.low
-        if self._has_system_names(key):
+        if isinstance(self.names, SystemNames) and sorts_in(key):
             # The position depends on the size of the sort, which grows with each new name.
             message = "a key of a type that contains a member of a sort is not supported"
             raise BadValue(message, "leave this variable out", data)
@@ -370,16 +362,6 @@ class ValuePatterns:
         if value not in key_positions(key):
             raise _mismatch(data, "one of the keys")
         return key_positions(key)[value]
-
-    def _has_system_names(self, type_: Type) -> bool:
-        match type_:
-            case types.Sort():
-                return isinstance(self._names, SystemNames)
-            case types.Option(item):
-                return self._has_system_names(item)
-            case types.Union(_, forms):
-                return any(self._has_system_names(f.type) for form in forms for f in form.fields)
-        return False
 
     def _converter(self, type_: Type) -> _Convert:
         """Return the function that converts data of a type. It is built once, for speed."""
@@ -412,7 +394,7 @@ class ValuePatterns:
         return lambda data: _unknown(data, "no value")
 
     def _number(self, type_: types.Range | types.Int) -> _Convert:
-        if type_.declared is None or type_.declared.name not in self._opaque:
+        if type_.declared is None or type_.declared.name not in self.opaque:
             return lambda data: data if type(data) is int else _unknown(data, "an integer")
         name = type_.declared.name
 
@@ -428,13 +410,13 @@ class ValuePatterns:
     def _member(self, sort: types.Sort) -> _Convert:
         def convert(data: Any) -> Pattern:
             if data != "?" and type(data) in (str, int):
-                return self._names.member(sort, self._names.name_of(sort, data))
+                return self.names.member(sort, self.names.name_of(sort, data))
             return _unknown(data, f"the name of a member of `{sort.name}`")
 
         return convert
 
     def _text(self, characters: types.Sort, from_array: _Convert) -> _Convert:
-        member = self._names.cached(partial(self._names.member, characters))
+        member = self.names.cached(partial(self.names.member, characters))
 
         def convert(data: Any) -> Pattern:
             is_string = isinstance(data, str) and data != "?"
@@ -583,13 +565,13 @@ class Patterns(ValuePatterns):
         variable = fitting[0]
         assert variable.owner.key is not None
         member = member.removeprefix(f"{variable.owner.name} ")
-        slot = self._names.cached(partial(self._position, variable.owner.key, member))
+        slot = self.names.cached(partial(self._position, variable.owner.key, member))
         return variable, slot, self._converter(variable.type)
 
     def _is_model_member(self, variable: Variable, member: str) -> bool:
         """Return true if `member` is the model's own name for a member of the variable's group."""
         key = variable.owner.key
-        if key is None or (isinstance(key, types.Sort) and isinstance(self._names, SystemNames)):
+        if key is None or (isinstance(key, types.Sort) and isinstance(self.names, SystemNames)):
             return False
         return any(show(key, each) == member for each in values_of(key))
 

@@ -104,9 +104,7 @@ class Stepper:
         truths: list[bool | None] = []
         for statement in action.guards:
             if isinstance(statement, Guard):
-                truths += [
-                    self._truth(each, frame) for each in conjuncts(statement.condition, called=True)
-                ]
+                truths += self._truths(statement.condition, frame)
             elif isinstance(statement, Bind):
                 self._bind(statement, frame)
         return tuple(truths)
@@ -116,9 +114,7 @@ class Stepper:
             if isinstance(statement, Bind):
                 self._bind(statement, frame)
             elif isinstance(statement, Choice):
-                truths = [
-                    self._truth(each, frame) for each in conjuncts(statement.condition, called=True)
-                ]
+                truths = list(self._truths(statement.condition, frame))
                 yield from truths
                 chosen = statement.then if all(truths) else statement.otherwise
                 yield from self._branches(chosen, frame)
@@ -136,13 +132,14 @@ class Stepper:
         except (Failed, KeyError):
             frame.names.pop(statement.name, None)
 
-    def _truth(self, condition: Term, frame: Frame) -> bool | None:
-        # A conjunct from the body of a `let` may bind the name of one of the action's parameters.
-        scratch = Frame(frame.state, dict(frame.names))
-        try:
-            return bool(self.semantics.evaluators.of(condition)(scratch))
-        except (Failed, KeyError):  # KeyError: it reads a name of a pattern that did not match
-            return None
+    def _truths(self, condition: Term, frame: Frame) -> Iterator[bool | None]:
+        for each in conjuncts(condition, called=True):
+            # A conjunct from the body of a `let` may bind the name of a parameter of the action.
+            scratch = Frame(frame.state, dict(frame.names))
+            try:
+                yield bool(self.semantics.evaluators.of(each)(scratch))
+            except (Failed, KeyError):  # KeyError: it reads a name of a pattern that did not match
+                yield None
 
 
 def with_arguments(action: Action, arguments: Sequence[Value]) -> Selector:

@@ -32,7 +32,7 @@ from modelcheck.conformance.tracking.patterns import (
 )
 from modelcheck.conformance.tracking.properties import Violation, step_frames
 from modelcheck.interpreter.choices import Selector
-from modelcheck.interpreter.frame import Failed, Frame
+from modelcheck.interpreter.frame import Frame
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Invariant, StepProperty
 from modelcheck.model.statements import Guard
@@ -80,11 +80,7 @@ class Transitions:
             if isinstance(each, Invariant)
             for part in each.parts
         ]
-        self._step_properties = [
-            (each, [(part, evaluators.of(part)) for part in each.parts])
-            for each in model.properties
-            if isinstance(each, StepProperty)
-        ]
+        self._step_properties = [p for p in model.properties if isinstance(p, StepProperty)]
 
     def initial_states(self) -> Iterator[State]:
         """Yield the initial states of the model."""
@@ -92,9 +88,9 @@ class Transitions:
             if failure is None:
                 yield state
             else:
-                self._note_failure(failure)
+                self.note(failure)
 
-    def steps_for(self, event: Event, state: State) -> list[semantics.Instance]:
+    def _steps_for(self, event: Event, state: State) -> list[semantics.Instance]:
         """List the steps from a state that have the event's action and arguments."""
         if event.is_observation:
             return []
@@ -109,10 +105,10 @@ class Transitions:
     def choices_for(self, event: Event, state: State) -> tuple[list[semantics.Instance], bool]:
         """Return the steps for an event, and whether its mode lets it happen without a step."""
         if event.mode is Mode.MUST:
-            return self.steps_for(event, state), event.is_observation
+            return self._steps_for(event, state), event.is_observation
         earlier, self.obstacles = self.obstacles, {}
         try:
-            steps = self.steps_for(event, state)
+            steps = self._steps_for(event, state)
             # Such an argument is in no domain, so the selector does not notice it.
             beyond = () if steps else beyond_types(event._replace(facts=[]), self.actions)
             self.obstacles |= {each: each for each in beyond}
@@ -155,7 +151,7 @@ class Transitions:
             if step.failure is None:
                 taken.append(step)
             else:
-                self._note_failure(step.failure)
+                self.note(step.failure)
         if action in self._limited:
             for text in sorted(self.semantics.limits_of(action, state, select)):
                 self.obstacles[LimitReached(text)] = LimitReached(text)
@@ -183,23 +179,27 @@ class Transitions:
 
         return select
 
-    def violation_by(self, before: State, step: semantics.Instance) -> Violation | None:
-        """Return the first step property that a step violates. Raises Failed."""
-        for each, parts in self._step_properties:
-            for frame in step_frames(each, before, step):
-                for part, holds in parts:
-                    if not holds(frame):
-                        return self._violation(each, part, frame)
-        return None
+    def violation(
+        self,
+        before: State | None,
+        step: semantics.Instance | None,
+        state: State,
+        *,
+        was_safe: bool = True,
+    ) -> Violation | None:
+        """Return the first property that a step or the state after it violates. Raises Failed.
 
-    def violation_in(self, state: State, safe: State | None = None) -> Violation | None:
-        """Return the first invariant that a state violates. Raises Failed.
-
-        safe  a similar state that violates none. Only what differs from it is evaluated
+        was_safe  true if `before` violates no invariant. Only what differs from it is evaluated
         """
+        if before is not None and step is not None:
+            for checked in self._step_properties:
+                for frame in step_frames(checked, before, step):
+                    for part in checked.parts:
+                        if not self.semantics.evaluators.of(part)(frame):
+                            return self._violation(checked, part, frame)
         frame = Frame(state, {})
         for each, part, holds, persistence in self._invariants:
-            if safe is not None and persistence.still_holds(safe, state):
+            if was_safe and before is not None and persistence.still_holds(before, state):
                 continue
             if not holds(frame):
                 return self._violation(each, part, frame)
@@ -216,11 +216,8 @@ class Transitions:
             return None
         return Violation("stops when", stops, Frame(state, {}))
 
-    def note(self, failed: Failed) -> None:
-        """Record the runtime error of a property as an obstacle."""
-        self._note_failure(failed.failure)
-
-    def _note_failure(self, failure: Failure) -> None:
+    def note(self, failure: Failure) -> None:
+        """Record the runtime error of a step or a property as an obstacle."""
         exceeded = None if failure.overflow is None else failure.overflow.type
         self.obstacles.setdefault((failure.span, exceeded), RuntimeFailure(failure))
 

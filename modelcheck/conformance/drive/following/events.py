@@ -21,7 +21,7 @@ from modelcheck.conformance.drive.following.follower import (
 )
 from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.records.errors import BadValue, unknown_name
-from modelcheck.conformance.tracking.bounds import UNBOUNDED, Bound, Instance
+from modelcheck.conformance.tracking.bounds import Bound, Instance
 from modelcheck.conformance.tracking.events import Event, Mode
 from modelcheck.conformance.tracking.influence import Influence
 from modelcheck.conformance.tracking.obstacles import BeyondType, Obstacle
@@ -83,12 +83,7 @@ class EventFollower(Follower):
         unset = instance.request.file.resolved.unset
         sorts = {key: n for key, n in instance.check.sizes().numbers.items() if unset.get(key)}
         request = instance.request._replace(check=name, sorts=Settings(sorts))
-        # The other check may use a removed bound in another way, so only the grown ones carry over.
-        grown: dict[Bound, int] = {
-            bound: size
-            for bound, size in instance.raised.items()
-            if isinstance(bound, str) and size != UNBOUNDED
-        }
+        grown = instance.grown
         yield (first := EventFollower(_WithoutLimits(request, grown), checks_properties=False))
         if first.obstacles():
             lifted = Instance(request, grown).without_removable_limits()
@@ -186,15 +181,12 @@ class EventFollower(Follower):
         """Name what a state, or a step from it, violates: "" for nothing, None for an error."""
         if not self._checks_properties:
             return ""
-        transitions = self.transitions
+        after = state if step is None else step.after
+        assert after is not None
         try:
-            if step is None or step.after is None:
-                found = transitions.violation_in(state)
-            else:
-                found = transitions.violation_by(state, step)
-                found = found or transitions.violation_in(step.after)
+            found = self.transitions.violation(state, step, after, was_safe=False)
         except Failed as failed:
-            transitions.note(failed)
+            self.transitions.note(failed.failure)
             return None
         return "" if found is None else found.name
 
