@@ -13,7 +13,6 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.analysis.members import types_in
-from modelcheck.conformance.logs import assumptions
 from modelcheck.conformance.logs.closest import dead_end, early_end
 from modelcheck.conformance.logs.events import EventBeyondBounds, EventParser
 from modelcheck.conformance.logs.formats import LogFormat
@@ -29,7 +28,9 @@ from modelcheck.conformance.records.times import skew_assumptions
 from modelcheck.conformance.tracking.assumptions import (
     gaps_of_disabled,
     gaps_of_growth,
+    gaps_of_sizes,
     of_bounds,
+    of_members,
     of_properties,
 )
 from modelcheck.conformance.tracking.bounds import (
@@ -53,7 +54,7 @@ from modelcheck.conformance.tracking.triggers import Triggers, property_lines
 from modelcheck.diagnose.disabled import GuardFalse, NothingToChoose
 from modelcheck.diagnostics import Diagnostic, SpecError, hint
 from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.model.memory_watch import MemoryWatch
 from modelcheck.model.settings import Settings, SettingsLike, as_names
 from modelcheck.model.stopping import OutOfTime, stopping_when
@@ -183,11 +184,11 @@ class _Checker:
     ) -> None:
         self._started = time.monotonic()
         self._limits = limits
-        self._deadline = Deadline(limits.seconds)
-        self._memory = MemoryWatch(limits.memory)
-        self._callback = progress
         self._progress = LogProgress("reading", 0, None)
-        self._interrupted = False
+        self._deadline = Deadline(limits.seconds).interrupted_by(
+            lambda: progress is not None and progress(self._progress)
+        )
+        self._memory = MemoryWatch(limits.memory)
         self._instance = instance
         self._own_sizes = instance.check.sizes().numbers
         self._format = format
@@ -219,16 +220,12 @@ class _Checker:
                     self._check_runs()
         except OutOfTime:
             if self._failure is None or self._failure.obstacles:
-                limit = self._memory.reached or Stop(StopReason.SECONDS, self._limits.seconds)
-                self._failure = _Failure(
-                    None, obstacles=(INTERRUPTION if self._interrupted else limit,)
-                )
+                limit = self._memory.reached or self._deadline.reason
+                self._failure = _Failure(None, obstacles=(limit,))
         return self._result(self._caveats(unordered, waivers))
 
     def _must_stop(self) -> bool:
-        if self._callback is not None and self._callback(self._progress):
-            self._interrupted = True
-        return self._interrupted or self._deadline.has_expired or self._memory.is_exceeded_now()
+        return self._deadline.is_over() or self._memory.is_exceeded_now()
 
     def _advance(self, progress: LogProgress) -> None:
         self._progress = progress
@@ -316,7 +313,7 @@ class _Checker:
         finally:
             self._instance = shared
         if alone is None:
-            self._growth_gaps |= dict.fromkeys(assumptions.gaps_of_sizes(shared, request.sorts))
+            self._growth_gaps |= dict.fromkeys(gaps_of_sizes(shared, request.sorts))
             return None
         if not alone.obstacles:
             self._instance = smaller  # a rejection ends the check, and its report needs the model
@@ -443,7 +440,7 @@ class _Checker:
         problem = Problem(
             transitions,
             triggers,
-            OpaqueNumbers(run.numbers or {}),
+            OpaqueNumbers(run.numbers),
             [name for name in transitions.fillers if name in self._unlogged],
             goal,
             self._limits.states or MOST_STATES,
@@ -609,8 +606,8 @@ class _Checker:
             declared = self._instance.check.model.assumptions
             return Caveats(gaps, (*self._failure.assumptions, *declared), waivers)
         assumed = (
-            *assumptions.of_logs(self._survey, unordered=unordered),
-            *assumptions.of_members(self._instance, names_in(self._survey.runs.values())),
+            *self._survey.assumptions(unordered=unordered),
+            *of_members(self._instance, names_in(self._survey.runs.values())),
             *self._format.assumptions(self._survey.unread.names),
             *skew_assumptions(self._format.skew),
             *of_bounds(self._instance, self._literal_limits),
@@ -619,12 +616,11 @@ class _Checker:
         return Caveats((*gaps, *self._growth_gaps), assumed, waivers)
 
     def _result(self, caveats: Caveats) -> LogResult:
-        survey = self._survey
-        failed = None if self._failure is None else self._failure.run
+        survey, failure = self._survey, self._failure or _Failure(None)
         verdict: LogVerdict = "explained"
         if self._failure is not None:
-            verdict = "undecided" if self._failure.obstacles else "rejected"
-        result = LogResult(
+            verdict = "undecided" if failure.obstacles else "rejected"
+        return LogResult(
             verdict,
             self._instance.check,
             survey.events,
@@ -640,19 +636,14 @@ class _Checker:
             states=self._states,
             seconds=time.monotonic() - self._started,
             removed=self._instance.removed,
-            members=names_in(survey.runs.values() if failed is None else [failed]),
+            members=names_in(survey.runs.values() if failure.run is None else [failure.run]),
             ordering=survey.ordering,
             caveats=caveats,
-        )
-        if self._failure is None:
-            return result
-        return evolve(
-            result,
-            key=None if failed is None else failed.key,
-            dead_end=self._failure.dead_end,
-            early_end=self._failure.early_end,
-            violation=self._failure.violation,
-            obstacles=self._failure.obstacles,
+            key=None if failure.run is None else failure.run.key,
+            dead_end=failure.dead_end,
+            early_end=failure.early_end,
+            violation=failure.violation,
+            obstacles=failure.obstacles,
         )
 
 

@@ -147,17 +147,13 @@ class EventParser:
         if step != GAP and step not in self._actions:
             raise unknown_name(f"the model has no action `{step}`", step, self._actions)
         self._field = "args"
-        arguments = self._arguments(step, _object(data, "args"))
+        given = _object(data, "args")
+        if given and step == GAP:
+            raise BadValue("a gap has no arguments", "name the step, or leave `args` out")
+        arguments = self._patterns.arguments(self._actions[step], given) if given else _NOTHING
         self._field = "return"
         reply = self._replies.parse(step, data["return"]) if "return" in data else None
         return _Step(None if step == GAP else step, arguments, reply, Mode.MUST)
-
-    def _arguments(self, step: str, data: Mapping[str, Any]) -> Mapping[str, Pattern]:
-        if not data:
-            return _NOTHING
-        if step == GAP:
-            raise BadValue("a gap has no arguments", "name the step, or leave `args` out")
-        return self._patterns.arguments(self._actions[step], data)
 
 
 def _object(data: Mapping[str, Any], field: str) -> Mapping[str, Any]:

@@ -36,9 +36,6 @@ class FileIndex:
         self.latest: Time = -math.inf
         self.latest_line = 0
 
-    def __len__(self) -> int:
-        return self.events
-
     @property
     def lines(self) -> int:
         """The number of lines."""
@@ -81,7 +78,7 @@ class RunIndex:
 
     key      as JSON text; None in logs without keys
     members  the names in its events, as in `SystemNames`
-    numbers  for each opaque type, the numbers of the events without `maybe`; None without any type
+    numbers  for each opaque type, the numbers of the events without `maybe`
     """
 
     __slots__ = ("files", "key", "members", "numbers")
@@ -90,10 +87,10 @@ class RunIndex:
         self.key = key
         self.files: list[FileIndex] = []
         self.members: dict[str, dict[str, int]] = {}
-        self.numbers: dict[str, set[int]] | None = None
+        self.numbers: dict[str, set[int]] = {}
 
     def __len__(self) -> int:
-        return sum(map(len, self.files))
+        return sum(each.events for each in self.files)
 
 
 def names_in(runs: Iterable[RunIndex]) -> dict[str, list[str]]:
@@ -112,7 +109,7 @@ class Window:
     """
 
     def __init__(self, index: FileIndex, parser: EventParser) -> None:
-        self.length = len(index)
+        self.length = index.events
         self._unread = _with_narrowed_times(index, parser)
         self._first = 0
         self._events: list[Event] = []

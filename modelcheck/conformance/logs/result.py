@@ -9,9 +9,7 @@ from attrs import field
 from modelcheck.conformance.records.ordering import Ordering
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck
 from modelcheck.conformance.tracking.events import Event, RunStep
-from modelcheck.conformance.tracking.obstacles import (
-    Obstacle,
-)
+from modelcheck.conformance.tracking.obstacles import Obstacle
 from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.conformance.tracking.properties import Violation
 from modelcheck.diagnose.disabled import Attempt

@@ -25,7 +25,7 @@ from modelcheck.conformance.tracking.replies import returns_a_value
 from modelcheck.conformance.tracking.transitions import beyond_types
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Model
-from modelcheck.text import plural
+from modelcheck.text import listed, plural
 
 _LINES_BETWEEN_REPORTS = 1024
 
@@ -36,7 +36,6 @@ class Survey:
     events   the number of steps, and of lines that only observe the state
     gaps     the number of those that are gaps, or may not have happened
     skipped  the number of lines that are no events
-    empty_files  the paths of the files without events
     has_parameters, has_arguments, has_variables
              true if some event's action has parameters, it gives an argument, or gives a variable
     known_replies, unknown_replies
@@ -53,7 +52,7 @@ class Survey:
         self.names = KeyedNames()
         self.unnamed = UnnamedMembers(model, unlogged)
         self.ordering = Ordering()
-        self.empty_files: list[str] = []
+        self._empty_files: list[str] = []
         self.runs: dict[str | None, RunIndex] = {}
         self.events = self.gaps = self.skipped = 0
         self.has_parameters = self.has_arguments = self.has_variables = False
@@ -88,7 +87,7 @@ class Survey:
                 if position % _LINES_BETWEEN_REPORTS == 0:
                     progress(self.events)
             if self.events == events_before:
-                self.empty_files.append(log.path)
+                self._empty_files.append(log.path)
         self._causality.require_consistency()
         for run in self.runs.values():
             for each in run.files:
@@ -97,8 +96,10 @@ class Survey:
             self._times.require_use_of_skew()
         self.ordering = self._times.ordering()
 
-    def order_assumptions(self, *, unordered: bool) -> Iterator[str]:
-        """Yield what the order of the events of different processes leaves out."""
+    def assumptions(self, *, unordered: bool) -> Iterator[str]:
+        """Yield the assumptions about the files, their order, and what the events leave out."""
+        if self._empty_files:
+            yield f"no step is missing from {listed(self._empty_files)} (no events)"
         if unordered and self.ordering.unrelated is not None:
             yield "the files may interleave in any order (--unordered)"
         elif untimed := self._times.untimed():
@@ -108,6 +109,8 @@ class Survey:
         paths = ([each.log.path for each in run.files] for run in self.runs.values())
         if any(len(set(each)) < len(each) for each in paths):
             yield "only the times order the lines of different processes"
+        if self.known_replies and self.unknown_replies:  # the result line says if all are unknown
+            yield f"any reply for {plural(self.unknown_replies, 'event')} without one"
 
     def require_order(self) -> None:
         """Raise SpecError if a file shares a run with another one, and has no `time` in it."""
@@ -136,13 +139,15 @@ class Survey:
             process = self._process(log, line, run.key, self._parser.stamp)
         except BadValue as error:
             raise invalid_event(line, error, "time") from None
-        self._index(log, run, process).add(line, events)
+        if (run.key, process) not in self._of_process:
+            run.files.append(FileIndex(log))
+            self._of_process[run.key, process] = run.files[-1]
+        self._of_process[run.key, process].add(line, events)
         for event in events:
             self._count(event)
         self._watch_unread(line, (run.key, process), events[0])
         while self._picked:
             number = self._picked.pop()
-            run.numbers = run.numbers or {}
             certain = run.numbers.setdefault(number.type_name, set())
             if all(each.mode is Mode.MUST and not each.maybe for each in events):
                 certain.add(number.number)
@@ -208,12 +213,6 @@ class Survey:
     def _is_like_first(self, path: str | None, part: str, *, has: bool) -> bool:
         """Return true if an event has a part just if the first one has, of a file or of all."""
         return self._first_has.setdefault((path, part), has) == has
-
-    def _index(self, log: JsonLines, run: RunIndex, process: str | None) -> FileIndex:
-        if (run.key, process) not in self._of_process:
-            run.files.append(FileIndex(log))
-            self._of_process[run.key, process] = run.files[-1]
-        return self._of_process[run.key, process]
 
     def _run(self, key: str | None) -> RunIndex:
         if key not in self.runs:

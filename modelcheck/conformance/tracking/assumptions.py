@@ -1,4 +1,4 @@
-"""States what a pass rests on: lifted bounds, and properties that say nothing about it."""
+"""States what a pass rests on: lifted bounds, sizes of sorts, and properties that say nothing."""
 
 from __future__ import annotations
 
@@ -7,9 +7,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from modelcheck.conformance.tracking.bounds import Instance
 from modelcheck.conformance.tracking.enumeration import depending_on_size
 from modelcheck.conformance.tracking.triggers import PropertyLine, property_lines
+from modelcheck.model.settings import Settings
 from modelcheck.results.caveats import Gap
 from modelcheck.results.expectations import should_hold
-from modelcheck.text import listed
+from modelcheck.text import listed, plural
 
 _MOST_UNCHECKED_NAMED = 3
 """More properties that are never checked along a log are only counted."""
@@ -28,6 +29,24 @@ def of_bounds(instance: Instance, literal_limits: Sequence[str]) -> Iterator[str
     lifted += [] if original.constraint is None else ["the constraint"]
     if lifted:
         yield f"{listed(lifted)} only {'bounds' if len(lifted) == 1 else 'bound'} the check"
+
+
+def of_members(instance: Instance, names: Mapping[str, Sequence[str]]) -> Iterator[str]:
+    """Yield an assumption for each sort of which the keys together name more than each has."""
+    for sort, size in instance.check.sizes().numbers.items():
+        if (named := len(names.get(sort, ()))) > size:
+            yield f"each key has {plural(size, 'member')} of `{sort}` (all keys name {named:,})"
+
+
+def gaps_of_sizes(instance: Instance, own: Settings) -> Iterator[Gap]:
+    """Yield a gap for each sort that has grown beyond the `own` sizes, with which a key passes."""
+    for sort, size in instance.request.sorts.numbers.items():
+        if size != own.numbers.get(sort):
+            yield Gap(
+                sort,
+                f"whether all keys have {size} members of `{sort}`: some pass only with fewer",
+                f"if they have, give `-D {sort}={size}`",
+            )
 
 
 def gaps_of_growth(instance: Instance) -> Iterator[Gap]:
