@@ -136,21 +136,19 @@ class HistoryChecker:
                 recordings.append(reader.read(records(log, translate)))
             file.times.require_use_of_skew()
         if separately or len(recordings) < 2:
-            histories = [[each] for each in recordings]
-        elif not any(each.timed for each in recordings):
+            return [[each] for each in recordings]
+        if not any(each.timed for each in recordings):
             headline = "the files have no `time`, so nothing orders their events in one history"
             advice = (
                 "give every event a `time`; if each file is a complete history of its own, "
                 "check them one by one with `--separately`"
             )
             raise SpecError([Diagnostic("unordered-histories", headline, help=(advice,))])
-        else:
-            _require_all(recordings, "time", lambda each: bool(each.timed))
-            active = [each for each in recordings if each.operations]
-            if any(each.operations[0].key is not None for each in active):
-                _require_all(active, "key", lambda each: each.operations[0].key is not None)
-            histories = [recordings]
-        return histories
+        _require_all(recordings, "time", lambda each: bool(each.timed))
+        active = [each for each in recordings if each.operations]
+        if any(each.operations[0].key is not None for each in active):
+            _require_all(active, "key", lambda each: each.operations[0].key is not None)
+        return [recordings]
 
     def check(
         self,

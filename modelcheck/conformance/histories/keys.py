@@ -105,18 +105,15 @@ class Keys:
     def _without_search(self, history: Sequence[Operation]) -> _Order | Violation | None:
         if self._library_name != "Queue" or not has_distinct_values(history):
             return None
-        queue = QueueHistory(history, attrgetter("time"))
-        if (fault := queue.fault()) is not None:
-            position = [each.called for each in history].index(fault.dequeue.called)
-            return Violation(tuple(history), position, (), (), queue_fault=fault)
-        if is_linearization(order := queue.order(), history, self._effects.object):
-            return order
         # If coarse times hide the order of a caller's operations, that of the lines may show it.
-        by_lines = QueueHistory(history, attrgetter("position"))
-        if by_lines.fault() is None and is_linearization(
-            order := by_lines.order(), history, self._effects.object
-        ):
-            return order
+        for clock in ("time", "position"):
+            queue = QueueHistory(history, attrgetter(clock))
+            if (fault := queue.fault()) is None:
+                if is_linearization(order := queue.order(), history, self._effects.object):
+                    return order
+            elif clock == "time":
+                position = [each.called for each in history].index(fault.dequeue.called)
+                return Violation(tuple(history), position, (), (), queue_fault=fault)
         return None
 
     def _problem_of_merging(

@@ -8,7 +8,7 @@ as many members as the history has names.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from attrs import evolve
@@ -61,7 +61,7 @@ def load_object(text: str, file: api.File | None = None) -> Linearizable:
     assert isinstance(template, tree.Import)
 
     imports = []
-    own = [] if file is None else list(_importable_names(file))
+    own = list(_importable_names(_declarations(file)))
     if file is not None:
         path = Path(file.path).absolute().as_posix()
         imports.append(evolve(template, path=path, names=tuple(own)))
@@ -70,7 +70,7 @@ def load_object(text: str, file: api.File | None = None) -> Linearizable:
         library = _library_file(claim.object, file)
         imports.append(evolve(template, path=library.as_posix(), names=(claim.object,)))
     # The file's own `Text` takes precedence over ours.
-    kept = [each for each in declarations if own_names.isdisjoint(_declared_names(each))]
+    kept = [d for d in declarations if own_names.isdisjoint(n.name for n in _importable_names([d]))]
 
     whole = evolve(protocol, declarations=(*imports, *kept, claim))
     module = api.load_parsed(source, whole).resolved.module
@@ -88,24 +88,18 @@ def library_name(declared: SequentialObject) -> str | None:
     return declared.name if folder == shipped.specs_directory().resolve() else None
 
 
-def _declarations(file: api.File) -> tuple[tree.AnyDeclaration, ...]:
-    parsed = file.resolved.module.file
+def _declarations(file: api.File | None) -> tuple[tree.AnyDeclaration, ...]:
+    parsed = None if file is None else file.resolved.module.file
     return () if parsed is None else parsed.declarations
 
 
-def _importable_names(file: api.File) -> Iterator[tree.Identifier]:
-    """Yield the names of the objects, types and sorts that a file declares."""
-    for each in _declarations(file):
+def _importable_names(declarations: Iterable[tree.AnyDeclaration]) -> Iterator[tree.Identifier]:
+    """Yield the names of the objects, types and sorts that are declared."""
+    for each in declarations:
         if isinstance(each, tree.Object | tree.Alias | tree.Union):
             yield each.name
         elif isinstance(each, tree.Sort):
             yield from each.names
-
-
-def _declared_names(declaration: tree.AnyDeclaration) -> set[str]:
-    if isinstance(declaration, tree.Sort):
-        return {each.name for each in declaration.names}
-    return {declaration.name.name} if isinstance(declaration, tree.Alias) else set()
 
 
 def _library_file(name: tree.Identifier, file: api.File | None) -> Path:
@@ -120,7 +114,7 @@ def _library_file(name: tree.Identifier, file: api.File | None) -> Path:
                 known[each.name.name] = path
     if name.name in known:
         return known[name.name].absolute()
-    own = [] if file is None else _declarations(file)
+    own = _declarations(file)
     names = [*known, *(each.name.name for each in own if isinstance(each, tree.Object))]
     choices = f"the objects are {listing(names)}; give a `.model` file to use one of your own"
     help_ = did_you_mean(name.name, names) or choices

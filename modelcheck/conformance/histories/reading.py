@@ -248,9 +248,8 @@ class HistoryReader:
     def _abandon(self, line: Line) -> None:
         self._file.unread.add(line.data, _FIELDS - {"args"})
         # As in the language, a caller without an open operation may abandon nothing.
-        position = self._open.pop(self._caller(line, "abandon"), None)
-        if position is not None:
-            self._possible_returns.pop(position, None)
+        if (caller := self._caller(line, "abandon")) in self._open:
+            self._close(caller)
 
     def _close(self, caller: str) -> int:
         if caller not in self._open:

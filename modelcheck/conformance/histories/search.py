@@ -79,17 +79,6 @@ class _Node(NamedTuple):
     taken: _Taken
 
 
-class Stuck(NamedTuple):
-    """The furthest return that the search reached and could not explain.
-
-    position  the position of its operation in the history
-    states    the states that the object can have just before it
-    """
-
-    position: int
-    states: frozenset[State]
-
-
 class Search:
     """One search for a linearization. `run` can raise OutOfTime; the attributes stay valid.
 
@@ -145,11 +134,14 @@ class Search:
             stack += self._successors(node)
         return False
 
-    def stuck(self) -> Stuck:
-        """Return how far the search came. There must be a return that it did not explain."""
+    def stuck(self) -> tuple[int, frozenset[State]]:
+        """Describe the furthest return that the search reached. It must have failed to explain it.
+
+        Returns the position of its operation, and the states that the object can have before it.
+        """
         returning = self._returns[self.explained].pending[-1]
         states = (self._state_of(returning.operation, each) for each in self._furthest_states)
-        return Stuck(returning.position, frozenset(states))
+        return returning.position, frozenset(states)
 
     def _state_of(self, operation: Operation, state: Any) -> State:
         """Return the state of the object on which an operation is called."""

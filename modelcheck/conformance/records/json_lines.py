@@ -168,11 +168,11 @@ class JsonLines:
 
     def head(self, size: int) -> str:
         """Return the first bytes of the file as text, to recognise another format by."""
-        return self._bytes(size).decode("utf-8-sig", "replace")
+        return self._read(0, size).decode("utf-8-sig", "replace")
 
     def source(self) -> Source:
         """Return the whole file, to read it in another format."""
-        data = self._bytes(-1)
+        data = self._read(0, -1)
         try:
             return Source(self.path, data.decode("utf-8").removeprefix("\ufeff"))
         except UnicodeDecodeError as error:
@@ -180,17 +180,11 @@ class JsonLines:
             number = data.count(b"\n", 0, start) + 1
             raise self._not_utf8(self._read(start), number, error.start - start) from None
 
-    def _bytes(self, size: int) -> bytes:
-        try:
-            self._file.seek(0)
-            return self._file.read(size)
-        except OSError as error:
-            raise self._unreadable(error) from None
-
-    def _read(self, offset: int) -> bytes:
+    def _read(self, offset: int, size: int | None = None) -> bytes:
+        """Read the line at an offset, or else `size` bytes; -1 stands for all."""
         try:
             self._file.seek(offset)
-            return self._file.readline(LONGEST_LINE + 1)
+            return self._file.readline(LONGEST_LINE + 1) if size is None else self._file.read(size)
         except OSError as error:
             raise self._unreadable(error) from None
 
