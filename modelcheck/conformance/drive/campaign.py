@@ -66,13 +66,10 @@ class Campaign:
         self._initial_of: dict[Node, Node] = {}
         self.overlaps = OverlapTester(session, self._run)
 
-        def planner(criterion: type[criteria.Criterion]) -> Planner:
-            return Planner(graph, criterion(graph))
-
         inputs = graph.interface.inputs
         faults = (inputs[a.name] for a in graph.model.actions if a.fault and a.name in inputs)
-        self.outcomes = planner(criteria.GuardOutcomes)
-        self._transitions = planner(criteria.Transitions)
+        self.outcomes = Planner(graph, criteria.GuardOutcomes(graph))
+        self._transitions = Planner(graph, criteria.Transitions(graph))
         after = [Planner(graph, criteria.AfterFault(graph, name)) for name in dict.fromkeys(faults)]
         decisions = [Decisions, OwnDecisions] if graph.interface.by_itself else [Decisions]
         conditions = [Planner(graph, each(graph, session.observed)) for each in decisions]
@@ -142,9 +139,8 @@ class Campaign:
 
     def _required_runs(self) -> None:
         runs = None
-        while (
-            runs != self.session.system.runs
-        ):  # the runs of one planner may open paths for another
+        # The runs of one planner may open paths for another.
+        while runs != self.session.system.runs:
             runs = self.session.system.runs
             for planner in self.required:
                 while (path := planner.next_path()) is not None and not self._must_stop():

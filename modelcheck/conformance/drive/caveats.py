@@ -10,6 +10,7 @@ from modelcheck.conformance.drive.campaign import Campaign
 from modelcheck.conformance.drive.following.observed_parts import ObservedParts
 from modelcheck.conformance.drive.planning.own_decisions import untestable_conditions
 from modelcheck.conformance.drive.planning.parameters import channel_assumptions
+from modelcheck.conformance.drive.planning.scripts import SEARCH_STATES
 from modelcheck.conformance.drive.playback import Ending
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.tracking.properties import expected_to_hold, unlisted
@@ -95,12 +96,12 @@ def _overlooked_goals(campaign: Campaign) -> int:
     return sum(not changed or not changed.isdisjoint(observed) for changed in changes)
 
 
-def model_property_gaps(check: Check, limits: Limits) -> Iterator[Gap]:
+def model_property_gaps(check: Check) -> Iterator[Gap]:
     """Search the model, and yield a gap for each of `_model_properties` not found to hold."""
     if not (names := _model_properties(check)):
         return
     try:
-        outcome = api.check(check, limits, keep_going=True, threads=1)
+        outcome = api.check(check, Limits(states=SEARCH_STATES), keep_going=True, threads=1)
         unproven = [name for name in names if outcome[name].verdict is not Verdict.HOLDS]
     except SpecError:
         unproven = names

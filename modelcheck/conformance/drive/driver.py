@@ -146,7 +146,7 @@ def _follow(
         campaign.run_all()
     except RunFailed as failed:
         return _failed(campaign.totals(check), failed, subject, options, width)
-    return campaign.summary(check, Limits(states=SEARCH_STATES))
+    return campaign.summary(check)
 
 
 def _require_initial_state(session: Session, check: Check) -> None:
@@ -267,7 +267,7 @@ def _gaps(result: DriveResult, check: Check, campaign: Campaign) -> Iterator[Gap
     yield from coverage_gaps(campaign)
     yield from campaign.session.parts.gaps(campaign.graph.model)
     yield from script_gaps(campaign)
-    yield from model_property_gaps(check, Limits(states=SEARCH_STATES))
+    yield from model_property_gaps(check)
     yield from campaign.graph.untestable
     for name in campaign.graph.properties.in_doubt:
         description = f"`{name}` is false or undefined in a run of the model"

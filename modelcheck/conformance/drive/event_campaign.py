@@ -39,7 +39,6 @@ from modelcheck.conformance.tracking.bounds import Instance, Request
 from modelcheck.conformance.tracking.obstacles import bounds_behind
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.deadline import Deadline
-from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectScenario
 from modelcheck.model.settings import Settings
 from modelcheck.results.caveats import Gap
@@ -131,7 +130,7 @@ class EventCampaign:
         steps = self.evidence.model_steps
         return DriveResult(check, check.name, self.runs, self.events, 0, model_steps=steps)
 
-    def summary(self, check: Check, limits: Limits) -> DriveResult:
+    def summary(self, check: Check) -> DriveResult:
         """Build the result of a test in which no run has failed."""
         evidence, session, instance = self.evidence, self.session, self._follower.instance
         names = [action.name for action in instance.model.actions]
@@ -154,7 +153,7 @@ class EventCampaign:
             *evidence.gaps_of_runs(session),
             *gaps_of_growth(instance),
             *gaps_of_disabled(self._follower.transitions.disabled_within),
-            *model_property_gaps(check, limits),
+            *model_property_gaps(check),
         ]
         scenarios = [e.name for e in check.expectations if isinstance(e, ExpectScenario)]
         unplayed = {"scenarios, which are not played, hold": scenarios}

@@ -228,6 +228,7 @@ def picture(result: DriveResult) -> str:
 
 def record(result: DriveResult) -> dict[str, Any]:
     """Convert a result to JSON data. docs/reference/drive.md describes the keys."""
+    replay = result.replay
     hidden = ("check", "failure", "races", "text", "coverage", "gaps", "assumptions", "waivers")
     fields = asdict(result, recurse=False, filter=lambda field, _: field.name not in hidden)
     return {
@@ -236,12 +237,8 @@ def record(result: DriveResult) -> dict[str, Any]:
         **fields,
         "coverage": [asdict(each) for each in result.coverage],
         "failure": result.failure and _failure_record(result.failure),
-        "replay": result.replay and _replay_record(result.replay),
+        "replay": replay and asdict(replay) | {"outcome": replay.outcome.value},
     }
-
-
-def _replay_record(replay: Replay) -> dict[str, Any]:
-    return asdict(replay) | {"outcome": replay.outcome.value}
 
 
 def _failure_record(failure: FailedRun) -> dict[str, Any]:

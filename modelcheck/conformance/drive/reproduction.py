@@ -64,11 +64,12 @@ def reproduce(subject: Subject, system: System, options: DriveOptions, width: in
     result = evolve(result, failure=failure)
     if not failure.violated:
         return evolve(result, reason=f"`{failure.expired}` expired" if failure.expired else "")
+    ghosts = sorted(each.full_name for each in _variables_read(claim) if each.ghost)
     return evolve(
         result,
         replay=evolve(replay, outcome=ReplayOutcome.REPRODUCED),
         gaps=tuple(_gaps(session, claim)),
-        assumptions=tuple(_assumptions(claim)),
+        assumptions=(f"the model's value of {listing(ghosts)} (ghost)",) if ghosts else (),
     )
 
 
@@ -120,11 +121,6 @@ def _gaps(session: Session, claim: Property) -> Iterator[Gap]:
             description = f"`{unobserved[0]}`, which `{claim.name}` reads, was never observed"
             yield Gap(variable.full_name, description, "let `observe` report it")
     yield from session.parts.gaps(model)
-
-
-def _assumptions(claim: Property) -> Iterator[str]:
-    if ghosts := sorted(each.full_name for each in _variables_read(claim) if each.ghost):
-        yield f"the model's value of {listing(ghosts)} (ghost)"
 
 
 def _variables_read(claim: Property) -> list[Variable]:

@@ -23,19 +23,13 @@ class Subject:
         """Instantiate the check. Raises SpecError."""
         return self.file.instance(self.name, self.settings)
 
-    def other(self, name: str, sized_like: Check | None = None) -> Check | None:
+    def other(self, name: str, sized_like: Check) -> Check | None:
         """Instantiate another check of the file; None if the overrides do not apply to it.
 
-        sized_like  a check whose sizes of sorts are used
+        sized_like  a check whose sizes of sorts are used. Parameters, in capitals, are not
         """
-        sorts = Settings() if sized_like is None else _sort_sizes(sized_like)
+        names = [each for each in sized_like.sizes().values if not each.isupper()]
+        sorts = Settings({k: v for k, v in sized_like.model.settings.values.items() if k in names})
         with suppress(SpecError):
             return self.file.instance(name, sorts | Settings.of(self.settings))
         return None
-
-
-def _sort_sizes(check: Check) -> Settings:
-    """Return the settings of a check that are sizes of sorts; parameters are in capitals."""
-    sorts = [name for name in check.sizes().values if not name.isupper()]
-    values = check.model.settings.values
-    return Settings({name: value for name, value in values.items() if name in sorts})

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import math
+from collections.abc import Mapping, Sequence
 from enum import Enum
 from typing import Any, NamedTuple
 
@@ -42,11 +43,11 @@ class Event(NamedTuple):
     text: str
     action: str | None
     arguments: Mapping[str, Pattern]
-    facts: list[Fact]
-    maybe: bool
-    begin: Time
-    end: Time
-    reply: LoggedReply | None
+    facts: Sequence[Fact] = ()
+    maybe: bool = False
+    begin: Time = -math.inf
+    end: Time = math.inf
+    reply: LoggedReply | None = None
     mode: Mode = Mode.MUST
     is_observation: bool = False
     is_continuation: bool = False

@@ -51,15 +51,14 @@ _DEEPEST_ARGUMENT = 10
 
 
 class EventSource(Protocol):
-    """The part of an adapter that lets the code lead. Its calls may raise AdapterFailure."""
+    """The part of an adapter that lets the code lead. Its calls may raise AdapterFailure.
 
-    @property
-    def weights(self) -> Mapping[str, float]:
-        """How much more often than others an event should be chosen, by its name."""
+    weights   how much more often than others an event should be chosen, by its name
+    left_out  the actions that the adapter leaves out on purpose
+    """
 
-    @property
-    def left_out(self) -> frozenset[str]:
-        """The actions that the adapter leaves out on purpose."""
+    weights: Mapping[str, float]
+    left_out: frozenset[str]
 
     def events(self) -> object:
         """Return the events that can happen now, as unvalidated data."""

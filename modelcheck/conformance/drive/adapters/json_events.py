@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
+from modelcheck.conformance.drive.adapters.child_requests import Requests
 from modelcheck.conformance.drive.adapters.events import EventStep, are_weights
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.tracking.events import Mode
@@ -21,10 +21,8 @@ _MODES = [mode.value for mode in Mode]
 class JsonEvents:
     """An `EventSource` that sends requests to a child process. Raises AdapterFailure.
 
-    hello      the child's reply to `hello`
-    ask        sends a request with an `op` and further keys, and returns the reply
-    invalid    builds the error for the last reply, from a problem and help
-    last_line  returns the last reply
+    hello  the child's reply to `hello`
+    ask    sends a request with an `op` and further keys, and returns the reply
     """
 
     def __init__(
@@ -32,12 +30,11 @@ class JsonEvents:
         hello: Mapping[str, Any],
         model: Model,
         ask: Callable[..., Mapping[str, Any]],
-        invalid: Callable[..., AdapterFailure],
-        last_line: Callable[[], Span],
+        requests: Requests,
     ) -> None:
         self._ask = ask
-        self._invalid = invalid
-        self._last_line = last_line
+        self._requests = requests
+        self._invalid = invalid = requests.invalid
         if hello["events"] is not True:
             raise invalid("has an `events` that is not true", "leave it out, or write true")
         for key in hello:
@@ -49,7 +46,7 @@ class JsonEvents:
         actions = [action.name for action in model.actions]
         if not isinstance(never, list) or any(name not in actions for name in never):
             raise invalid("has a `never` that is not a list of actions of the model")
-        self.weights = weights
+        self.weights: Mapping[str, float] = weights
         self.left_out = frozenset(never)
 
     def events(self) -> object:
@@ -63,7 +60,7 @@ class JsonEvents:
 
     def place(self, name: str) -> Span:
         """Return the last line of the child's output."""
-        return self._last_line()
+        return self._requests.last_place()
 
     def _list(self, key: str, reply: Mapping[str, Any]) -> list[object]:
         found = reply.get(key)

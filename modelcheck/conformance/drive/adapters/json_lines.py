@@ -83,8 +83,7 @@ class JsonLinesAdapter:
         parameters = {a.name: [binder.name for binder in a.binders] for a in model.actions}
         reply = self._ask("hello", version=VERSION, actions=parameters)
         if "events" in reply:
-            events = JsonEvents(reply, model, self._ask, self._invalid, self.observation_place)
-            return Interface({}, events=events)
+            return Interface({}, events=JsonEvents(reply, model, self._ask, self._requests))
         for key in reply:
             if key not in _DECLARATIONS:
                 raise self._invalid(f"has the unknown key `{key}`", hint(key, _DECLARATIONS))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import islice
@@ -26,7 +25,7 @@ from modelcheck.conformance.tracking.events import Event, Mode
 from modelcheck.conformance.tracking.influence import Influence
 from modelcheck.conformance.tracking.obstacles import BeyondType, Obstacle
 from modelcheck.conformance.tracking.patterns import Fact, KeyOutOfRange, differing, show_pattern
-from modelcheck.conformance.tracking.replies import returns_a_value, show_replies, show_reported
+from modelcheck.conformance.tracking.replies import show_replies, show_reported
 from modelcheck.conformance.tracking.transitions import Transitions, beyond_type, beyond_types
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.limits import Stop, StopReason
@@ -42,7 +41,6 @@ class Claim(NamedTuple):
     """An `EventStep` that has been converted for one model. It is like a line of a log."""
 
     action: str
-    mode: Mode
     line: Event
     reply: object
 
@@ -61,7 +59,6 @@ class EventFollower(Follower):
         super().__init__(instance.model, initial)
         self._initial_obstacles = dict(self.transitions.obstacles)
         self._checks_properties = checks_properties
-        self._returning = {each.name for each in self.model.actions if returns_a_value(each)}
 
     def advance(
         self, before: Candidates, record: Record | None, facts: Sequence[Fact], entry: int
@@ -105,8 +102,8 @@ class EventFollower(Follower):
             help = "give the fault a budget in the check, or do not list the event"
             raise BadValue(f"the check assumes that `{step.action}` does not happen", help)
         arguments = self.patterns.arguments(actions[step.action], step.arguments)
-        line = Event("", 0, "", step.action, arguments, [], False, -math.inf, math.inf, None)
-        return Claim(step.action, step.mode, line, step.reply)
+        line = Event("", 0, "", step.action, arguments, mode=step.mode)
+        return Claim(step.action, line, step.reply)
 
     def _start(self, facts: Sequence[Fact]) -> Candidates | Deviation:
         """Begin a run, and return the initial states that agree with the first observation."""
@@ -143,7 +140,7 @@ class EventFollower(Follower):
 
     def _layer(self, states: Sequence[State], claim: Claim, facts: Sequence[Fact]) -> _Layer:
         # Huge ranges are guessed from the facts.
-        line = claim.line._replace(facts=list(facts), mode=claim.mode)
+        line = claim.line._replace(facts=facts)
         layer: _Layer = {}
         for state in states:
             steps, is_optional = self.transitions.choices_for(line, state)

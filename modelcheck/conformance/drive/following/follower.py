@@ -16,8 +16,8 @@ from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.drive.schedule import CallRecord, SystemEvent
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.tracking.obstacles import Obstacle
-from modelcheck.conformance.tracking.patterns import Fact, Patterns, ValuePatterns, differing
-from modelcheck.conformance.tracking.replies import compare
+from modelcheck.conformance.tracking.patterns import Fact, Patterns, differing
+from modelcheck.conformance.tracking.replies import compare, returns_a_value
 from modelcheck.conformance.tracking.steps import Move
 from modelcheck.interpreter.choices import Selector
 from modelcheck.model.events import Reply
@@ -126,7 +126,7 @@ class Follower(ABC):
         self.initial = initial
         self.patterns = Patterns(model)
         self.uncompared: dict[str, None] = {}
-        self._reply_patterns = ValuePatterns()
+        self._returning = {each.name for each in model.actions if returns_a_value(each)}
 
     @abstractmethod
     def advance(
@@ -149,7 +149,7 @@ class Follower(ABC):
 
     def fits(self, action: str, replies: Sequence[Reply], data: object) -> bool:
         """Return false if the system's reply is not what a step of an action returns."""
-        if (is_equal := compare(self._reply_patterns, replies, data)) is None:
+        if (is_equal := compare(self.patterns, replies, data)) is None:
             self.uncompared[action] = None
         return is_equal is not False
 

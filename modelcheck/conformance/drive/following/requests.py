@@ -25,7 +25,7 @@ from modelcheck.conformance.drive.planning.orders import Part, orders
 from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.drive.schedule import CallRecord, Ending
 from modelcheck.conformance.tracking.patterns import Fact
-from modelcheck.conformance.tracking.replies import returns_a_value, show_replies, show_reported
+from modelcheck.conformance.tracking.replies import show_replies, show_reported
 from modelcheck.conformance.tracking.steps import Move, with_arguments
 from modelcheck.model.model import Check, Model
 from modelcheck.model.values import State
@@ -43,7 +43,6 @@ class RequestFollower(Follower):
         super().__init__(graph.model, graph.stepper.initial)
         self.graph = graph
         self._other_check = other_check
-        self._returning = {each.name for each in graph.model.actions if returns_a_value(each)}
 
     def advance(
         self, before: Candidates, record: Record | None, facts: Sequence[Fact], entry: int

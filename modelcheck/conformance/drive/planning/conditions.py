@@ -164,13 +164,10 @@ class Mutator:
 
     def _case(self, state: State, names: Mapping[str, Value]) -> _Case:
         key = self._footprint.of(state), *names.items()
-        if (case := self._cases.get(key)) is None:
-            if len(self._cases) >= _MOST_CASES:
-                self._cases.clear()
-            case = self._cases[key] = self._new_case(state, names)
-        return case
-
-    def _new_case(self, state: State, names: Mapping[str, Value]) -> _Case:
+        if (case := self._cases.get(key)) is not None:
+            return case
+        if len(self._cases) >= _MOST_CASES:
+            self._cases.clear()
         self._probes.seen = {}
         self._probes.replaced = {}
         outcome = self._execute(state, names)
@@ -179,7 +176,8 @@ class Mutator:
             for place, value in self._probes.seen
             for places in (frozenset([place]), self._copies[place])
         )
-        return _Case(outcome, list(dict.fromkeys(mutants)), {})
+        case = self._cases[key] = _Case(outcome, list(dict.fromkeys(mutants)), {})
+        return case
 
     def _in_state(self, outcome: Outcome, state: State) -> Outcome:
         """Move an outcome to a state that agrees with its own on the action's footprint."""

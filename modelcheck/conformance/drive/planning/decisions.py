@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from enum import IntEnum
-from functools import cache
 from typing import Any, NamedTuple
 
 from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, Outcome
@@ -62,14 +61,18 @@ class Decisions(Criterion):
         ]
         self._mutators: dict[str, Mutator] = {}
         self._actions: dict[str, list[str]] = {}
+        actions, semantics = graph.stepper.actions, graph.stepper.semantics
         for name, first in graph.interface.inputs.items():
-            action = graph.stepper.actions[name]
-            self._mutators[name] = Mutator(action, graph.stepper.semantics, with_conjuncts=False)
+            self._mutators[name] = Mutator(actions[name], semantics, with_conjuncts=False)
             self._actions.setdefault(first, []).append(name)
         self._best: dict[Mutant, Sign] = {}
         self._goals_of: dict[str, dict[Mutant, Goal]] = {}
         self._studied: set[Hashable] = set()
-        self._footprint = cache(self._compute_footprint)
+        # These are of each input and the fair steps after it.
+        self._footprints = {
+            first: Footprint(graph.model, (actions[n] for n in (*names, *graph.fair_actions)))
+            for first, names in self._actions.items()
+        }
 
     def study(self, edges: Iterable[Edge]) -> None:
         """Find the best evidence that there is against each mutant."""
@@ -120,13 +123,7 @@ class Decisions(Criterion):
 
     def _case(self, edge: Edge) -> Hashable:
         """Return a key that is equal only for steps in which all mutants have the same signs."""
-        return edge.input, self._footprint(edge.input.action).of(self.graph.states[edge.source])
-
-    def _compute_footprint(self, first: str) -> Footprint:
-        """Return the footprint of an input and the fair steps after it; `first` names the input."""
-        graph = self.graph
-        names = (*self._actions[first], *graph.fair_actions)
-        return Footprint(graph.model, (graph.stepper.actions[name] for name in names))
+        return edge.input, self._footprints[edge.input.action].of(self.graph.states[edge.source])
 
     def _group(self, edge: Edge) -> str:
         """Return a key that is equal for all steps in which the same mutants can show."""

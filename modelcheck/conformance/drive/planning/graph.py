@@ -138,9 +138,7 @@ class Graph:
     @property
     def has_all_starts(self) -> bool:
         """True if runs can begin in as many states as the model has initial ones."""
-        return len(self.starts) - len(self.ways) >= len(
-            {self.settled(node) for node in self.initial}
-        )
+        return len(self.starts) - len(self.ways) >= len(set(map(self.settled, self.initial)))
 
     def has_deadlock(self) -> bool:
         """Return true if an explored state is a deadlock of the model."""
@@ -263,11 +261,9 @@ class Graph:
         """Return true if a `limit` stops a move, and no `when` does."""
         return False in move.truths and all(self._when_truths(move))
 
-    def _truths(self, move: Move) -> Iterator[tuple[tuple[Any, Any], bool | None]]:
-        return zip(self._conjuncts[move.action.name], move.truths, strict=True)
-
     def _when_truths(self, move: Move) -> tuple[bool | None, ...]:
-        return tuple([truth for (guard, _), truth in self._truths(move) if not guard.limit])
+        pairs = zip(self._conjuncts[move.action.name], move.truths, strict=True)
+        return tuple([truth for (guard, _), truth in pairs if not guard.limit])
 
     def _is_disabled(self, move: Move) -> bool:
         """Return true if a `when` stops a move. A system knows nothing of the model's limits."""
@@ -380,13 +376,9 @@ class Graph:
         if key not in self._changes:
             # A missing guard shows only in a state in which the step would change something.
             after = move.after or self.stepper.forced(name, state, move.arguments)
-            self._changes[key] = self._changed(state, after)
+            changed = None if after is None else [n for n in self._ordinary if state[n] != after[n]]
+            self._changes[key] = None if changed is None else tuple(changed)
         return self._changes[key]
-
-    def _changed(self, before: State, after: State | None) -> tuple[int, ...] | None:
-        if after is None:
-            return None
-        return tuple([n for n in self._ordinary if before[n] != after[n]])
 
     def _number(self, key: Hashable) -> int:
         return self._numbers.setdefault(key, len(self._numbers))
