@@ -30,6 +30,7 @@ from functools import cache, partial
 from typing import NamedTuple, TypeAlias, TypeVar
 
 from modelcheck.analysis.members import Member, renamed
+from modelcheck.analysis.reachable import reachable
 from modelcheck.linearizability.sequential import Effects
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
 from modelcheck.model.model import Claim, Linearizable
@@ -252,14 +253,7 @@ class Orders:
 
     def _closed(self, lanes: tuple[Lane, ...], configurations: Iterable[Configuration]) -> Possible:
         """Return the closure of the configurations under operations taking effect."""
-        found = set(configurations)
-        todo = list(found)
-        while todo:
-            here = todo.pop()
-            for after in self._successors(lanes, here):
-                if after not in found:
-                    found.add(after)
-                    todo.append(after)
+        found = reachable(configurations, lambda here: self._successors(lanes, here))
         return self._settled(lanes, found)
 
     def _successors(self, lanes: tuple[Lane, ...], here: Configuration) -> Iterator[Configuration]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.auditing.mutation.separation import Separated
 from modelcheck.parse import tree
 
@@ -40,14 +41,9 @@ def _parameters(file: tree.File, roots: Iterable[tree.Node]) -> set[str]:
         elif isinstance(each, tree.Parameter):
             definitions |= {name.name: each.default for name in each.names}
             parameters |= {name.name for name in each.names}
-    found: set[str] = set()
-    waiting = list(roots)
-    while waiting:
-        for name in set(_names(waiting.pop())) - found:
-            found.add(name)
-            if (definition := definitions.get(name)) is not None:
-                waiting.append(definition)
-    return found & parameters
+    read = {name: set(_names(term)) for name, term in definitions.items() if term is not None}
+    found = reachable((n for root in roots for n in _names(root)), lambda n: read.get(n, ()))
+    return parameters.intersection(found)
 
 
 def _names(node: tree.Node) -> Iterator[str]:
