@@ -174,8 +174,7 @@ class EventCampaign:
         for name in never_taken:
             help = "raise `steps`, or the weight of the events that lead to it"
             yield Gap(name, f"the system was never seen to take `{name}`", help)
-        yield from self.evidence.gaps_of_events()
-        yield from self.evidence.gaps_of_starts(len(self._follower.initial))
+        yield from self.evidence.gaps_of_choices(len(self._follower.initial))
 
     def _undecided_reason(self) -> str:
         schedule = self._options.schedule

@@ -121,13 +121,10 @@ class Evidence:
             if name in session.taken and name not in self._confirmed and changed & observed:
                 yield Gap(name, f"after `{name}`, `observe` always left out what it changes")
 
-    def gaps_of_events(self) -> Iterator[Gap]:
-        """Yield a gap for each name of an event that was listed, but never picked."""
+    def gaps_of_choices(self, initial: int) -> Iterator[Gap]:
+        """Yield gaps for unpicked events, and if not all of this many initial states were used."""
         for name in sorted(self._listed - self._caused):
             yield Gap(name, f"the event `{name}` was never picked", "raise `steps`, or its weight")
-
-    def gaps_of_starts(self, initial: int) -> Iterator[Gap]:
-        """Yield a gap if the runs have not started in all of this many initial states."""
         if len(self._starts) < initial:
             total = f"more than {MOST_STATES:,}" if initial > MOST_STATES else f"{initial:,}"
             description = f"the runs started in {len(self._starts):,} of {total} initial states"

@@ -6,7 +6,7 @@ from typing import Any
 
 from modelcheck.conformance.histories.reasons import queue_reason, result_notes
 from modelcheck.conformance.histories.result import HistoryResult, Violation
-from modelcheck.conformance.histories.window import CALLER, around, timeline
+from modelcheck.conformance.histories.window import around, timeline
 from modelcheck.conformance.tracking.patterns import show_pattern
 from modelcheck.diagnose.timeline import Timeline
 from modelcheck.model.failure import Failure
@@ -98,8 +98,7 @@ def notes(result: HistoryResult) -> list[tuple[str, str]]:
 def _violation_notes(result: HistoryResult, violation: Violation) -> list[str]:
     stuck = violation.operation
     assert stuck.returned is not None
-    drawn, callers = timeline(result.claim, violation, [stuck])
-    with naming_members(result.members | {CALLER.name: callers}):
+    with timeline(result, [stuck]) as drawn:
         sentences = _why_wrong(result, violation, drawn)
     if stuck.key is not None:
         sentences.insert(0, f"only the operations on the key {stuck.key} are shown")
@@ -134,8 +133,7 @@ def _why_wrong(result: HistoryResult, violation: Violation, drawn: Timeline) -> 
 def _drawn(result: HistoryResult, violation: Violation, width: int) -> str:
     """Draw as many earlier operations as fit. If not even two fit, list the events instead."""
     for earlier in (*range(_CONTEXT, 1, -1), _CONTEXT // 2):
-        drawn, callers = timeline(result.claim, violation, around(violation, earlier))
-        with naming_members(result.members | {CALLER.name: callers}):
+        with timeline(result, around(violation, earlier)) as drawn:
             text = timelines.time_line(drawn, width, "line")
             if timelines.fits(drawn, width):
                 break
@@ -146,10 +144,9 @@ def picture(result: HistoryResult) -> str:
     """Draw the timeline of a history that is not linearizable as an SVG document."""
     violation = result.violation
     assert violation is not None
-    drawn, callers = timeline(result.claim, violation, around(violation, _CONTEXT))
     sentences = [sentence for _, sentence in notes(result)]
     title = f"{name(result)} is {verdict_text(result)}"
-    with naming_members(result.members | {CALLER.name: callers}):
+    with timeline(result, around(violation, _CONTEXT)) as drawn:
         return timeline_svg(drawn, title, sentences)
 
 

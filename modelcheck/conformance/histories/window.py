@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 
 from modelcheck.conformance.histories.operations import Event, Operation
-from modelcheck.conformance.histories.result import Violation
+from modelcheck.conformance.histories.result import HistoryResult, Violation
 from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.patterns import is_value
 from modelcheck.diagnose.timeline import Interval, Timeline, Unplaced
 from modelcheck.model.events import Caller
-from modelcheck.model.model import Linearizable
 from modelcheck.model.types import Sort
+from modelcheck.model.values import naming_members
 
-CALLER = Sort("recorded caller")
+_CALLER = Sort("recorded caller")
 """The type of the callers in a timeline. No file can declare a sort of this name."""
 
 
@@ -36,14 +37,14 @@ def around(violation: Violation, earlier: int) -> list[Operation]:
     return sorted(chosen, key=lambda each: _order(each.called))
 
 
-def timeline(
-    claim: Linearizable, violation: Violation, operations: Sequence[Operation]
-) -> tuple[Timeline, list[str]]:
-    """Arrange operations as a timeline that ends with the violation; also return its callers.
+@contextmanager
+def timeline(result: HistoryResult, operations: Sequence[Operation]) -> Iterator[Timeline]:
+    """Arrange operations as a timeline that ends with the violation, labelled with line numbers.
 
-    The timeline is labelled with line numbers. Show it with the callers as the members of `CALLER`.
+    Show it within the `with` block, where callers and members have their recorded names.
     """
-    assert violation.operation.returned is not None
+    claim, violation = result.claim, result.violation
+    assert violation is not None and violation.operation.returned is not None
     now = _order(violation.operation.returned)
     events = [(each.called.time, False, each.called) for each in operations]
     events += [
@@ -75,7 +76,8 @@ def timeline(
     unplaced = Unplaced(position, violation.possible, violation.states)
     # A bare number would be mistaken for a line number or a value.
     names = [f"caller {each}" if each.isdigit() else each for each in callers]
-    return Timeline(claim, (CALLER,), tuple(intervals), unplaced), names
+    with naming_members(result.members | {_CALLER.name: names}):
+        yield Timeline(claim, (_CALLER,), tuple(intervals), unplaced)
 
 
 def _order(event: Event) -> tuple[Time, str, int]:

@@ -157,9 +157,8 @@ class Job(ABC):
 class Adapter(Protocol):
     """A connection to the system under test. Every method may raise AdapterFailure."""
 
-    @property
-    def timeout(self) -> float:
-        """The seconds that one call may take."""
+    timeout: float
+    """The seconds that one call may take."""
 
     def interface(self, model: Model) -> Interface:
         """Return how the adapter treats the model's actions. Raises SpecError."""
@@ -212,17 +211,14 @@ def interface_of(
     steps = [name for names in sequences.values() for name in names]
     actions = {action.name: action for action in model.actions}
     errors = [
-        Diagnostic(
-            "invalid-adapter",
-            f"the adapter names `{name}`, which is not an action of the model",
-            help=(hint(name, actions),),
-        )
-        for name in (*methods, *by_itself, *only_if_enabled, *steps)
-        if name not in actions
+        _error(f"the adapter names `{n}`, which is not an action of the model", hint(n, actions))
+        for n in (*methods, *by_itself, *only_if_enabled, *steps)
+        if n not in actions
     ]
     declared = {*methods, *by_itself, *steps}
     if missing := [action for action in model.actions if action.name not in declared]:
-        errors.append(_missing(missing, help))
+        headline = f"the adapter does not handle {listing(action.name for action in missing)}"
+        errors.append(_error(headline, help, at=missing[0].span))
     if errors:
         raise SpecError(errors)
     methods, series = dict(methods), {}
@@ -230,8 +226,7 @@ def interface_of(
         # The method may have the name of one of its actions, which then has no other method.
         methods.pop(name, None)
         if problem := _problem_of_sequence([actions[each] for each in names], methods):
-            headline = f"`{name}` in `sequences` {problem}"
-            raise SpecError([Diagnostic("invalid-adapter", headline)])
+            raise SpecError([_error(f"`{name}` in `sequences` {problem}")])
         methods[names[0]], series[names[0]] = name, Series(name, tuple(names))
     first: dict[Hashable, str] = {}
     inputs = {}
@@ -271,31 +266,19 @@ def with_overlap_rules(
     atomic = requests if atomic is None else atomic
     known = {each.value: Interrupt(each) for each in Interruption}
     known |= {name: Interrupt(Interruption.KILL, name) for name in faults}
-    errors = [
-        Diagnostic(
-            "invalid-adapter",
-            f"`{attribute}` names `{name}`, which is not an action with a method",
-            help=(hint(name, requests),),
-        )
-        for attribute, names in (("atomic", atomic), ("interrupts", interrupts))
-        for name in names
-        if name not in requests
-    ]
-    errors += [
-        Diagnostic(
-            "invalid-adapter",
-            f"`interrupts` names `{name}`, which is neither an interruption nor a fault",
-            help=(f"choose from {listing(known)}",),
-        )
-        for names in interrupts.values()
-        for name in names
-        if name not in known
-    ]
+    errors = []
+    for attribute, names in (("atomic", atomic), ("interrupts", interrupts)):
+        for name in set(names).difference(requests):
+            headline = f"`{attribute}` names `{name}`, which is not an action with a method"
+            errors.append(_error(headline, hint(name, requests)))
+    for name in {name for names in interrupts.values() for name in names}.difference(known):
+        headline = f"`interrupts` names `{name}`, which is neither an interruption nor a fault"
+        errors.append(_error(headline, f"choose from {listing(known)}"))
     if errors:
         raise SpecError(errors)
     by_input: dict[str, tuple[Interrupt, ...]] = {}
-    for action, names in interrupts.items():
-        wanted = (*by_input.get(inputs[action], ()), *(known[name] for name in names))
+    for action, kinds in interrupts.items():
+        wanted = (*by_input.get(inputs[action], ()), *(known[name] for name in kinds))
         by_input[inputs[action]] = tuple(dict.fromkeys(wanted))
     atomic_inputs = frozenset(inputs[name] for name in atomic)
     return evolve(interface, shared=shared, atomic=atomic_inputs, interrupts=by_input)
@@ -307,11 +290,6 @@ def _signature(action: Action) -> Hashable:
     return tuple(int if isinstance(each, Int | Range) else each for each in types)
 
 
-def _missing(actions: list[Action], help: str) -> Diagnostic:
-    span = actions[0].span
-    return Diagnostic(
-        "invalid-adapter",
-        f"the adapter does not handle {listing(action.name for action in actions)}",
-        None if span is None else Label(one_line(span)),
-        help=(help,),
-    )
+def _error(headline: str, *help: str, at: Span | None = None) -> Diagnostic:
+    label = None if at is None else Label(one_line(at))
+    return Diagnostic("invalid-adapter", headline, label, help=help)
