@@ -152,7 +152,7 @@ class EventCampaign:
         gaps = [
             *evidence.gaps_of_runs(session),
             *gaps_of_growth(instance),
-            *gaps_of_disabled(self._follower.transitions.disabled_within),
+            *gaps_of_disabled(evidence.disabled_within),
             *model_property_gaps(check),
         ]
         scenarios = [e.name for e in check.expectations if isinstance(e, ExpectScenario)]

@@ -32,11 +32,13 @@ class Evidence:
     """The totals of the runs that were added.
 
     unapplied  the lines of properties whose condition was never true
+    disabled_within  as in `Transitions`, but also of the runs before a bound has grown
     """
 
     def __init__(self, instance: Instance, left_out: Collection[str]) -> None:
         self.model_steps = 0
         self.unapplied = property_lines(instance.checked)
+        self.disabled_within: dict[str, str] = {}
         self._suspected: set[str] = set()
         self._starts: set[State] = set()
         self._changed: dict[str, set[int]] = {}
@@ -57,6 +59,7 @@ class Evidence:
         """Count a run, as far as the model has followed it, and the events that were listed."""
         follower = run.follower
         assert isinstance(follower, EventFollower)
+        self.disabled_within |= follower.transitions.disabled_within
         self._listed.update(event.name for events in listed for event in events)
         self._caused.update(e.name for e in run.entries if isinstance(e, SystemEvent))
         if run.deviation is not None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from itertools import count
 
 import pytest
 
@@ -159,6 +160,48 @@ def test_an_adapter_may_stop_a_fair_action_at_its_limit(drive):
     bounded = "param MAX: int = 1\naction add"
     text = COPY.replace("action add", bounded).replace("s.y := ", "limit s.x <= MAX\n  s.y := ")
     assert drive(text, Copier, 1)
+
+
+GROWING = """\
+protocol Growing
+param MAX: int
+type Slot = 0..MAX
+state
+  s
+    x: Slot = 0
+    marked: map Slot to bool = false
+action add
+  limit s.x < MAX
+  s.x := s.x + 1
+action mark(slot in Slot)
+  when slot > 2 and slot >= s.x
+  s.marked[slot] := true
+stops when true
+check c
+  MAX = 2
+  expect holds
+"""
+
+
+def test_a_step_that_a_bound_may_have_disabled_stays_a_gap_after_the_bound_has_grown(drive):
+    runs = count()
+
+    class MarksOnlyAtFirst(Copier):
+        def __init__(self):
+            self.left = ["add"] * 3 if next(runs) else ["mark"]
+
+        def events(self):
+            return self.left[self.x :]
+
+        def mark(self):
+            self.left = []
+            return [take_if_enabled("mark")]
+
+        def observe(self):
+            return {"s.x": self.x}
+
+    result = drive(GROWING, MarksOnlyAtFirst)
+    assert "whether `mark` is enabled with a larger MAX" in [g.description for g in result.gaps]
 
 
 def test_an_event_that_is_never_picked_is_a_gap(drive):
