@@ -53,6 +53,14 @@ def test_a_violated_property_is_a_failure(write_model, text) -> None:
         modelcheck.drive(write_model(STORE.format(WRITE + text)), "c", Unfenced)
 
 
+@pytest.mark.parametrize("schedule", [None, ["write(2)"]])
+@pytest.mark.parametrize(("kind", "fence"), [("invariant", "g.fence"), ("step", "g.fence'")])
+def test_a_property_that_is_undefined_in_a_run_is_a_gap(write_model, kind, fence, schedule) -> None:
+    path = write_model(STORE.format(f"{WRITE}{kind} P\n  (the t in 0..1: t == {fence}) >= 0"))
+    with pytest.raises(Undecided, match="`P` is false or undefined"):
+        modelcheck.drive(path, "c", Unfenced, schedule=schedule, steps=100)
+
+
 @pytest.mark.parametrize(
     ("text", "message"),
     [
