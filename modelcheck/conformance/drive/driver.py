@@ -240,6 +240,7 @@ def _summary_of_schedule(check: Check, session: Session, caveats: Caveats) -> Dr
             *caveats.gaps,
             *_reply_gaps(session, session.graph.interface.by_itself),
             *session.parts.gaps(session.graph.model),
+            *_property_gaps(session),
         ),
         assumptions=(
             "only the given schedule matters",
@@ -269,7 +270,11 @@ def _gaps(result: DriveResult, check: Check, campaign: Campaign) -> Iterator[Gap
     yield from script_gaps(campaign)
     yield from model_property_gaps(check)
     yield from campaign.graph.untestable
-    for name in campaign.graph.properties.in_doubt:
+    yield from _property_gaps(campaign.session)
+
+
+def _property_gaps(session: Session) -> Iterator[Gap]:
+    for name in session.graph.properties.in_doubt:
         description = f"`{name}` is false or undefined in a run of the model"
         yield Gap(name, description, "run `modelcheck check`")
 
