@@ -209,7 +209,8 @@ class SerialSearch(Racer):
         One call repeats a kind of pair that was tried. Two may undo each other, which is new.
         """
         stopped, others = plan.overlap.stopped, plan.overlap.others
-        kinds = (*self._kinds(plan.prefix, [stopped]), *self._kinds(plan.prefix, others))
+        prefix = tuple(each for each in plan.prefix if isinstance(each, Input))  # all are, here
+        kinds = (*self._kinds(prefix, [stopped]), *self._kinds(prefix, others))
         return sum(is_idle for _, is_idle in kinds), -len(others)
 
     def _kinds(
