@@ -464,7 +464,7 @@ class Protocol:
             "in this proof",
             declared.at_most.span,
             notes=("`at most` can depend on arbitrary numbers, but not on arbitrary sets or maps",),
-            help=(f"use a numeric parameter as the bound, or set `{name}` in the proof",),
+            help=(f"use a numeric parameter as the budget, or set `{name}` in the proof",),
         )
 
     # --- the model ------------------------------------------------------------------
