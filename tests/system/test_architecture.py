@@ -109,7 +109,6 @@ def broken_rules(imports: list[Import]) -> list[str]:
 
 
 @cache
-@cache
 def all_imports() -> list[Import]:
     return [
         each
@@ -297,6 +296,8 @@ def writing_calls(text: str) -> set[str]:
     found = set()
     for call in (node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Call)):
         name = ast.unparse(call.func)
+        if not name.endswith(("open", ".replace", ".rename")) and not _WRITING_CALL.fullmatch(name):
+            continue  # to unparse the arguments of every call would take seconds
         arguments = [ast.unparse(each) for each in (*call.args, *call.keywords)]
         has_mode = any(re.fullmatch(r"mode|(mode=)?'[rbt]*[wax+][bt+]*'", e) for e in arguments)
         opens = name.rpartition(".")[2] == "open" and has_mode
