@@ -17,7 +17,7 @@ from modelcheck.native.options import Hunting
 from tests import corpus
 from tests.uncached import uncached
 
-pytest_plugins = ["pytester", "tests.seeds", "tests.selection"]
+pytest_plugins = ["pytester", "tests.seeds", "tests.samples", "tests.selection"]
 
 # Expected output is as wide as where there is no terminal, whatever the tests are run in.
 os.environ["COLUMNS"] = "100"

@@ -36,6 +36,11 @@ def release_if(is_expensive: Callable[[Any], bool], cases: Iterable[Any]) -> lis
     return [_marked(pytest.mark.release, case) if is_expensive(case) else case for case in cases]
 
 
+def sampled(count: int, series: str, cases: Iterable[Any]) -> list[Any]:
+    """The given cases, of whose `release` ones `count` run. `series` tells them from others."""
+    return [_marked(pytest.mark.sample(count, series), case) for case in cases]
+
+
 def _marked_after(mark: pytest.MarkDecorator, count: int, cases: Iterable[Any]) -> list[Any]:
     return [case if number < count else _marked(mark, case) for number, case in enumerate(cases)]
 

@@ -14,6 +14,9 @@ import pytest
 from attrs import define
 from hypothesis import HealthCheck, settings
 
+ALL = "all"
+"""The value of `--seed` with which `samples.py` leaves nothing out."""
+
 settings.register_profile(
     "fixed",
     deadline=None,  # The checker's speed varies too much with the model.
@@ -53,7 +56,12 @@ class NewSeeds:
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     group = parser.getgroup("seeds", "random tests with new seeds")
-    group.addoption("--seed", type=int, help="the first seed of each random test (default: new)")
+    group.addoption(
+        "--seed",
+        type=lambda text: text if text == ALL else int(text),
+        help="the first seed of each random test (default: new), and the seed of the samples of "
+        "long series (default: the version); `all` runs these series whole",
+    )
     group.addoption(
         "--random-seconds",
         type=float,
@@ -68,7 +76,7 @@ def new_seeds(request: pytest.FixtureRequest) -> NewSeeds:
     # Otherwise CI could fail on a change that has nothing to do with the failure.
     assert request.node.get_closest_marker("nightly"), "a test with new seeds must be `nightly`"
     first = request.config.getoption("--seed")
-    if first is None:
+    if first in (None, ALL):
         first = random.SystemRandom().randrange(10**4, 10**9)
     return NewSeeds(first, request.config.getoption("--random-seconds"))
 

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.cases.verdicts import messages, verdicts
+from tests.samples import Sample
 
 HERE = Path(__file__).parent
 
@@ -36,5 +37,7 @@ def test_inferred_bounds_grow_whatever_the_messages_say(tmp_path: Path) -> None:
 
 
 @pytest.mark.release
-def test_all_cases_keep_their_verdicts_whatever_the_messages_say(tmp_path: Path) -> None:
-    compare_with_scrambled(sorted(HERE.glob("*.model")), tmp_path)
+def test_all_cases_keep_their_verdicts_whatever_the_messages_say(
+    tmp_path: Path, sample: Sample
+) -> None:
+    compare_with_scrambled(sample(sorted(HERE.glob("*.model")), 30), tmp_path)

@@ -19,6 +19,7 @@ from modelcheck.model.terms import Term
 from modelcheck.model.types import Bag, Seq, Set
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.population import model
+from tests.samples import Sample
 
 
 def length_in(frame: Frame, name: str) -> int:
@@ -30,7 +31,9 @@ def length_in(frame: Frame, name: str) -> int:
 @pytest.mark.parametrize(
     "seeds", [range(15), pytest.param(range(15, 300), marks=pytest.mark.release)], ids=len
 )
-def test_no_collection_exceeds_its_bound(seeds: range, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_collection_exceeds_its_bound(
+    seeds: range, sample: Sample, monkeypatch: pytest.MonkeyPatch
+) -> None:
     build, sizes, tighter = Evaluators._build, CollectionSizes(), Counter[str]()
 
     def checking(evaluators: Evaluators, term: Term) -> Evaluator:
@@ -46,7 +49,7 @@ def test_no_collection_exceeds_its_bound(seeds: range, monkeypatch: pytest.Monke
         return checked if isinstance(term.type, Set | Bag | Seq) else evaluator
 
     monkeypatch.setattr(Evaluators, "_build", checking)
-    for seed in seeds:
+    for seed in sample(seeds, 80):
         with suppress(SpecError):  # it has no initial state, or grows for ever
             check = load(model(seed).files).checks()[0]
             api.check(check, Limits(states=20), "reference", keep_going=True)

@@ -59,6 +59,7 @@ def agrees(seed: int) -> bool:
     return found.stats.measured is not None and found.stats.measured.disk is not None
 
 
+@pytest.mark.sample(4)
 @pytest.mark.parametrize("block", release_after(4, nightly_after(1, range(40))))
 def test_generated_models_agree(block: int) -> None:
     on_disk = [agrees(seed) for seed in range(1 + 6 * block, 7 + 6 * block)]

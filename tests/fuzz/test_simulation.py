@@ -19,6 +19,7 @@ from modelcheck.results.reasons import Undecided
 from tests.differential.liveness.check_lasso import complaint
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.population import FEW_STATES, model
+from tests.samples import Sample
 
 
 def compare(seed: int) -> Counter[str]:
@@ -52,8 +53,8 @@ def test_runs_of_generated_protocols_find_only_real_violations() -> None:
 
 
 @pytest.mark.release
-def test_the_same_on_many_more_protocols() -> None:
-    seen = sum(map(compare, range(6, 200)), Counter[str]())
+def test_the_same_on_many_more_protocols(sample: Sample) -> None:
+    seen = sum(map(compare, sample(range(6, 200), 50)), Counter[str]())
     assert {"liveness", "invariant", "deadlock", "range"} <= seen.keys(), seen
 
 

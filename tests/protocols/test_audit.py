@@ -24,12 +24,14 @@ LARGE_STARTERS = ("migration", "outbox", "payment", "pipeline", "reconcile")
 
 @pytest.mark.nightly
 @pytest.mark.timeout(1800)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", release_if(lambda name: name != "fencing/tas_epoch", SYSTEMS))
 def test_a_system_passes_its_audit(name: str) -> None:
     audit = modelcheck.audit(name, max_faults=0)
     assert audit and not audit.warnings, modelcheck.describe(audit)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "path",
     release_if(

@@ -7,13 +7,14 @@ from typing import Any
 
 import pytest
 
+from tests.samples import Sample
 from tests.unit.solver.proof_checks import proofs
 from tests.unit.solver.second_solver import confirm_any_size, confirm_size_two
 
 from .catalog import PROVED
-from .test_proofs import LONG
+from .test_proofs import LONG, sampled_by_size
 
-# Raft's certificates take 26 minutes.
+# All of Raft's certificates take 26 minutes.
 pytestmark = [pytest.mark.release, pytest.mark.timeout(3600)]
 
 UNBOUNDED = ("name_by_stamps",)
@@ -36,21 +37,31 @@ ENDLESS = ("epoch_allocator",)
 """Of any size: the second solver does not come back from their questions, whatever its effort."""
 TEDIOUS = ("kafka_truncation", "lock_lease", "paxos_commit", "sealed_ledgers")
 """Of any size: it takes too long over them."""
+QUESTIONS = 50
+"""The size of the sample of each certificate. A large one has hundreds of questions."""
 
 
 @pytest.mark.parametrize(
-    ("path", "name"), proofs(p for p in PROVED if p.stem not in UNBOUNDED + TOO_LARGE)
+    ("path", "name"),
+    sampled_by_size(5, 1, proofs(p for p in PROVED if p.stem not in UNBOUNDED + TOO_LARGE)),
 )
-def test_a_finite_instance_is_confirmed(path: Path, name: str, tmp_path: Path) -> None:
-    is_whole = confirm_size_two(path, name, tmp_path, is_large=path.stem in LONG)
+def test_a_finite_instance_is_confirmed(
+    path: Path, name: str, tmp_path: Path, sample: Sample
+) -> None:
+    is_whole = confirm_size_two(
+        path, name, tmp_path, path.stem in LONG, lambda found: sample(found, QUESTIONS)
+    )
     assert is_whole == (path.stem not in PARTLY_QUANTIFIED)
 
 
 @pytest.mark.parametrize(
-    ("path", "name"), proofs(p for p in PROVED if p.stem not in ENDLESS + TEDIOUS)
+    ("path", "name"),
+    sampled_by_size(5, 1, proofs(p for p in PROVED if p.stem not in ENDLESS + TEDIOUS)),
 )
 def test_of_any_size_nothing_is_contradicted(
-    path: Path, name: str, tmp_path: Path, record_property: Any
+    path: Path, name: str, tmp_path: Path, sample: Sample, record_property: Any
 ) -> None:
-    unknown = confirm_any_size(path, name, tmp_path, is_large=path.stem in LONG + TOO_LARGE)
+    unknown = confirm_any_size(
+        path, name, tmp_path, path.stem in LONG + TOO_LARGE, lambda found: sample(found, QUESTIONS)
+    )
     record_property("not answered by the second solver", unknown)

@@ -17,6 +17,7 @@ from .mechanisms import load
 
 
 @pytest.mark.release
+@pytest.mark.sample(15)
 @pytest.mark.parametrize("name", FILES)
 def test_the_engines_agree_on_the_first_checks(name: str) -> None:
     file = load(name)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
+from typing import Any
 
 import pytest
 from attrs import evolve
@@ -12,7 +14,8 @@ from modelcheck.model.settings import Settings
 from modelcheck.proving.prove import prove
 from modelcheck.resolve.proof import check_models, instances, open_proof
 from tests import declared
-from tests.markers import nightly_if
+from tests.markers import nightly_if, sampled
+from tests.samples import Sample
 from tests.unit.solver import proof_checks
 from tests.unit.solver.proof_checks import SETTINGS, loaded, proofs
 
@@ -58,6 +61,19 @@ def nightly_if_sample(path: Path) -> pytest.MarkDecorator:
     return pytest.mark.nightly if is_quick else pytest.mark.release
 
 
+def is_large(path: Path) -> bool:
+    return path.stem in LONG + MANY_VARIANTS
+
+
+def sampled_by_size(small: int, large: int, cases: Iterable[Any]) -> list[Any]:
+    """Sample small and large proofs apart, so that every sample has both, at a similar cost."""
+    every = list(cases)
+    return [
+        *sampled(small, "small", (case for case in every if not is_large(case.values[0]))),
+        *sampled(large, "large", (case for case in every if is_large(case.values[0]))),
+    ]
+
+
 @pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
     ("path", "name"),
@@ -86,19 +102,26 @@ def test_the_examples_that_the_guides_name_use_their_method(
     assert [line.method for line in lines] == [method]
 
 
+@pytest.mark.timeout(1800)
 @pytest.mark.parametrize(
     "path",
-    [
-        pytest.param(p, id=p.stem, marks=nightly_if_sample(p))
-        for p in PROVED
-        if p not in (RAFT, ZAB)
-    ],
+    sampled_by_size(
+        small=6,
+        large=1,
+        cases=(
+            pytest.param(p, id=p.stem, marks=nightly_if_sample(p))
+            for p in PROVED
+            if p not in (RAFT, ZAB)
+        ),
+    ),
 )
-def test_broken_variants_are_not_proved(path: Path) -> None:
+def test_broken_variants_are_not_proved(path: Path, sample: Sample) -> None:
     broken = proof_checks.broken_variants(path)
     if path.stem in MANY_VARIANTS:
         broken = broken[::6]
-    for each in broken[:1] if path.stem in LONG else broken:
+    if path.stem in LONG:
+        broken = broken[:1]
+    for each in sample(broken, 1 if is_large(path) else 2):
         proof_checks.is_not_proved(loaded(path), each)
 
 
@@ -117,6 +140,8 @@ def test_raft_with_a_volatile_vote_is_not_proved() -> None:
 
 
 @pytest.mark.release
+@pytest.mark.timeout(3600)
+@pytest.mark.sample(5)
 @pytest.mark.parametrize(
     ("path", "name"),
     [
@@ -126,8 +151,8 @@ def test_raft_with_a_volatile_vote_is_not_proved() -> None:
     ],
 )
 def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
-    path: Path, name: str
+    path: Path, name: str, sample: Sample
 ) -> None:
     # To give up one of the Flink proofs takes about two minutes.
-    most = 1 if path.stem in MANY_VARIANTS else None
-    proof_checks.is_not_violated_without_a_lemma(path, name, most)
+    count, most = (1, 1) if path.stem in MANY_VARIANTS else (3, None)
+    proof_checks.is_not_violated_without_a_lemma(path, name, sample, count, most)

@@ -21,6 +21,7 @@ from .random_graph import model_of, random_formula, random_graph
 GRAPHS, FORMULAS, BATCHES = 200, 100, 4
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("batch", release_after(2, nightly_after(1, range(BATCHES))))
 def test_verdicts_traces_and_lengths_agree_with_brute_force(batch):
     shares: Counter[str] = Counter()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from collections import Counter
+from collections.abc import Iterable
 
 import pytest
 from attrs import evolve
@@ -15,6 +16,7 @@ from modelcheck.model.terms import Or
 from modelcheck.native.simulation import verdicts
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from tests.samples import Sample
 from tests.unit.native.simulation import texts
 from tests.unit.reference.build import eq, read
 
@@ -76,7 +78,7 @@ def compare(seed: int) -> Counter[str]:
     return seen
 
 
-def compare_all(seeds: range) -> None:
+def compare_all(seeds: Iterable[int]) -> None:
     seen = sum(map(compare, seeds), Counter[str]())
     assert min(seen["stutters"], seen["loops"], seen["holds"]) > 0, seen
     assert seen["missed"] <= 0.02 * seen.total(), seen
@@ -87,8 +89,8 @@ def test_runs_of_random_graphs_violate_only_what_the_search_finds_violated() -> 
 
 
 @pytest.mark.release
-def test_the_same_on_many_more_graphs() -> None:
-    compare_all(range(18, 400))
+def test_the_same_on_many_more_graphs(sample: Sample) -> None:
+    compare_all(sample(range(18, 400), 100))
 
 
 def outcome_of(text: str, runs: int = 200) -> Outcome:

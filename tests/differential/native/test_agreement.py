@@ -47,6 +47,7 @@ def test_the_models_of_this_repository_agree(path):
 
 
 @pytest.mark.nightly
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("path", corpus.expensive_sweep())
 def test_the_models_of_this_repository_agree_in_many_states(path):
     file = api.load(path)

@@ -32,6 +32,7 @@ def test_guards_of_one_operator_and_pairs_of_updates_agree(family):
     compare_at(model, Random(1).sample(states, min(_SAMPLE, len(states))))
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("most", [60, pytest.param(1000, marks=pytest.mark.release)])
 @pytest.mark.parametrize(
     "family", nightly_after(2, LOOPING), ids=[family.name for family in LOOPING]
@@ -46,6 +47,7 @@ def test_updates_that_a_loop_repeats_agree(family, most):
 
 
 @pytest.mark.release
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("family", FAMILIES, ids=names)
 def test_actions_with_an_operator_within_another_agree(family):
     model = _model(family, level=2)

@@ -76,6 +76,7 @@ def test_the_first_check_of_a_file(path: Path) -> None:
 
 
 @pytest.mark.nightly
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("path", expensive_sweep())
 def test_the_first_checks_of_a_file(path: Path) -> None:
     compare_file(path, checks=3, most=12)

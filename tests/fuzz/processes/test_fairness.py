@@ -11,6 +11,7 @@ import pytest
 
 from modelcheck import Verdict, api
 from modelcheck.source import Source
+from tests.samples import Sample
 from tests.seeds import NewSeeds
 
 from .generator import generate
@@ -96,8 +97,10 @@ def agree(seed: int) -> Counter[str]:
 @pytest.mark.parametrize(
     "seeds", [range(8), pytest.param(range(8, 150), marks=pytest.mark.release)], ids=str
 )
-def test_fair_random_processes_are_live_exactly_if_the_interpreter_is(seeds: range) -> None:
-    seen = sum(map(agree, seeds), Counter[str]())
+def test_fair_random_processes_are_live_exactly_if_the_interpreter_is(
+    seeds: range, sample: Sample
+) -> None:
+    seen = sum(map(agree, sample(seeds, 50)), Counter[str]())
     assert seen["fails"] and seen["holds"], seen
 
 

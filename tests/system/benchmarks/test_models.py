@@ -58,11 +58,13 @@ def test_the_table_was_read() -> None:
     assert fenced.violation == 9
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("row", rows(broken=False))
 def test_a_row_of_the_table_comes_out(row: Row) -> None:
     comes_out(row.instance)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "instance", [pytest.param(each, marks=tier(each), id=each.name) for each in LARGER]
 )

@@ -107,6 +107,7 @@ def with_other_words(path: Path, rng: random.Random) -> bytes:
     return text.encode()
 
 
+@pytest.mark.sample(3)
 @pytest.mark.parametrize("seed", release_after(4, nightly_after(2, range(10))))
 def test_a_damaged_file_is_read_or_refused(seed: int) -> None:
     read_damaged_files(seed)

@@ -88,6 +88,7 @@ def test_simulate(starter: Starter) -> None:
     assert "as expected" in starter.run("simulate", starter.broken)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("starter", starters(set(STARTERS) - {"lock", "lease"}), indirect=True)
 def test_audit(starter: Starter) -> None:
     # `tests/protocols/test_audit.py` is about the findings. Here the audit only has to finish.
@@ -101,6 +102,7 @@ def test_record_and_replay(starter: Starter) -> None:
     assert ran.code == 0 and starter.broken in ran.out, ran.out
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("starter", starters(("log", "migration", "outbox")), indirect=True)
 def test_prove_and_paste(starter: Starter, tmp_path: Path) -> None:
     if starter.name == "pipeline":

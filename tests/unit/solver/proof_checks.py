@@ -28,6 +28,7 @@ from modelcheck.results.proof import Counterexample, ProofResult, ProofVerdict, 
 from modelcheck.solver.queries import ProofOptions
 from tests import declared
 from tests.differential.solver.cross_check import happens_no_more_often
+from tests.samples import Sample
 
 SETTINGS = ProofOptions(seconds=20.0, suggest=False)
 
@@ -135,17 +136,22 @@ def judge_counterexample(each: Counterexample) -> None:
         assert not all(semantics.evaluate(p, last) for p in broken.parts[: each.line + 1])
 
 
-def is_not_violated_without_a_lemma(path: Path, name: str, most: int | None = None) -> None:
-    """Leave out each of the first `most` lemmas of each line, and confirm any counterexample."""
+def is_not_violated_without_a_lemma(
+    path: Path, name: str, sample: Sample, count: int, most: int | None = None
+) -> None:
+    """Leave out a lemma, and confirm any counterexample.
+
+    Of the first `most` lemmas of each line, `count` are drawn in all.
+    """
     file = loaded(path)
     proof = open_proof(file.resolved, name)
-    for argument in proof.arguments:
-        for lemma in argument.lemmas[:most]:
-            fewer = tuple(each for each in argument.lemmas if each is not lemma)
-            weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
-            proved = prove.prove(
-                weaker, instances(file.resolved, name), check_models(file.resolved, proof), SETTINGS
-            )
-            # The protocol is what it was: whatever is missing, nothing false can be reached.
-            assert proved.verdict is not ProofVerdict.VIOLATED, lemma.name
-            judge(proved)
+    uses = [(argument, lemma) for argument in proof.arguments for lemma in argument.lemmas[:most]]
+    for argument, lemma in sample(uses, count):
+        fewer = tuple(each for each in argument.lemmas if each is not lemma)
+        weaker = evolve(proof, arguments=(evolve(argument, lemmas=fewer),))
+        proved = prove.prove(
+            weaker, instances(file.resolved, name), check_models(file.resolved, proof), SETTINGS
+        )
+        # The protocol is what it was: whatever is missing, nothing false can be reached.
+        assert proved.verdict is not ProofVerdict.VIOLATED, lemma.name
+        judge(proved)

@@ -8,13 +8,16 @@ on some questions: those are listed, and none may be contradicted.
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 
 from modelcheck import api
 from modelcheck.model.settings import SettingsLike
+from modelcheck.proving import non_vacuity
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.certificate import INDEX
 from modelcheck.solver.queries import ProofOptions
@@ -28,6 +31,10 @@ EFFORT = 4_000_000
 
 CONFIRMED = 0.8
 """The share of questions with quantifiers that the second solver answers: at least so many."""
+
+
+Draw = Callable[[list[dict[str, Any]]], list[dict[str, Any]]]
+"""From the entries of a certificate's index to those that the second solver gets."""
 
 
 def answer(path: Path, *options: str) -> str:
@@ -59,8 +66,10 @@ def certified(
     path: Path, name: str, directory: Path, replaced: SettingsLike = None, is_large: bool = False
 ) -> list[dict[str, Any]]:
     """Prove, write the certificate, and return its index."""
-    settings = ProofOptions(certificate=directory)
-    (proved,) = api.prove(loaded(path), name, settings, settings=replaced)
+    # A busy machine must not decide the test, so the limits in seconds are generous.
+    settings = ProofOptions(certificate=directory, seconds=120.0)
+    with patch.object(non_vacuity, "_SECONDS", non_vacuity._SECONDS if is_large else 60.0):
+        (proved,) = api.prove(loaded(path), name, settings, settings=replaced)
     assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {
@@ -73,8 +82,10 @@ def certified(
     return found
 
 
-def confirm_size_two(path: Path, name: str, tmp_path: Path, is_large: bool = False) -> bool:
-    """Confirm every answer without quantifiers. Return whether these are all."""
+def confirm_size_two(
+    path: Path, name: str, tmp_path: Path, is_large: bool = False, draw: Draw = list
+) -> bool:
+    """Confirm the answers without quantifiers. Return whether these are all."""
     (info,) = (each for each in loaded(path).proofs if each.name == name)
     others = {
         "BADGE": "each n in Node: n",
@@ -87,15 +98,16 @@ def confirm_size_two(path: Path, name: str, tmp_path: Path, is_large: bool = Fal
     }
     replaced = {general: others.get(general, 2) for general in info.general}
     found = certified(path, name, tmp_path, replaced, is_large)
-    for each in found:
-        if not each["quantifiers"]:
-            assert answer(tmp_path / name / each["file"]) == each["answer"], each
+    for each in draw([each for each in found if not each["quantifiers"]]):
+        assert answer(tmp_path / name / each["file"]) == each["answer"], each
     return not any(each["quantifiers"] for each in found)
 
 
-def confirm_any_size(path: Path, name: str, tmp_path: Path, is_large: bool = False) -> list[str]:
+def confirm_any_size(
+    path: Path, name: str, tmp_path: Path, is_large: bool = False, draw: Draw = list
+) -> list[str]:
     """Contradict no answer and confirm most. Return the files that got no answer."""
-    found = certified(path, name, tmp_path, is_large=is_large)
+    found = draw(certified(path, name, tmp_path, is_large=is_large))
     said = {each["file"]: answer(tmp_path / name / each["file"]) for each in found}
     unknown = [file for file, word in said.items() if word.startswith("unknown")]
     for each in found:

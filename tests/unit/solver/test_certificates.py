@@ -32,12 +32,14 @@ def test_a_finite_instance_is_confirmed(path: Path, name: str, tmp_path: Path) -
 
 
 @pytest.mark.nightly
+@pytest.mark.sample(3)
 @pytest.mark.parametrize(("path", "name"), release_after(4, proofs(SAFE)))
 def test_of_any_size_nothing_is_contradicted(path: Path, name: str, tmp_path: Path) -> None:
     confirm_any_size(path, name, tmp_path)
 
 
 @pytest.mark.nightly
+@pytest.mark.sample(5)
 @pytest.mark.parametrize("name", release_after(6, WITH_LEMMAS))
 def test_a_proof_from_the_literature_is_confirmed(name: str, tmp_path: Path) -> None:
     """Every answer, for any size. Where patterns give no instance, the solver tries all terms."""

@@ -35,6 +35,7 @@ from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 from tests.markers import nightly_after, nightly_if
 from tests.protocols import catalog
+from tests.samples import Sample
 
 PROOF = "AnySize"
 SETTINGS = ProofOptions(suggest=False)
@@ -135,14 +136,15 @@ def test_a_broken_variant_is_not_proved(name: str) -> None:
 
 
 @pytest.mark.release
-def test_of_200_broken_variants_none_is_proved() -> None:
+def test_of_200_broken_variants_none_is_proved(sample: Sample) -> None:
     """These files have too few, so shipped protocols make up the number."""
     paths = [
-        *WITH_LEMMAS.values(),
+        *sample(WITH_LEMMAS.values(), 8),
         *sorted(catalog.PROVED, key=lambda path: path.stem not in FIRST),
     ]
-    variants = list(islice(chain.from_iterable(map(broken_variants, paths)), 200))
-    assert len(variants) == 200
+    wanted = len(sample(range(200), 50))
+    variants = list(islice(chain.from_iterable(map(broken_variants, paths)), wanted))
+    assert len(variants) == wanted
     assert [each.name for each in variants if last_step_is_proved(each)] == []
 
 

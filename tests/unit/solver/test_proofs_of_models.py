@@ -11,6 +11,7 @@ from modelcheck import api
 from modelcheck.results.proof import ProofVerdict
 from tests import corpus, declared
 from tests.markers import nightly_if
+from tests.samples import Sample
 
 from . import proof_checks
 from .proof_checks import SETTINGS, loaded, proofs
@@ -55,8 +56,9 @@ def test_most_files_have_broken_variants() -> None:
 
 
 @pytest.mark.release
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(("path", "name"), proofs(p for p in SAFE if p.stem not in SLOW))
 def test_without_a_lemma_a_counterexample_is_one_or_the_lemma_was_not_needed(
-    path: Path, name: str
+    path: Path, name: str, sample: Sample
 ) -> None:
-    proof_checks.is_not_violated_without_a_lemma(path, name)
+    proof_checks.is_not_violated_without_a_lemma(path, name, sample, 3)

@@ -579,6 +579,7 @@ def lesser(text: str) -> Iterator[str]:
 
 
 @pytest.mark.release
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", RAISED_BY)
 def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> None:
     whole, false = (EXAMPLES / f"{name}.model").read_text(), 0

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import pairwise, product
 from pathlib import Path
 from random import Random
@@ -21,6 +21,7 @@ from modelcheck.conformance.logs import search
 from modelcheck.conformance.logs.opaque import OpaqueNumbers
 from modelcheck.conformance.tracking.patterns import Opaque
 from tests.random_logs import Line, write_log
+from tests.samples import Sample
 
 MODEL = """
 protocol Lock
@@ -142,7 +143,7 @@ def changed_logs(random: Random) -> tuple[list[list[Line]], list[str]]:
     return files, unlogged
 
 
-def compare(seeds: range, folder: Path) -> Counter[str]:
+def compare(seeds: Iterable[int], folder: Path) -> Counter[str]:
     (folder / "lock.model").write_text(MODEL, "utf-8")
     file = modelcheck.load(folder / "lock.model")
     verdicts = Counter[str]()
@@ -171,10 +172,10 @@ def test_the_verdict_is_that_of_brute_force(
 
 @pytest.mark.release
 def test_the_verdict_is_that_of_brute_force_on_many_logs(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, sample: Sample, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(search, "LEVELS_KEPT", 2)
-    compare(range(100, 2100), tmp_path)
+    compare(sample(range(100, 2100), 500), tmp_path)
 
 
 @pytest.mark.parametrize("certain", [{-5, 10, 20, 30}, {20}, {-5, 30}, set()], ids=str)

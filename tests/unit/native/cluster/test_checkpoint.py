@@ -28,6 +28,7 @@ from modelcheck.report.reasons import stop_texts
 from modelcheck.source import Source
 from tests import corpus
 from tests.markers import nightly_if, release_after
+from tests.samples import Sample
 
 from .same import KINDS, ROOT, check_of, said, timeless
 
@@ -287,11 +288,14 @@ def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
     ],
 )
 @pytest.mark.parametrize("kills", release_after(1, [2, 50]))
-def test_kills_at_random_moments_change_nothing(call: str, kills: int, tmp_path: Path) -> None:
+def test_kills_at_random_moments_change_nothing(
+    call: str, kills: int, tmp_path: Path, sample: Sample
+) -> None:
     """The moments lie between the opening of the checkpoint and the end of the process."""
     command = [sys.executable, "-m", "modelcheck", "check", *call.split(), "--format", "json"]
     command += ["--symmetry", "off"]
     folder, random = tmp_path / "saved", Random(kills)
+    kills = len(sample(range(kills), 6))
 
     def start(*more: str) -> subprocess.Popen[bytes]:
         pipes: dict[str, Any] = {"stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}

@@ -57,7 +57,9 @@ def test_the_kernel_is_clean(sanitizer: str) -> None:
 
 @pytest.mark.release
 @pytest.mark.parametrize("path", corpus.sweep())
-@pytest.mark.parametrize("sanitizer", SANITIZERS)
+@pytest.mark.parametrize(
+    "sanitizer", [pytest.param(name, marks=pytest.mark.sample(2, name)) for name in SANITIZERS]
+)
 def test_the_kernel_is_clean_on_a_protocol(sanitizer: str, path: Path) -> None:
     done = drive(sanitizer, str(path))
     assert (done.returncode, done.stderr) == (0, ""), done.stdout
@@ -105,6 +107,11 @@ PLANTED_FAULTS = [
 ]
 
 
+def test_every_planted_fault_still_applies() -> None:
+    source = (FOLDER / "search.c").read_text("utf-8")
+    assert [right for _, right, _, _ in PLANTED_FAULTS if right not in source] == []
+
+
 @pytest.mark.nightly
 @pytest.mark.parametrize(
     ("sanitizer", "right", "wrong", "report"),
@@ -113,7 +120,6 @@ PLANTED_FAULTS = [
 def test_a_planted_fault_is_reported(
     sanitizer: str, right: str, wrong: str, report: str, tmp_path: Path
 ) -> None:
-    assert right in (FOLDER / "search.c").read_text("utf-8")
     for path in FOLDER.glob("*.[ch]"):
         (tmp_path / path.name).write_text(path.read_text("utf-8").replace(right, wrong), "utf-8")
     models = map(str, corpus.MODELS)

@@ -13,6 +13,8 @@ from pathlib import Path
 import psutil
 import pytest
 
+from tests.samples import Sample
+
 pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -111,11 +113,13 @@ def test_a_full_disk_is_no_success(command: str) -> None:
 
 
 @pytest.mark.parametrize("times", [3, pytest.param(100, marks=pytest.mark.release)])
-def test_killed_at_any_moment_it_leaves_nothing_behind_that_matters(times: int) -> None:
+def test_killed_at_any_moment_it_leaves_nothing_behind_that_matters(
+    times: int, sample: Sample
+) -> None:
     chance = random.Random(times)
-    for _ in range(times):
+    for moment in sample([chance.uniform(0.0, 0.8) for _ in range(times)], 30):
         process = subprocess.Popen(SMALL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        time.sleep(chance.uniform(0.0, 0.8))
+        time.sleep(moment)
         process.kill()
         process.communicate(timeout=_LONG_SECONDS)
     code, out, err = run(*SMALL)

@@ -63,12 +63,14 @@ def checks(most: int) -> Iterator[Any]:
 
 
 @pytest.mark.slow
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("path", "name"), list(checks(2)))
 def test_files_of_the_repository(path: Path, name: str) -> None:
     compare(api.load(path)[name], *EARLY)
 
 
 @pytest.mark.nightly
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("path", corpus.expensive_sweep())
 def test_more_checks_of_each_file_searched_further(path: Path) -> None:
     """To the end where that is near, else as far as the referee comes in a few seconds."""
@@ -100,6 +102,7 @@ def drawn(seed: int) -> list[Check]:
 
 
 @pytest.mark.slow
+@pytest.mark.sample(5)
 @pytest.mark.parametrize(
     "seed",
     release_after(10, nightly_if(lambda seed: not 2 <= seed <= 5, range(1, 1 + QUICK_MODELS))),

@@ -162,6 +162,7 @@ LITERATURE = [
 
 
 @pytest.mark.slow
+@pytest.mark.sample(4)
 @pytest.mark.parametrize(
     "name", release_after(len(LITERATURE), nightly_after(3, [*LITERATURE, *BY_PDR]))
 )

@@ -16,6 +16,7 @@ from modelcheck.report.checks import recorded
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
 from modelcheck.results.outcome import PropertyResult
+from tests.samples import Sample
 from tests.unit.report.runs import hostile
 
 KEPT = Path(__file__).resolve().parents[4] / "counterexamples"
@@ -44,9 +45,9 @@ def diagrams(path: Path) -> Iterator[str]:
     [("fencing/fenced_leader", "commit/two_phase"), pytest.param(("",), marks=pytest.mark.release)],
     ids=["some", "all"],
 )
-def test_mermaid_parses_every_diagram(folders, mermaid_module):
+def test_mermaid_parses_every_diagram(folders, mermaid_module, sample: Sample):
     paths = [path for each in folders for path in sorted((KEPT / each).rglob("*.json"))]
-    made = [diagram for path in paths for diagram in diagrams(path)]
+    made = [diagram for path in sample(paths, 60) for diagram in diagrams(path)]
     Path("hostile.model").write_text(hostile(), "utf-8")
     check = api.load("hostile.model")["it"]
     made.append(mermaid(picture_of_finding(check, api.check(check).results[0])))
