@@ -7,10 +7,13 @@ from __future__ import annotations
 
 import re
 import tomllib
+from itertools import chain
+from unittest.mock import Mock
 
 import pytest
 
 from tests.corpus import ROOT
+from tests.scheduler import GroupScheduler
 
 UNIT_TESTS = """
 import pytest
@@ -42,7 +45,7 @@ def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytes
     monkeypatch.setenv("PYTHONPATH", str(ROOT))
     monkeypatch.setenv("PYTEST_XDIST_AUTO_NUM_WORKERS", "1")
     pytester.makepyprojecttoml((ROOT / "pyproject.toml").read_text("utf-8"))
-    pytester.makeconftest('pytest_plugins = ["tests.seeds", "tests.selection"]')
+    pytester.makeconftest('pytest_plugins = ["tests.seeds", "tests.samples", "tests.selection"]')
     pytester.makepyfile(
         **{
             "tests/unit/test_unit": UNIT_TESTS,
@@ -101,3 +104,59 @@ def test_a_random_test_must_be_nightly_and_says_how_to_repeat_it(project: pytest
     run = project.runpytest_subprocess(path, "--seed=7", "--random-seconds=500")
     run.assert_outcomes(errors=1, failed=1)
     run.stdout.fnmatch_lines(["pytest 'test_drawing.py::test_draws' --seed 9 --random-seconds 0"])
+
+
+SERIES = """
+import pytest
+from tests.markers import release_after
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("size", release_after(3, range(20)))
+def test_cases(size): pass
+
+@pytest.mark.parametrize("tier", release_after(1, ["ci", "last"]))
+def test_inside(tier, sample):
+    print(f"\\ndrawn for {tier}:", *sample(range(20), 2))
+"""
+
+
+def test_a_sample_depends_only_on_the_seed_and_cuts_only_release_cases(
+    project: pytest.Pytester,
+) -> None:
+    path = project.makepyfile(test_series=SERIES)
+
+    def ran(*arguments: str) -> tuple[list[str], dict[str, list[str]]]:
+        output = project.runpytest_inprocess("-rp", "-s", path, *arguments).stdout.str()
+        inside = re.findall(r"^drawn for (\w+): (.*)", output, re.MULTILINE)
+        cases = re.findall(r"^PASSED \S+test_cases\[(\d+)", output, re.MULTILINE)
+        return cases, {tier: drawn.split() for tier, drawn in inside}
+
+    whole = [str(number) for number in range(20)]
+    cases, inside = ran()
+    assert cases[:3] == whole[:3] and len(cases) == 5
+    assert inside["ci"] == whole and len(inside["last"]) == 2
+    assert ran() == (cases, inside) != ran("--seed=1")
+    assert ran("--seed=all") == (whole, {"ci": whole, "last": whole})
+    left_out = next(each for each in whole if each not in cases)
+    assert ran("-k", f"test_cases[{left_out}]")[0] == [left_out]
+
+
+def test_workers_share_a_file_only_when_nothing_else_is_left(project: pytest.Pytester) -> None:
+    scheduler = GroupScheduler(project.parseconfig("--tx=2*popen"))
+    tests = [f"{file}::{n}" for file, count in (("a", 6), ("b", 6), ("c", 8)) for n in range(count)]
+    given: dict[Mock, list[int]] = {Mock(shutting_down=False): [] for _ in range(2)}
+    for worker, indices in given.items():
+        worker.send_runtest_some = indices.extend
+        scheduler.add_node(worker)
+        scheduler.add_node_collection(worker, tests)
+
+    scheduler.schedule()
+    for turn in range(len(tests)):
+        for worker, indices in given.items():
+            if turn < len(indices):
+                scheduler.mark_test_complete(worker, indices[turn])
+
+    assert scheduler.tests_finished
+    assert sorted(chain(*given.values())) == list(range(len(tests)))
+    files = ["".join(tests[index][0] for index in indices) for indices in given.values()]
+    assert files == ["aaaaaacccc", "bbbbbbcccc"]
