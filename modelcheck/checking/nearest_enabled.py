@@ -14,7 +14,6 @@ from attrs import evolve
 
 from modelcheck.checking.search import rejecting_uncompiled
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.arguments import Wanted, fits
 from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Action, Check, Event, ExpectProperty, StepProperty
@@ -23,11 +22,12 @@ from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
 from modelcheck.native.engine import NotCompiled, Run
 from modelcheck.native.options import SearchOptions
+from modelcheck.reference.replay import Wanted, selector
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.conclude import why_open
 from modelcheck.results.progress import Progress
 from modelcheck.results.reasons import Reason
-from modelcheck.results.trace import Step, Trace
+from modelcheck.results.trace import LinkedRun, Trace
 
 _NAME = "taken"
 
@@ -111,31 +111,17 @@ def nearest_from(
     Returns the run or None, and whether the answer is certain. It is uncertain if the breadth-first
     search gave up after `most` states.
     """
-    came: dict[State, tuple[State, Step] | None] = {state: None}
+    select = selector(action, wanted)
+    runs = {state: LinkedRun(state)}
     waiting = [state]
-    for here in waiting:
-        if not semantics.is_within_constraint(here):
-            continue
+    for here in filter(semantics.is_within_constraint, waiting):  # it grows during the loop
+        for each in semantics.steps_of(action.name, here, select):
+            if each.after is not None:
+                return LinkedRun(each.after, each.step, runs[here]).trace(), True
         for each in semantics.successors(here):
-            if each.after is None:
-                continue
-            step = each.step
-            if each.action.name == action.name and fits(each.arguments, wanted):
-                states, steps = _path_to(came, here)
-                return Trace((*states, each.after), (*steps, step)), True
-            if each.after not in came:
-                if len(came) >= most:
+            if each.after is not None and each.after not in runs:
+                if len(runs) >= most:
                     return None, False
-                came[each.after] = (here, step)
+                runs[each.after] = LinkedRun(each.after, each.step, runs[here])
                 waiting.append(each.after)
     return None, True
-
-
-def _path_to(
-    came: dict[State, tuple[State, Step] | None], end: State
-) -> tuple[list[State], list[Step]]:
-    states, steps = [end], list[Step]()
-    while (before := came[states[-1]]) is not None:
-        states.append(before[0])
-        steps.append(before[1])
-    return states[::-1], steps[::-1]

@@ -18,12 +18,11 @@ from modelcheck.commands.terminal import (
     progress,
     terminal_width,
 )
-from modelcheck.diagnose.disabled import Attempt, attempts, furthest
+from modelcheck.diagnose.disabled import furthest, matching_attempts
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnose.why_not import (
     WhyNotQuery,
     action_named,
-    attempts_with,
     has_trace,
     no_state_to_ask_about,
     no_such_step,
@@ -32,10 +31,10 @@ from modelcheck.diagnose.why_not import (
 )
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define, frozen
-from modelcheck.model.arguments import Wanted
 from modelcheck.model.model import Action, Check
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.values import State, show
+from modelcheck.reference.replay import Wanted
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report import json_output
 from modelcheck.report.checks import summary
@@ -138,7 +137,7 @@ class WhyNot:
     def _answer(self, check: Check, action: Action, wanted: Wanted, place: _Place) -> None:
         semantics = Semantics(check.model)
         is_within = semantics.is_within_constraint(place.state)
-        tried = attempts_with(wanted, attempts(semantics, action, place.state)) if is_within else []
+        tried = matching_attempts(semantics, action, place.state, wanted) if is_within else []
         name = _shown(action, wanted)
         enabled = [each for each in tried if each.enabled]
         word = "can be taken" if enabled else "cannot be taken"
@@ -161,7 +160,7 @@ class WhyNot:
         if tried:
             self.out.say_apart(reasons(action, place.state, enabled or tried, terminal_width()))
         else:
-            self.out.say_apart(_not_offered(action, wanted) if is_within else OUTSIDE_CONSTRAINT)
+            self.out.say_apart(OUTSIDE_CONSTRAINT)
         if not enabled:
             self._nearest(check, semantics, action, wanted, place, name)
 
@@ -223,8 +222,8 @@ class WhyNot:
         for number, state in enumerate(states):
             try:
                 if semantics.is_within_constraint(state):
-                    tried = attempts_with(wanted, attempts(semantics, action, state))
-                    text, span = _stops(action, wanted, tried, state)
+                    tried = matching_attempts(semantics, action, state, wanted)
+                    text, span = hindrance(furthest(tried), state)
                 else:
                     text, span = OUTSIDE_CONSTRAINT, None
             except OutOfTime:
@@ -244,14 +243,6 @@ def _start(span: Span | None) -> int:
     return -1 if span is None else span.start
 
 
-def _stops(
-    action: Action, wanted: Wanted, tried: list[Attempt], state: State
-) -> tuple[str, Span | None]:
-    if not tried:
-        return _not_offered(action, wanted), None
-    return hindrance(furthest(tried), state)
-
-
 def _shown(action: Action, wanted: Wanted) -> str:
     """Format an action with the wanted arguments: `send(n1, _)`, or only its name."""
     if all(value is None for value in wanted):
@@ -259,13 +250,3 @@ def _shown(action: Action, wanted: Wanted) -> str:
     pairs = zip(action.binders, wanted, strict=True)
     shown = ["_" if value is None else show(binder.type, value) for binder, value in pairs]
     return f"{action.name}({', '.join(shown)})"
-
-
-def _not_offered(action: Action, wanted: Wanted) -> str:
-    """Return the message that the wanted arguments are not in the parameters' domains."""
-    named = [
-        f"`{binder.name}` = {show(binder.type, value)}"
-        for binder, value in zip(action.binders, wanted, strict=True)
-        if value is not None
-    ]
-    return f"there is no {' with '.join(named)} to choose"

@@ -25,6 +25,7 @@ from modelcheck.model.terms import Binder
 from modelcheck.model.values import State, Value
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import conjuncts
+from modelcheck.reference.replay import Wanted, selector
 from modelcheck.reference.semantics import Instance, Semantics
 
 
@@ -53,10 +54,12 @@ class NothingToChoose:
     """Reason why an action is disabled: one of its parameters has no possible value.
 
     ruled_out  true if `where` excluded all values, false if the domain is empty
+    given      the only value that was asked about; None for any
     """
 
     binder: Binder
     ruled_out: bool
+    given: Value | None = None
 
 
 @frozen
@@ -128,6 +131,19 @@ def attempts(
             yield evolve(attempt, answer=_effect(semantics.model, state, next(instances)))
         else:
             yield attempt
+
+
+def matching_attempts(
+    semantics: Semantics, name: str, state: State, wanted: Wanted
+) -> list[Attempt]:
+    """Try the action `name` with each choice that matches `wanted`; there is at least one."""
+    action = next(each for each in semantics.model.actions if each.name == name)
+    return [
+        evolve(each, answer=evolve(each.answer, given=wanted[len(each.arguments)]))
+        if isinstance(each.answer, NothingToChoose)
+        else each
+        for each in attempts(semantics, action, state, selector(action, wanted))
+    ]
 
 
 def _effect(model: Model, state: State, instance: Instance) -> Failure | Changes:

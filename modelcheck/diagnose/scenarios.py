@@ -17,10 +17,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import cache, cached_property
 from itertools import islice
-from typing import NamedTuple, assert_never
+from typing import assert_never
 
 from modelcheck.analysis.exceeded import too_small
-from modelcheck.diagnose.disabled import Attempt, GuardFalse, attempts, furthest
+from modelcheck.diagnose.disabled import GuardFalse, furthest, matching_attempts
 from modelcheck.interpreter.frame import Failed
 from modelcheck.lazy_attrs import define
 from modelcheck.linearizability.numbering import with_new_history
@@ -41,7 +41,7 @@ from modelcheck.results.expectations import with_results
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import Stopped
 from modelcheck.results.scenario import Cause, ScenarioEnd
-from modelcheck.results.trace import Step, Trace
+from modelcheck.results.trace import LinkedRun
 
 _MOST_COMPARED = 100
 """Among how many runs the one is chosen that comes closest to taking a disabled step."""
@@ -85,14 +85,6 @@ def with_scenarios(outcome: Outcome, scenarios: Sequence[PropertyResult]) -> Out
     return with_results(outcome, (*outcome.results, *scenarios)) if scenarios else outcome
 
 
-def matching_attempts(
-    semantics: Semantics, name: str, state: State, arguments: Sequence[Value | None]
-) -> list[Attempt]:
-    """Try the action `name` with each choice that matches `arguments`; there is at least one."""
-    action = _action(semantics.model, name)
-    return list(attempts(semantics, action, state, selector(action, arguments)))
-
-
 class _Runners:
     """Runs the scenarios of a check. They share an interpreter, which takes long to build."""
 
@@ -125,28 +117,12 @@ class _Runners:
         return _Runner(with_new_history(model), self._limits, self._memory), sizes
 
 
-class _Run(NamedTuple):
-    """A run, as a list that is linked backwards. `state` is None after a step with an error."""
-
-    state: State | None
-    step: Step | None = None
-    before: _Run | None = None
-
-    def trace(self) -> Trace:
-        """Return the states and steps of the run in order."""
-        runs = [self]
-        while runs[-1].before is not None:
-            runs.append(runs[-1].before)
-        states = tuple(each.state for each in reversed(runs) if each.state is not None)
-        return Trace(states, tuple(each.step for each in reversed(runs) if each.step is not None))
-
-
 @define(eq=False)
 class _Fails(Exception):
     """Ends a scenario that fails, with the run that shows it."""
 
     cause: Cause
-    run: _Run | None
+    run: LinkedRun | None
     arguments: Sequence[Value | None] = ()
     failure: Failure | None = None
 
@@ -166,7 +142,7 @@ class _Runner:
         self._limits = limits
         self._memory = memory
         self.semantics = Semantics(model)
-        self.runs: dict[State, _Run] = {}
+        self.runs: dict[State, LinkedRun] = {}
 
     @cached_property
     def unbudgeted(self) -> Semantics:
@@ -197,19 +173,19 @@ class _Runner:
             scenario.name, "scenario", verdict, steps, trace, failure=failure, scenario=end
         )
 
-    def _first_run(self) -> _Run:
+    def _first_run(self) -> LinkedRun:
         return next(iter(self.runs.values()))
 
     def _start(self) -> None:
         self.runs = {}
         for state, failure in self.semantics.initial_states():
             if failure is not None:
-                raise _Fails(Cause.RUNTIME_ERROR, _Run(state), failure=failure)
-            self._keep(self.runs, state, _Run(state))
+                raise _Fails(Cause.RUNTIME_ERROR, LinkedRun(state), failure=failure)
+            self._keep(self.runs, state, LinkedRun(state))
         if not self.runs:
             raise _Fails(Cause.NO_INITIAL_STATE, None)
 
-    def _keep(self, runs: dict[State, _Run], state: State, run: _Run) -> None:
+    def _keep(self, runs: dict[State, LinkedRun], state: State, run: LinkedRun) -> None:
         """Add a run that ends in `state`, unless there is one already. Raises _TooLarge."""
         runs.setdefault(state, run)
         if self._limits.states is not None and len(runs) > self._limits.states:
@@ -233,18 +209,18 @@ class _Runner:
             case _:
                 assert_never(line)
 
-    def _value(self, term: Term, state: State, run: _Run) -> Value:
+    def _value(self, term: Term, state: State, run: LinkedRun) -> Value:
         try:
             return self.semantics.evaluate(term, state)
         except Failed as failed:
             raise _Fails(Cause.RUNTIME_ERROR, run, failure=failed.failure) from None
 
-    def _arguments(self, line: Take | Cannot, state: State, run: _Run) -> list[Value | None]:
+    def _arguments(self, line: Take | Cannot, state: State, run: LinkedRun) -> list[Value | None]:
         return [None if each is None else self._value(each, state, run) for each in line.arguments]
 
     def _take(self, line: Take) -> None:
         action = _action(self.model, line.action)
-        following: dict[State, _Run] = {}
+        following: dict[State, LinkedRun] = {}
         expanded = [
             e for e in polling(self.runs.items()) if self.semantics.is_within_constraint(e[0])
         ]
@@ -255,13 +231,15 @@ class _Runner:
             for each in self.semantics.steps_of(action.name, state, select):
                 step = each.step
                 if each.after is None:
-                    raise _Fails(Cause.RUNTIME_ERROR, _Run(None, step, run), failure=each.failure)
-                self._keep(following, each.after, _Run(each.after, step, run))
+                    raise _Fails(
+                        Cause.RUNTIME_ERROR, LinkedRun(None, step, run), failure=each.failure
+                    )
+                self._keep(following, each.after, LinkedRun(each.after, step, run))
         if not following:
             raise self._disabled(line, islice(expanded, _MOST_COMPARED))
         self.runs = following
 
-    def _disabled(self, line: Take, runs: Iterable[tuple[State, _Run]]) -> _Fails:
+    def _disabled(self, line: Take, runs: Iterable[tuple[State, LinkedRun]]) -> _Fails:
         """Build the failure for a step that no run can take, with the run that comes closest."""
         failures = []
         for state, run in runs:
@@ -270,7 +248,7 @@ class _Runner:
             failures.append((furthest(tried).passed, _Fails(Cause.DISABLED, run, arguments)))
         return max(failures, key=lambda each: each[0])[1]
 
-    def _cannot(self, line: Cannot, state: State, run: _Run) -> None:
+    def _cannot(self, line: Cannot, state: State, run: LinkedRun) -> None:
         action = _action(self.model, line.action)
         arguments = self._arguments(line, state, run)
         if self._has_impossible_argument(action, arguments):

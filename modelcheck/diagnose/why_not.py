@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 
-from modelcheck.diagnose.disabled import Attempt, NothingToChoose
 from modelcheck.diagnostics import Diagnostic, SpecError, listing, near
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.arguments import Wanted, fits
 from modelcheck.model.model import Action, Check
 from modelcheck.model.types import Type
 from modelcheck.model.values import MOST, Value, cardinality, show, values_of
@@ -45,21 +43,6 @@ def no_state_to_ask_about(check: Check) -> Diagnostic:
         notes=("`init` is false or undefined for every combination of initial values",),
         help=("`modelcheck check` shows where it is undefined",),
     )
-
-
-def attempts_with(wanted: Wanted, tried: Iterable[Attempt]) -> list[Attempt]:
-    """Select the attempts to take an action that match the arguments the user asked about.
-
-    An attempt is dropped if it only reports that `where` excluded other values of a given argument.
-    """
-
-    def is_of_others(each: Attempt) -> bool:
-        at = len(each.arguments)
-        answer = each.answer
-        named = at < len(wanted) and wanted[at] is not None
-        return named and isinstance(answer, NothingToChoose) and answer.ruled_out
-
-    return [each for each in tried if fits(each.arguments, wanted) and not is_of_others(each)]
 
 
 def action_named(check: Check, name: str) -> Action:

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from itertools import islice
 
 from attrs import evolve
 
 from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.interpreter.choices import Selector
-from modelcheck.model.arguments import Wanted
 from modelcheck.model.model import Action, Model
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Binder
@@ -17,6 +16,9 @@ from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.trace import Step, Trace
+
+Wanted = Sequence["Value | None"]
+"""A pattern for the arguments of an action: one value each, where None matches anything."""
 
 
 def replay(model: Model, trace: Trace) -> str | None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from attrs import field
 
 from modelcheck.lazy_attrs import frozen
@@ -49,6 +51,22 @@ class Trace:
     steps: tuple[Step, ...]
     loop: int | None = None
     mapped: tuple[State, ...] = field(default=(), repr=False)
+
+
+class LinkedRun(NamedTuple):
+    """A run, as a list that is linked backwards. `state` is None after a step with an error."""
+
+    state: State | None
+    step: Step | None = None
+    before: LinkedRun | None = None
+
+    def trace(self) -> Trace:
+        """Return the states and steps of the run in order."""
+        runs = [self]
+        while runs[-1].before is not None:
+            runs.append(runs[-1].before)
+        states = tuple(each.state for each in reversed(runs) if each.state is not None)
+        return Trace(states, tuple(each.step for each in reversed(runs) if each.step is not None))
 
 
 @frozen

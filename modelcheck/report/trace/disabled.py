@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import assert_never
 
-from modelcheck.diagnose.blame import blame_message
+from modelcheck.diagnose.blame import blame_message, quoted
 from modelcheck.diagnose.blocked import Goal, blocked_goal, helpful_faults
 from modelcheck.diagnose.disabled import (
     Attempt,
@@ -81,7 +81,12 @@ def obstacle(attempt: Attempt, state: State) -> str:
             return f"its fault budget of {most} is used up"
         case Elsewhere(_, variable, member):
             return _whereabouts(variable, member, state)
-        case NothingToChoose(binder, ruled_out):
+        case NothingToChoose(binder, ruled_out, given):
+            if given is not None and binder.domain.span is not None:
+                value = f"`{show(binder.type, given)}`"
+                if ruled_out:
+                    return f"{value} does not satisfy the `where` of `{binder.name}`"
+                return f"{value} is not in {quoted(binder.domain.span)}"
             if ruled_out:
                 return f"no `{binder.name}` satisfies its `where`"
             return f"there is no `{binder.name}` to choose"

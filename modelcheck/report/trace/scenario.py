@@ -5,13 +5,17 @@ from __future__ import annotations
 from typing import assert_never
 
 from modelcheck.diagnose.blame import Blame, blame, blame_message, quoted
-from modelcheck.diagnose.disabled import Attempt, GuardFalse, NothingToChoose, furthest
-from modelcheck.diagnose.scenarios import matching_attempts
+from modelcheck.diagnose.disabled import (
+    Attempt,
+    GuardFalse,
+    furthest,
+    matching_attempts,
+)
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.model import Action
 from modelcheck.model.scenario import Cannot, NoSuchMember, Take, Then
 from modelcheck.model.stopping import if_time_allows
-from modelcheck.model.values import Value, show
+from modelcheck.model.values import Value
 from modelcheck.reference.semantics import Semantics, without_budgets
 from modelcheck.report.trace.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.results.outcome import PropertyResult
@@ -99,12 +103,4 @@ def _closest_attempt(result: PropertyResult, end: ScenarioEnd) -> Attempt:
 def _obstacle(result: PropertyResult, end: ScenarioEnd) -> str:
     """Describe what stops the step of the failing line."""
     assert result.trace is not None
-    attempt = _closest_attempt(result, end)
-    if isinstance(attempt.answer, NothingToChoose):
-        binder, given = attempt.answer.binder, end.arguments[len(attempt.arguments)]
-        if given is not None and binder.domain.span is not None:
-            value = f"`{show(binder.type, given)}`"
-            if attempt.answer.ruled_out:
-                return f"{value} does not satisfy the `where` of `{binder.name}`"
-            return f"{value} is not in {quoted(binder.domain.span)}"
-    return obstacle(attempt, result.trace.states[-1])
+    return obstacle(_closest_attempt(result, end), result.trace.states[-1])

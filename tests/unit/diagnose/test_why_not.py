@@ -403,4 +403,4 @@ def test_a_where_is_not_blamed_for_a_value_that_is_not_there(here: Path) -> None
     more = "\naction dim(k in {lamp.level} where k > 0)\n  lamp.level := 0\n"
     (here / "lamp.model").write_text(LAMP + more, "utf-8")
     _, out = ask("small", "dim", "1")
-    assert "there is no `k` = 1 to choose" in out
+    assert "`1` is not in `{lamp.level}`" in out
