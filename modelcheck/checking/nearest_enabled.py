@@ -6,9 +6,9 @@ finds a shortest path, and handles budgets, `where` and guards as it always does
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable
 from contextlib import closing
-from itertools import islice
+from itertools import chain
 
 from attrs import evolve
 
@@ -38,22 +38,12 @@ class Enabling:
 
     trace     a shortest run that ends with a step of the action; None if none was found
     why_open  the reason why the search was incomplete; None if it visited every reachable state
-    levels    the visited states, by depth
+    states    the visited states, nearest first
     """
 
     trace: Trace | None
     why_open: Reason | None
-    levels: Sequence[Iterator[State]]
-
-    def states(self, most: int) -> tuple[list[State], bool]:
-        """Return the first visited states, up to `most`, and whether these are all."""
-        collected: list[State] = []
-        for level in self.levels:
-            states = list(islice(level, most - len(collected) + 1))
-            if len(collected) + len(states) > most:
-                return collected or states[:most], False
-            collected += states
-        return collected, True
+    states: Iterable[State]
 
 
 def first_taken(
@@ -78,7 +68,7 @@ def first_taken(
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     # Without time for its trace, a step that was found must not look like one that is never taken.
     reason = why_open(False, run.trace_cut) if run.trace_cut else run.why_open
-    return Enabling(None if result is None else result.trace, reason, levels)
+    return Enabling(None if result is None else result.trace, reason, chain(*levels))
 
 
 def _check_for_step(check: Check, action: Action, wanted: Wanted) -> Check:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from contextlib import suppress
+from itertools import islice
 from typing import Any
 
 from modelcheck import api
@@ -18,7 +19,7 @@ from modelcheck.commands.terminal import (
     progress,
     terminal_width,
 )
-from modelcheck.diagnose.disabled import furthest, matching_attempts
+from modelcheck.diagnose.disabled import Attempt, furthest, matching_attempts
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnose.why_not import (
     WhyNotQuery,
@@ -38,18 +39,17 @@ from modelcheck.reference.replay import Wanted
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report import json_output
 from modelcheck.report.checks import summary
-from modelcheck.report.checks.why_not import attempt_record, hindrance, reasons, shares
+from modelcheck.report.checks.why_not import attempt_record, reasons
 from modelcheck.report.reasons import reason_text
 from modelcheck.report.trace.cells import step_name
-from modelcheck.report.trace.disabled import OUTSIDE_CONSTRAINT
+from modelcheck.report.trace.disabled import OUTSIDE_CONSTRAINT, described
 from modelcheck.report.trace.table import table
 from modelcheck.results.itf import encode_state
 from modelcheck.results.trace import Trace
-from modelcheck.source import Span
 from modelcheck.text import plural
 
-_MOST_COUNTED = 20_000
-"""The most states to examine for the reasons why an action is never enabled."""
+_MOST_EXAMINED = 20_000
+"""The most states to examine for the reason why an action is never enabled."""
 
 _MOST_FROM_STATE = 20_000
 """The most states to visit when searching onwards from the queried state."""
@@ -153,7 +153,7 @@ class WhyNot:
             "attempts": [attempt_record(action, place.state, each) for each in tried],
             "from_there": None,
             "from_start": None,
-            "never": None,
+            "closest": None,
             "undecided": None,
         }
         self.out.say(f"{name} {word} {place.text}")
@@ -216,31 +216,20 @@ class WhyNot:
             )
         else:
             heading = f"{name} cannot be taken in any reachable state"
-        states, everything = enabling.states(_MOST_COUNTED)
-        counted: Counter[str] = Counter()
-        first: dict[str, Span | None] = {}
-        for number, state in enumerate(states):
-            try:
-                if semantics.is_within_constraint(state):
-                    tried = matching_attempts(semantics, action, state, wanted)
-                    text, span = hindrance(furthest(tried), state)
-                else:
-                    text, span = OUTSIDE_CONSTRAINT, None
-            except OutOfTime:
-                states, everything = states[:number], False
-                break
-            counted[text] += 1
-            first.setdefault(text, span)
-        ordered = sorted(counted.items(), key=lambda each: (-each[1], _start(first[each[0]])))
-        complete = everything and enabling.why_open is None
         self._record("undecided", reason_text(enabling.why_open) or None)
-        stops = [{"reason": text, "states": count} for text, count in ordered]
-        self._record("never", {"complete": complete, "states": len(states), "stops": stops})
-        self.out.say_apart("\n".join([heading, *shares(ordered, len(states), everything=complete)]))
-
-
-def _start(span: Span | None) -> int:
-    return -1 if span is None else span.start
+        lines = [heading]
+        tried: list[tuple[Attempt, State]] = []
+        with suppress(OutOfTime):
+            for state in islice(enabling.states, _MOST_EXAMINED):
+                if semantics.is_within_constraint(state):
+                    best = furthest(matching_attempts(semantics, action, state, wanted))
+                    tried.append((best, state))
+        if tried:
+            attempt, state = max(tried, key=lambda each: each[0].passed)
+            self._record("closest", attempt_record(action, state, attempt))
+            among = plural(len(tried), "state")
+            lines.append(f"  the closest attempt in {among} is {described(action, attempt, state)}")
+        self.out.say_apart("\n".join(lines))
 
 
 def _shown(action: Action, wanted: Wanted) -> str:

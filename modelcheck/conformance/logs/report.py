@@ -38,7 +38,7 @@ from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import Model
 from modelcheck.model.types import Bag, Range, Seq, Set
 from modelcheck.model.values import State, naming_members, show
-from modelcheck.report.checks.why_not import hindrance, reasons
+from modelcheck.report.checks.why_not import place_of_obstacle, reasons
 from modelcheck.report.json_output import place
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.reports import Report, ReportOptions, assemble
@@ -422,7 +422,7 @@ def _event_record(event: Event | None) -> dict[str, Any] | None:
 def _reason_record(end: DeadEnd) -> dict[str, Any] | None:
     match end.mismatch:
         case Disabled(_, attempts):
-            _, span = hindrance(max(attempts, key=lambda each: each.passed), end.state)
+            span = place_of_obstacle(furthest(list(attempts)), end.state)
             return {"kind": "disabled", "place": span and place(span)}
         case Differs(_, after, facts):
             variables = [

@@ -13,8 +13,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Sequence
 from typing import Any
 
-from modelcheck.diagnose.blame import quoted
-from modelcheck.diagnose.disabled import Attempt, Changes, Elsewhere, GuardFalse, NothingToChoose
+from modelcheck.diagnose.disabled import Attempt, Elsewhere, GuardFalse, NothingToChoose
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action
 from modelcheck.model.terms import Function
@@ -53,7 +52,7 @@ def _key(attempt: Attempt, state: State) -> Hashable:
     """Return the key by which attempts with the same reason are grouped into one excerpt."""
     if isinstance(attempt.answer, GuardFalse):  # its values may differ
         return attempt.answer.blame(state).span or id(attempt.answer.guard)
-    return obstacle(attempt, state), hindrance(attempt, state)
+    return obstacle(attempt, state), place_of_obstacle(attempt, state)
 
 
 def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) -> str:
@@ -62,7 +61,7 @@ def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) 
     headline = f"{word}: {_names(action, group)}"
     if not isinstance(answer, GuardFalse):
         text = answer.reason if isinstance(answer, Failure) else obstacle(first, state)
-        if (span := hindrance(first, state)[1] or action.span) is None:
+        if (span := place_of_obstacle(first, state) or action.span) is None:
             return f"{headline}: {text}"
         return excerpt(headline, [Mark(one_line(span), text)], width=width)
     why = answer.blame(state)
@@ -105,7 +104,7 @@ def _names(action: Action, group: Sequence[Attempt]) -> str:
 def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, Any]:
     """Convert an attempt to take an action to JSON data: its arguments, result and location."""
     pairs = zip(action.binders, attempt.arguments, strict=False)
-    span = hindrance(attempt, state)[1]
+    span = place_of_obstacle(attempt, state)
     return {
         "arguments": {binder.name: encode(binder.type, value) for binder, value in pairs},
         "enabled": attempt.enabled,
@@ -114,40 +113,16 @@ def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, 
     }
 
 
-# --- nowhere enabled -------------------------------------------------------------------
-
-
-def hindrance(attempt: Attempt, state: State) -> tuple[str, Span | None]:
-    """Return what stops an attempt to take an action, without state values, and its location."""
+def place_of_obstacle(attempt: Attempt, state: State) -> Span | None:
+    """Return the location of what stops an attempt to take an action; None if it has none."""
     match attempt.answer:
         case GuardFalse():
-            why = attempt.answer.blame(state)
-            if why.span is None:
-                return "a guard is false", None
-            return f"{quoted(why.span)} {why.outcome}", why.span
+            return attempt.answer.blame(state).span
         case Elsewhere(guard):
-            return "its process is not at this action", guard.span
+            return guard.span
         case NothingToChoose(binder):
-            return obstacle(attempt, state), binder.domain.span or binder.span
+            return binder.domain.span or binder.span
         case Failure(span=span):
-            return obstacle(attempt, state) if attempt.enabled else "a guard is undefined", span
-        case Changes():
-            return "it can be taken", None
+            return span
         case _:
-            return obstacle(attempt, state), None
-
-
-def shares(counted: Sequence[tuple[str, int]], total: int, *, everything: bool) -> list[str]:
-    """Format how many states each reason disables an action in; `counted` has the commonest first.
-
-    everything  whether these are all reachable states
-    """
-    of = plural(total, "reachable state") if everything else f"the first {plural(total, 'state')}"
-    lines = []
-    for text, count in counted[:_MOST_REASONS]:
-        part = f"in all {total:,}" if count == total and total > 1 else f"in {count:,} of {of}"
-        lines.append(f"  {part}: {text}")
-    left = counted[_MOST_REASONS:]
-    if left:
-        lines.append(f"  in {sum(count for _, count in left):,}: other reasons")
-    return lines
+            return None

@@ -33,11 +33,15 @@ OUTSIDE_CONSTRAINT = "the state violates the constraint, so the run ends here"
 
 
 def why_disabled(semantics: Semantics, action: Action, state: State) -> str:
-    """Explain in one line why an action is disabled in a state.
+    """Explain in one line why an action is disabled in a state."""
+    return described(action, furthest(list(attempts(semantics, action, state))), state)
+
+
+def described(action: Action, attempt: Attempt, state: State) -> str:
+    """Name an attempt to take an action, and say what stops it.
 
     Example: `acquire(n1)`: `service.granted < MAX` is false (`service.granted` is 2)
     """
-    attempt = furthest(list(attempts(semantics, action, state)))
     if isinstance(attempt.answer, NothingToChoose):
         return f"`{action.name}`: {obstacle(attempt, state)}"
     shown = call(action.name, action.binders, attempt.arguments)

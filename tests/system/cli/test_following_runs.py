@@ -132,7 +132,7 @@ def test_why_not_counts_no_state_outside_the_constraint_as_enabling() -> None:
     load(f"{CUT}constraint s.n < 2\n")
     output = call("why-not cut c at_two").output
     assert "cannot be taken in any reachable state" in output
-    assert "in 1 of 3 reachable states: the state violates the constraint" in output
+    assert "the closest attempt in 2 states is `at_two`" in output
 
 
 def test_why_not_without_an_initial_state_is_an_error() -> None:

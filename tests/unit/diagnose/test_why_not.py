@@ -145,16 +145,18 @@ def test_an_argument_narrows_the_search(here: Path) -> None:
     assert "look(2, false) can be taken after 2 steps from the start:" in out
 
 
-def test_what_is_never_enabled_is_counted(here: Path) -> None:
+def test_what_is_never_enabled_has_a_closest_attempt(here: Path) -> None:
     _, out = ask("small", "look", "3", "_")
     assert "look(3, _) cannot be taken in any reachable state\n" in out
     # Levels 0 and 1, seen or not at level 1 or after it, broken or not.
-    assert "  in all 6: `lamp.level == k` is false\n" in out
+    assert "attempt in 6 states is `look(3, false)`: `lamp.level == k` is false" in out
 
 
-def test_the_obstacle_of_each_state_is_counted(here: Path) -> None:
-    _, out = ask("small", "over")
-    assert "  in all 6: `lamp.level == 2` is false\n" in out
+def test_the_closest_attempt_need_not_be_in_the_initial_state(here: Path) -> None:
+    more = "\naction dim\n  when lamp.level == 1\n  when lamp.level == 0\n  lamp.level := 0\n"
+    (here / "lamp.model").write_text(LAMP + more, "utf-8")
+    _, out = ask("small", "dim")
+    assert out.endswith("6 states is `dim`: `lamp.level == 0` is false (`lamp.level` is 1)\n")
 
 
 def test_a_state_of_a_trace_is_asked_about(here: Path) -> None:
@@ -180,9 +182,8 @@ def test_a_step_that_cannot_be_taken_is_told(here: Path) -> None:
 def test_a_budget_of_none_and_a_spent_one(here: Path) -> None:
     _, out = ask("safe", "smash")
     assert "its fault budget is 0" in out
-    assert (
-        "smash cannot be taken in any reachable state\n  in all 3: its fault budget is 0\n" in out
-    )
+    assert "smash cannot be taken in any reachable state\n" in out
+    assert "in 3 states is `smash`: its fault budget is 0\n" in out
 
 
 def test_what_can_be_taken_is_said(here: Path) -> None:
@@ -194,7 +195,7 @@ def test_what_can_be_taken_is_said(here: Path) -> None:
 def test_a_where_that_rules_everything_out(here: Path) -> None:
     _, out = ask("small", "look", "0", "_")
     assert "no `twice` satisfies its `where`" in out
-    assert "  in all 6: no `twice` satisfies its `where`\n" in out
+    assert "in 6 states is `look`: no `twice` satisfies its `where`\n" in out
 
 
 def test_a_limit_leaves_the_question_open(here: Path) -> None:
@@ -295,11 +296,7 @@ def test_json_has_all_of_it(here: Path) -> None:
     assert [each["action"] for each in answer["from_start"]] == [None, *["brighter"] * 2, "look"]
     _, out = ask("small", "over", "--format", "json")
     answer = json.loads(out)["why_not"]
-    assert answer["never"] == {
-        "complete": True,
-        "states": 6,
-        "stops": [{"reason": "`lamp.level == 2` is false", "states": 6}],
-    }
+    assert answer["closest"]["reason"].startswith("`lamp.level == 2` is false")
     assert answer["attempts"][0]["place"]["line"] == 23
     code, out = ask("small", "lok", "--format", "json")
     assert code == 2 and json.loads(out)["why_not"] is None
@@ -396,7 +393,7 @@ def test_what_the_fast_engine_cannot_take_is_searched_by_the_slow_one(here: Path
     Path("lamp.model").write_text(WIDE.replace("== 2", "== 3"), "utf-8")
     _, out = ask("small", "drop")
     # Nothing, one of three, two of three.
-    assert "  in all 7: `size(store.kept) == 3` is false" in out
+    assert "in 7 states is `drop`: `size(store.kept) == 3` is false" in out
 
 
 def test_a_where_is_not_blamed_for_a_value_that_is_not_there(here: Path) -> None:
