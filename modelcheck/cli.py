@@ -746,11 +746,10 @@ def why_not(
     Without arguments, all values are tried.
     """
     from modelcheck.commands.why_not import WhyNot
-    from modelcheck.diagnose.why_not import WhyNotQuery
 
     out.answer["why_not"] = None
     for each in _single(out, file, "`why-not` takes a single file"):
-        WhyNot(options, out).ask(each, check, WhyNotQuery(action, arguments, at, trace))
+        WhyNot(options, out, at, trace).ask(each, check, action, arguments)
 
 
 # --- prove -----------------------------------------------------------------------------

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import suppress
 from itertools import islice
 from typing import Any
@@ -22,7 +23,6 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnose.disabled import Attempt, furthest, matching_attempts
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnose.why_not import (
-    WhyNotQuery,
     action_named,
     has_trace,
     no_state_to_ask_about,
@@ -73,13 +73,22 @@ class _Place:
 
 @define
 class WhyNot:
-    """The `why-not` command: explains why an action is disabled in a state."""
+    """The `why-not` command: explains why an action is disabled in a state.
+
+    at     the step of the trace after which the state is examined; None for its last state
+    trace  the property whose trace is used; None for the first violation
+    """
 
     options: Options
     out: Console
+    at: int | None
+    trace: str | None
 
-    def ask(self, file: api.File, name: str, query: WhyNotQuery) -> None:
-        """Answer a `why-not` query for the check `name`, and print the answer."""
+    def ask(self, file: api.File, name: str, action_name: str, arguments: Sequence[str]) -> None:
+        """Print why an action of the check `name` is disabled.
+
+        arguments  as the user wrote them, `_` for any value; empty for all choices
+        """
         with self.out.guarded(f"why-not of {name} of {file.path}"):
             self.out.start_item()
             check = file.instance(name, self.options.settings, private=self.options.private)
@@ -93,16 +102,16 @@ class WhyNot:
                     )
                     return
                 check = whole.check
-            action = action_named(check, query.action)
-            wanted = wanted_arguments(action, query.arguments)
-            if (place := self._place(file, check, query)) is not None:
+            action = action_named(check, action_name)
+            wanted = wanted_arguments(action, arguments)
+            if (place := self._place(file, check)) is not None:
                 self._answer(check, action, wanted, place)
 
     # --- where ---
 
-    def _place(self, file: api.File, check: Check, query: WhyNotQuery) -> _Place | None:
+    def _place(self, file: api.File, check: Check) -> _Place | None:
         """The state that is asked about; None if a limit came first, which has been reported."""
-        if query.at is None and query.trace is None:
+        if self.at is None and self.trace is None:
             states = Semantics(check.model).initial_states()
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
@@ -116,15 +125,15 @@ class WhyNot:
         if interruption.came:
             self.out.say(summary.stopped_line(outcome, line_width()))
             interruption.leave()
-        if outcome.limits and not has_trace(outcome, query.trace):
+        if outcome.limits and not has_trace(outcome, self.trace):
             self.out.codes.append(NOT_DECIDED)
             self.out.say(summary.stopped_line(outcome, line_width()))
             self.out.say("not decided: a limit stopped the search before it found the trace")
             return None
-        result = traced_result(outcome, query.trace)
+        result = traced_result(outcome, self.trace)
         assert result.trace is not None
         last = len(result.trace.states) - 1
-        at = last if query.at is None else query.at
+        at = last if self.at is None else self.at
         if at > last:
             raise SpecError([no_such_step(result, at, last)])
         heading = (
@@ -137,7 +146,7 @@ class WhyNot:
     def _answer(self, check: Check, action: Action, wanted: Wanted, place: _Place) -> None:
         semantics = Semantics(check.model)
         is_within = semantics.is_within_constraint(place.state)
-        tried = matching_attempts(semantics, action, place.state, wanted) if is_within else []
+        tried = matching_attempts(semantics, action.name, place.state, wanted) if is_within else []
         name = _shown(action, wanted)
         enabled = [each for each in tried if each.enabled]
         word = "can be taken" if enabled else "cannot be taken"
@@ -222,7 +231,7 @@ class WhyNot:
         with suppress(OutOfTime):
             for state in islice(enabling.states, _MOST_EXAMINED):
                 if semantics.is_within_constraint(state):
-                    best = furthest(matching_attempts(semantics, action, state, wanted))
+                    best = furthest(matching_attempts(semantics, action.name, state, wanted))
                     tried.append((best, state))
         if tried:
             attempt, state = max(tried, key=lambda each: each[0].passed)

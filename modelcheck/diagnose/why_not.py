@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.diagnostics import Diagnostic, SpecError, listing, near
-from modelcheck.lazy_attrs import frozen
+from modelcheck.diagnostics import Diagnostic, SpecError, did_you_mean, listing
 from modelcheck.model.model import Action, Check
 from modelcheck.model.types import Type
 from modelcheck.model.values import MOST, Value, cardinality, show, values_of
@@ -18,21 +17,6 @@ _MOST_NAMED = 8
 
 _MOST_VALUES = 100_000
 """The maximum number of values of a type that are compared with an argument's text."""
-
-
-@frozen
-class WhyNotQuery:
-    """The arguments of `modelcheck why-not`: an action, its arguments, and the state to examine.
-
-    arguments  as the user wrote them, `_` for any value; empty for all choices
-    at         the step of the trace after which the state is examined; None for its last state
-    trace      the property whose trace is used; None for the first violation
-    """
-
-    action: str
-    arguments: tuple[str, ...] = ()
-    at: int | None = None
-    trace: str | None = None
 
 
 def no_state_to_ask_about(check: Check) -> Diagnostic:
@@ -83,8 +67,7 @@ def _value(name: str, type_: Type, text: str) -> Value:
             shown.append(show(type_, value))
             if "".join(shown[-1].split()) == plain:
                 return value
-    close = near(text, shown)
-    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
+    help = (close,) if (close := did_you_mean(text, shown)) else ()
     note = f"`{name}` has {count:,} values"
     if not shown:
         note += ", too many to search"
@@ -133,8 +116,7 @@ def no_such_step(result: PropertyResult, at: int, last: int) -> Diagnostic:
 def unknown_action(name: str, actions: Sequence[Action]) -> Diagnostic:
     """Build the error for an unknown action name, with suggestions."""
     names = [action.name for action in actions]
-    close = near(name, names)
-    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
+    help = (close,) if (close := did_you_mean(name, names)) else ()
     notes = () if close else (f"the actions are {listing(names)}",)
     return Diagnostic("unknown-action", f"no action `{name}`", notes=notes, help=help)
 
@@ -144,6 +126,6 @@ def unknown_property(outcome: Outcome, name: str) -> Diagnostic:
     if name in outcome.check.model.settings.left_out:
         headline = f"the check `{outcome.check.name}` leaves `{name}` out"
         return Diagnostic("unknown-property", headline, help=(f"`-D {name}=with` restores it",))
-    close = near(name, [each.name for each in outcome.results])
-    help = (f"did you mean {listing(close, 'or')}?",) if close else ()
+    close = did_you_mean(name, [each.name for each in outcome.results])
+    help = (close,) if close else ()
     return Diagnostic("unknown-property", f"no property `{name}`", help=help)

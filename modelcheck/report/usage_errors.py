@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from modelcheck.diagnostics import Diagnostic, hint, listing, near, there_are
+from modelcheck.diagnostics import Diagnostic, hint
 from modelcheck.model.model import Model, Refinement
 from modelcheck.report.trace.cells import lane_names
 
@@ -109,14 +109,11 @@ def unknown_lanes(model: Model, only: Sequence[str]) -> list[Diagnostic]:
     for each in model.properties:
         if isinstance(each, Refinement):
             known += [f"{each.name}:{name}" for name in lane_names(each.abstract)]
-    errors = []
-    for name in only:
-        if name in known:
-            continue
-        close = near(name, known)
-        help = (f"did you mean {listing(close, 'or')}?",) if close else (there_are(known),)
-        errors.append(Diagnostic("unknown-lane", f"no column or variable `{name}`", help=help))
-    return errors
+    return [
+        Diagnostic("unknown-lane", f"no column or variable `{name}`", help=(hint(name, known),))
+        for name in only
+        if name not in known
+    ]
 
 
 def unknown_proof(name: str, names: Sequence[str]) -> Diagnostic:
