@@ -23,7 +23,6 @@ if TYPE_CHECKING:
     from modelcheck.api import File
     from modelcheck.report.reports import Report, ReportOptions
     from modelcheck.resolve.file import CheckInfo, ProofInfo
-    from modelcheck.results.outcome import Outcome
 
 SUFFIX = ".model"
 _NARROWEST = 40
@@ -51,12 +50,10 @@ class _Options(NamedTuple):
     """The plugin's options for one pytest run; None where an option is not set."""
 
     collect: bool
-    engine: str | None
     states: int | None
     depth: int | None
     seconds: float | None
     memory: int | None
-    vacuity: str | None
     disk: Path | bool
     html: Path | None
 
@@ -83,23 +80,7 @@ def _size(text: str) -> int:
     return size
 
 
-def _engine(text: str) -> str:
-    from modelcheck.api import ENGINES
-
-    if text not in ENGINES:
-        raise ValueError(f"no engine {text!r}; the engines are {', '.join(ENGINES)}")
-    return text
-
-
-def _vacuity(text: str) -> str:
-    if text not in ("error", "warn", "off"):
-        raise ValueError(f"{text!r} is not error, warn or off")
-    return text
-
-
 _DECLARED = {
-    "engine": ("NAME", "the search engine"),
-    "vacuity": ("MODE", "for properties that hold vacuously: error, warn, or off (the default)"),
     "disk": ("DIR", "continue a search in DIR when memory is full, or stop if DIR is `off`"),
     "html": ("DIR", "write an HTML report into DIR, with a page for each trace"),
     "states": ("N", "stop each check when N states have been seen; an undecided check fails"),
@@ -131,12 +112,10 @@ def pytest_configure(config: pytest.Config) -> None:
     html = base / text if text else None
     config.stash[_OPTIONS] = _Options(
         collect=config.getini("modelcheck_collect"),
-        engine=_parsed(config, "engine", _engine),
         states=_parsed(config, "states", _number(int, 1, "whole number")),
         depth=_parsed(config, "depth", _number(int, 0, "whole number")),
         seconds=_parsed(config, "seconds", _number(float, 0, "number of seconds")),
         memory=_parsed(config, "memory", _size),
-        vacuity=_parsed(config, "vacuity", _vacuity),
         disk=_disk(config),
         html=html,
     )
@@ -285,13 +264,12 @@ class CheckItem(_Item):
             with _within_time_limit(self.config, "the evaluation of constants"):
                 check = self.file[self.name]
             with _within_time_limit(self.config, "the search"):
-                engine = options.engine or "native"
                 deadline = Deadline(options.seconds)
                 outcome = api.check(
-                    check, limits, engine, unexpected_only=options.html is None, disk=options.disk
+                    check, limits, unexpected_only=options.html is None, disk=options.disk
                 )
                 outcome = with_continuations(outcome)
-                search = SearchOptions(limits=limits, engine=engine)
+                search = SearchOptions(limits=limits)
                 if (causes := api.cause_search(self.file, outcome, search)) is not None:
                     outcome = causes.with_all(deadline.is_over)
                 report = check_report(
@@ -312,23 +290,6 @@ class CheckItem(_Item):
             ("depth", outcome.stats.depth),
         ]
         self.conclude(report)
-        with _within_time_limit(self.config, "the analysis of vacuity"):
-            self._report_vacuity(outcome, options.vacuity)
-
-    def _report_vacuity(self, outcome: Outcome, wanted: str | None) -> None:
-        """Report this check's vacuous properties as warnings or errors, as `wanted` says."""
-        if wanted in (None, "off"):
-            return
-        from modelcheck.description import describe
-        from modelcheck.diagnostics import Severity, SpecError
-        from modelcheck.lint.vacuity import file_warnings
-
-        found = file_warnings([outcome], error=wanted == "error")
-        errors = [each for each in found if each.severity is Severity.ERROR]
-        if errors:
-            raise SpecError(errors)
-        for warning in found:
-            self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
 
 
 class ProofItem(_Item):
@@ -427,7 +388,7 @@ class _HtmlReport:
         made = (yield).get_result()
         if isinstance(item, _Item) and (report := item.report) is not None:
             item.report = None  # its pages are large
-            # A test can fail although its check has passed, as with `--modelcheck-vacuity error`.
+            # A test can fail although its check has passed, as when another plugin fails it.
             if not (made.failed and report.ci_label == "passed"):
                 made.modelcheck_entry = json.dumps(report_entry(report))
 

@@ -1,10 +1,9 @@
-"""Limits and engines, from the command line and from the configuration."""
+"""Limits, from the command line and from the configuration."""
 
 from __future__ import annotations
 
 import pytest
 
-from modelcheck.api import ENGINES
 from modelcheck.model.stopping import poll
 from modelcheck.report.checks import report as check_report
 
@@ -118,15 +117,12 @@ def test_the_command_line_wins_over_the_configuration(lamp: pytest.Pytester) -> 
         "--modelcheck-seconds=-1",
         "--modelcheck-seconds=nan",
         "--modelcheck-seconds=soon",
-        "--modelcheck-engine=psychic",
         "--modelcheck-disk=nowhere",
     ],
 )
 def test_a_wrong_option_is_a_wrong_call(lamp: pytest.Pytester, option: str) -> None:
     name, _, value = option.removeprefix("--modelcheck-").partition("=")
-    said = [
-        f"*no engine '{value}'; the engines are *" if name == "engine" else f"*'{value}' is not a *"
-    ]
+    said = [f"*'{value}' is not a *"]
     run = lamp.runpytest(option)
     assert run.ret == pytest.ExitCode.USAGE_ERROR
     run.stderr.fnmatch_lines(said)
@@ -137,70 +133,10 @@ def test_a_wrong_option_is_a_wrong_call(lamp: pytest.Pytester, option: str) -> N
     assert "Traceback" not in run.stderr.str()
 
 
-@pytest.mark.parametrize("engine", ENGINES)
-def test_the_engine_can_be_chosen(
-    lamp: pytest.Pytester, engine: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    from modelcheck import api
-
-    asked: list[object] = []
-    check = api.check
-
-    def noted(*arguments, **_):  # type: ignore[no-untyped-def]
-        asked.append(arguments[2])
-        return check(*arguments[:2])
-
-    monkeypatch.setattr(api, "check", noted)
-    lamp.runpytest(f"--modelcheck-engine={engine}").assert_outcomes(passed=2)
-    lamp.makeini(f"[pytest]\nmodelcheck_engine = {engine}\n")
-    lamp.runpytest().assert_outcomes(passed=2)
-    assert asked == [engine] * 4
-
-
 def test_the_options_are_in_the_help(project: pytest.Pytester) -> None:
     run = project.runpytest("--help")
     text = run.stdout.str()
-    for name in ("engine", "states", "depth", "seconds"):
+    for name in ("states", "depth", "seconds"):
         assert f"--modelcheck-{name}" in text
         assert f"modelcheck_{name}" in text
     assert "modelcheck_collect" in text
-
-
-VACUOUS = """\
-protocol Idle
-
-state
-  box
-    x: 0..2 = 0
-
-action up
-  when box.x < 1
-  box.x := box.x + 1
-
-stops when box.x == 1
-
-invariant P
-  box.x == 2 implies false
-
-check small
-  expect holds
-"""
-
-
-def test_what_holds_vacuously_passes_unless_it_is_asked_for(project: pytest.Pytester) -> None:
-    project.makefile(".model", idle=VACUOUS)
-    project.runpytest().assert_outcomes(passed=1)
-    warned = project.runpytest("--modelcheck-vacuity=warn")
-    warned.assert_outcomes(passed=1, warnings=1)
-    warned.stdout.fnmatch_lines(["*warning[[]vacuous]: `P` holds only because*"])
-    failed = project.runpytest("--modelcheck-vacuity=error")
-    failed.assert_outcomes(failed=1)
-    failed.stdout.fnmatch_lines(["error[[]vacuous]: `P` holds only because*"])
-
-
-def test_it_may_be_asked_for_in_the_configuration(project: pytest.Pytester) -> None:
-    project.makefile(".model", idle=VACUOUS)
-    project.makeini("[pytest]\nmodelcheck_vacuity = error\n")
-    project.runpytest().assert_outcomes(failed=1)
-    project.makeini("[pytest]\nmodelcheck_vacuity = loud\n")
-    assert project.runpytest().ret == pytest.ExitCode.USAGE_ERROR
