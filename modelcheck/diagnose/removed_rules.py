@@ -6,16 +6,12 @@ always detects the problem, which is the opposite of what the author meant by `w
 
 from __future__ import annotations
 
-import re
-from collections.abc import Sequence
-
 from attrs import evolve
 
 from modelcheck.model.removed_rules import RemovedRule
 from modelcheck.results.expectations import expected_failures
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.source import Span
 
 
 def with_removed_rules(outcome: Outcome) -> Outcome:
@@ -25,36 +21,18 @@ def with_removed_rules(outcome: Outcome) -> Outcome:
     if holding.isdisjoint(expected_failures(outcome.check.expectations)):
         return outcome
     in_order = sorted(removed, key=lambda each: (each.span.source.path, each.span.start))
-    texts = dict.fromkeys(_described(each, in_order) for each in in_order)
+    texts = dict.fromkeys(map(_described, in_order))
     notes = (note("removed-rule", text) for text in texts)
     return evolve(outcome, warnings=(*outcome.warnings, *notes))
 
 
-def _described(rule: RemovedRule, removed: Sequence[RemovedRule]) -> str:
+def _described(rule: RemovedRule) -> str:
     without = f"without `{rule.name}`"
     line = rule.span.line
     match rule.becomes:
         case "true" | "false":
-            return f"{without}, line {line} reads `{_rewritten(rule.span, removed)}`"
+            return f"{without}, the condition in line {line} counts as `{rule.becomes}`"
         case "skipped":
             return f"{without}, the whole `if` in line {line} is removed, with all its branches"
         case _:
             return f"{without}, the variable in line {line} is {rule.becomes}"
-
-
-def _rewritten(span: Span, removed: Sequence[RemovedRule]) -> str:
-    """Return the source lines of a span as one line, with every removed condition replaced.
-
-    removed  in source order
-    """
-    source = span.source
-    at = source.line_start(span.line)
-    text = ""
-    for each in removed:
-        if each.becomes not in ("true", "false") or each.span.source != source:
-            continue
-        if each.span.end > at and "\n" not in source.text[at : each.span.start]:
-            text += source.text[at : each.span.start] + each.becomes
-            at = each.span.end
-    text += re.split(r"[#\n]", source.text[at:], maxsplit=1)[0]
-    return " ".join(text.split())

@@ -53,17 +53,18 @@ def notes(
 
 
 @pytest.mark.parametrize(
-    ("test", "reads"),
+    ("test", "value"),
     [
-        ("if (detects: store.conflict)", "if true"),
-        ("if (detects: store.conflict)  # compares versions", "if true"),
-        ("if (detects: store.conflict and  # both\n    not store.busy)", "if true"),
-        ("if store.conflict or (detects: store.busy)", "if store.conflict or false"),
-        ("if (detects: store.conflict) and (detects: store.busy)", "if true and true"),
+        ("if (detects: store.conflict)", "true"),
+        ("if (detects: store.conflict and  # both\n    not store.busy)", "true"),
+        ("if store.conflict or (detects: store.busy)", "false"),
+        ("if (detects: store.conflict) and (detects: store.busy)", "true"),
     ],
 )
-def test_a_condition_is_shown_as_its_line_then_reads(tmp_path: Path, test: str, reads: str) -> None:
-    assert notes(tmp_path, test) == [f"without `detects`, line 14 reads `{reads}`"]
+def test_a_condition_becomes_a_constant(tmp_path: Path, test: str, value: str) -> None:
+    assert notes(tmp_path, test) == [
+        f"without `detects`, the condition in line 14 counts as `{value}`"
+    ]
 
 
 def test_a_named_if_is_removed_with_all_its_branches(tmp_path: Path) -> None:
@@ -79,7 +80,9 @@ def test_a_variable_becomes_the_opposite(tmp_path: Path, written: str, becomes: 
 
 
 def test_a_missing_runtime_error_has_the_note_too(tmp_path: Path) -> None:
-    assert notes(tmp_path, expected="range") == ["without `detects`, line 14 reads `if true`"]
+    assert notes(tmp_path, expected="range") == [
+        "without `detects`, the condition in line 14 counts as `true`"
+    ]
 
 
 @pytest.mark.parametrize("expected", ["holds", "NoLoss holds"])
