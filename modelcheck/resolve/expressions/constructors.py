@@ -208,7 +208,17 @@ def _make_form(
     assert index is not None, "a form belongs to its type"
     form = type_.forms[index]
     if len(arguments) != len(form.fields):
-        wrong_arguments(e, union, form, len(arguments), span)
+        declared = [] if isinstance(union, Union) else [_declared_at(union, name)]
+        help_ = [f"write `{signature(form)}`"]
+        if not arguments:
+            help_.append(f"to test only the variant, write `is {name}` or `is not {name}`")
+        e.error(
+            "constructor-arguments",
+            f"`{name}` takes {number_of(len(form.fields), 'argument')}, not {len(arguments)}",
+            span,
+            labels=(Label(each, "declared here") for each in declared),
+            help=help_,
+        )
         for argument in arguments:
             e.term(argument, scope)
         return e.wrong(span)
@@ -217,20 +227,6 @@ def _make_form(
         for argument, each in zip(arguments, form.fields, strict=True)
     )
     return core.Make(index, elaborated, type=type_, span=span)
-
-
-def wrong_arguments(
-    e: ElaborationContext, union: TypeEntity | Union, form: Form, given: int, span: Span, *more: str
-) -> None:
-    """Report a constructor with too few or too many arguments; `more` is further help."""
-    declared = [] if isinstance(union, Union) else [_declared_at(union, form.name)]
-    e.error(
-        "constructor-arguments",
-        f"`{form.name}` takes {number_of(len(form.fields), 'argument')}, not {given}",
-        span,
-        labels=(Label(each, "declared here") for each in declared),
-        help=(f"write `{signature(form)}`", *more),
-    )
 
 
 def signature(form: Form) -> str:
