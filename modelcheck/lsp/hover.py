@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import assert_never
 
 from modelcheck.diagnostics import listing
 from modelcheck.lsp.index import BOUND, Declared, Symbol, word_at
@@ -12,6 +11,7 @@ from modelcheck.model import types
 from modelcheck.model.subtypes import join
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.builtins import BUILTINS
+from modelcheck.resolve.symbols.types import spelled
 from modelcheck.source import Span, one_line
 
 _MOST_CHECKS = 3
@@ -108,23 +108,11 @@ def written(type_: types.Type, ranges: str = "") -> str:
 
     ranges  which are given by their bounds, not by a name: "all", those "declared", or none
     """
-    match type_:
-        case types.Bool():
-            return "bool"
-        case types.Range(low, high) if ranges == "all" or bool(ranges) == bool(type_.declared):
-            return f"{low}..{high}"
-        case types.Range() | types.Int():
-            return type_.declared.name if type_.declared else "int"
-        case types.Sort(name) | types.Union(name):
-            return name
-        case types.Option(item):
-            inner = written(item, ranges)
-            return f"({inner})?" if ".." in inner else f"{inner}?"
-        case types.Set(element) | types.Bag(element) | types.Seq(element):
-            return f"{type(type_).__name__.lower()} of {written(element, ranges)}"
-        case types.Map(key, value):
-            return f"map {written(key, ranges)} to {written(value, ranges)}"
-        case types.Nothing():
-            return "_"
-        case _:
-            assert_never(type_)
+
+    def number(each: types.Int | types.Range) -> str:
+        has_bounds = ranges == "all" or bool(ranges) == bool(each.declared)
+        if isinstance(each, types.Range) and has_bounds:
+            return f"{each.low}..{each.high}"
+        return each.declared.name if each.declared else "int"
+
+    return spelled(type_, number)

@@ -427,33 +427,31 @@ def describe(type_: Type) -> str:
         case Nothing():
             return "an invalid expression"
         case _:
-            return f"`{_spelled(type_)}`"
+            return f"`{spelled(type_)}`"
 
 
-def _spelled(type_: Type) -> str:
+def spelled(type_: Type, number: Callable[[Int | Range], str] = lambda _: "int") -> str:
     """Write a type in the syntax of the language, with `_` for an unknown element type.
 
-    Ranges are written `int` and capacities are left out, because neither causes a type error.
+    By default ranges are written `int`. Capacities are left out. Neither causes a type error.
+
+    number  writes a type of numbers
     """
     match type_:
         case Bool():
             return "bool"
         case Int() | Range():
-            return "int"
+            return number(type_)
         case Sort() | Union():
             return type_.name
-        case Option(Set() | Bag() | Seq() | Map() as item):
-            return f"({_spelled(item)})?"
         case Option(item):
-            return f"{_spelled(item)}?"
-        case Set(element):
-            return f"set of {_spelled(element)}"
-        case Bag(element):
-            return f"bag of {_spelled(element)}"
-        case Seq(element):
-            return f"seq of {_spelled(element)}"
+            inner = spelled(item, number)
+            is_compound = isinstance(item, Set | Bag | Seq | Map) or ".." in inner
+            return f"({inner})?" if is_compound else f"{inner}?"
+        case Set(element) | Bag(element) | Seq(element):
+            return f"{type(type_).__name__.lower()} of {spelled(element, number)}"
         case Map(key, value):
-            return f"map {_spelled(key)} to {_spelled(value)}"
+            return f"map {spelled(key, number)} to {spelled(value, number)}"
         case Nothing():
             return "_"
         case _:
