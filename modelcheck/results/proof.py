@@ -20,7 +20,6 @@ from modelcheck.model.terms import Term
 from modelcheck.model.variables import Variable
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.outcome import PropertyResult
-from modelcheck.results.partial_proof import PartialProof
 from modelcheck.results.proof_assumptions import assumptions
 from modelcheck.results.query_subject import Subject
 from modelcheck.results.rank import FailedCondition
@@ -149,6 +148,35 @@ class Searched:
     instance: tuple[tuple[str, str], ...]
     states: int
     complete: bool
+
+
+@frozen
+class OpenLemma:
+    """The goal or candidate lemma on which inference was working when it ended.
+
+    name    that of a goal, or of a lemma of the file; None for a candidate
+    text    a candidate as source text, without a heading; None for the others
+    action  the action that is not known to preserve it; None for the initial states
+    step    None if the solver has no answer for any size, but no instance has a counterexample
+    """
+
+    name: str | None
+    text: str | None
+    action: str | None
+    step: Counterexample | None
+
+
+@frozen
+class PartialProof:
+    """The useful remains of a failed inference. No verdict rests on them.
+
+    lemma_name, lemma_text  a `lemma` declaration that is proved for any size, without the goals;
+                            None if there is none
+    """
+
+    lemma_name: str | None
+    lemma_text: str | None
+    open: OpenLemma | None
 
 
 @frozen

@@ -11,8 +11,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Instances, Proof
 from modelcheck.model.size_conditions import SizeCondition
-from modelcheck.results.partial_proof import PartialProof
-from modelcheck.results.proof import QueryResult, RejectedInstance
+from modelcheck.results.proof import PartialProof, QueryResult, RejectedInstance
 from modelcheck.results.query_subject import BaseCase, InitialValue, NonVacuity
 from modelcheck.solver import initial_values
 from modelcheck.solver.certificate import Certificate

@@ -19,7 +19,7 @@ from modelcheck.proving.lemmas.text import declaration
 from modelcheck.proving.relevance import variables_of_step
 from modelcheck.proving.solver_trace import first_false_line
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.partial_proof import OpenLemma, PartialProof, SlicedStep
+from modelcheck.results.proof import Counterexample, OpenLemma, PartialProof, Reach
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.results.trace import Trace
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -153,7 +153,7 @@ def _open(search: Search) -> OpenLemma | None:
             return None
 
 
-def _sliced_step(search: Search, cti: Cti) -> SlicedStep | None:
+def _sliced_step(search: Search, cti: Cti) -> Counterexample | None:
     """Replay a counterexample; None if it is no step, or the interpreter does not confirm it."""
     before, model = cti.before, cti.instance.proof.model
     if before is None or cti.action is None:
@@ -167,7 +167,10 @@ def _sliced_step(search: Search, cti: Cti) -> SlicedStep | None:
             donors = Random(0).sample(reachable, min(len(reachable), _DONORS))
             variables = variables_of_step(model, before, each.step, goal.parts[line], donors)
             shown = search.proof.shown(cti.instance.sizes)
-            return SlicedStep(shown, model, Trace(states, (each.step,)), variables)
+            trace = Trace(states, (each.step,))
+            return Counterexample(
+                shown, model, trace, goal.name, line, False, Reach.UNKNOWN, variables=variables
+            )
     return None
 
 

@@ -85,7 +85,7 @@ def paragraphs(
     quoted = set()
     for met in every:
         if met.initial or met.failed_condition is not None:
-            parts += [_trace(met, width), _below_trace(met, goals, command, width)]
+            parts += [trace_table(met, width), _below_trace(met, goals, command, width)]
         else:
             is_repeated = met.failure is None and (met.name, met.line) in quoted
             parts += _step(met, is_repeated, width)
@@ -93,7 +93,8 @@ def paragraphs(
     return parts
 
 
-def _trace(met: Counterexample, width: int) -> str:
+def trace_table(met: Counterexample, width: int) -> str:
+    """Format the run of a counterexample, or else its steps from the assumed state."""
     run = run_of(met)
     # An assumed state may be unreachable only because of its private variables.
     return table(
@@ -136,4 +137,4 @@ def _step(met: Counterexample, is_repeated: bool, width: int) -> Iterator[str]:
         yield "\n".join(map(visible, lines))
     else:
         yield violation(met.model, result, "", width, sizes, headline)
-    yield _trace(met, width)
+    yield trace_table(met, width)

@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from attrs import evolve
-
 from modelcheck.report.json_output import run_of
-from modelcheck.report.trace.table import table
-from modelcheck.results.partial_proof import OpenLemma, PartialProof, SlicedStep
+from modelcheck.report.proofs.counterexamples import instance, trace_table
+from modelcheck.results.proof import OpenLemma, PartialProof
 from modelcheck.text import visible, wrap
 
 
@@ -43,8 +41,8 @@ def _open(of: OpenLemma, width: int) -> Iterator[str]:
     if of.step is None:
         notes = ["note: no instance that was tried has a counterexample"]
     else:
-        yield _table(of.step, width)
-        sizes = ", ".join(f"{name} = {value}" for name, value in of.step.instance)
+        yield trace_table(of.step, width)
+        sizes = instance(of.step.instance)
         notes = [f"note: the instance is {sizes}"] if sizes else []
         if len(of.step.variables) < len(of.step.model.variables):
             notes.append("note: only the variables that matter for this step are shown")
@@ -53,13 +51,6 @@ def _open(of: OpenLemma, width: int) -> Iterator[str]:
             "inference also uses every `let` of the file as a hint"
         )
     yield "\n".join(line for each in notes for line in wrap(f"  = {each}", width, "    "))
-
-
-def _table(of: SlicedStep, width: int) -> str:
-    # An assumed state may be unreachable only because of its private variables.
-    model = evolve(of.model, shows_private=True)
-    names = [each.full_name for each in of.variables]
-    return table(model, of.trace, width=width, start="assumed", only=names)
 
 
 def with_source(intro: str, source: str, width: int) -> str:
