@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck import shipped
+from modelcheck import api, shipped
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import Loader
 from modelcheck.commands.terminal import Printer
-from modelcheck.report.overview import overview
+from modelcheck.report.checks.words import expectation
+from modelcheck.report.proofs.text import claim
+from modelcheck.text import visible
 
 
 def list_files(files: Sequence[str]) -> int:
@@ -18,7 +20,22 @@ def list_files(files: Sequence[str]) -> int:
     for argument in files or shipped.shipped_names():
         loader.load_path(argument)
     for file in loader.files:
-        checks = [(each.name, each.expectations, each.settings) for each in file.checks]
-        proofs = [(each.name, each.general, each.settings) for each in file.proofs]
-        out.printer.show(overview(shipped.called(file.path), file.protocol, checks, proofs))
+        out.printer.show(_listing(file))
     return out.code
+
+
+def _listing(file: api.File) -> str:
+    """Format a file's name and protocol, and a line for each of its checks and proofs."""
+    rows = [
+        (each.name, "expect " + ", ".join(map(expectation, each.expectations)), str(each.settings))
+        for each in file.checks
+    ]
+    expects = max((len(expected) for _, expected, _ in rows), default=0)
+    rows += [(f"proof {each.name}", claim(each.general, each.settings), "") for each in file.proofs]
+    names = max((len(name) for name, _, _ in rows), default=0)
+    lines = [f"{visible(shipped.called(file.path))}  {file.protocol or '(library)'}"]
+    lines += [
+        f"  {name.ljust(names)}  {expected.ljust(expects)}  {settings}".rstrip()
+        for name, expected, settings in rows
+    ]
+    return "\n".join(lines)
