@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from hashlib import sha256
 from pathlib import Path
@@ -264,17 +264,25 @@ def imports_in(text: str) -> list[str]:
     return _IMPORT.findall(text)
 
 
-def stamp(paths: Iterable[Path]) -> str:
-    """Return a hash that changes whenever one of the files, or one of their imports, is saved."""
-    digest, todo = sha256(), list(paths)
+def with_imports(paths: Iterable[Path]) -> Iterator[tuple[Path, bytes]]:
+    """Yield each of the files and of their transitive imports that can be read, with its bytes."""
+    todo = list(paths)
     for path in todo:  # the loop appends the imports that it finds
         with suppress(SpecError, OSError, ValueError):
-            saved, data = path.stat().st_mtime_ns, read(path)
-            digest.update(repr((str(path), saved, len(data))).encode() + data)
+            data = read(path)
+            yield path, data
             for name in imports_in(data.decode(errors="replace")):
                 found = imported(str(path), name)
                 if found and found not in todo:
                     todo.append(found)
+
+
+def stamp(paths: Iterable[Path]) -> str:
+    """Return a hash that changes whenever one of the files, or one of their imports, is saved."""
+    digest = sha256()
+    for path, data in with_imports(paths):
+        with suppress(OSError):
+            digest.update(repr((str(path), path.stat().st_mtime_ns, len(data))).encode() + data)
     return digest.hexdigest()
 
 

@@ -73,7 +73,7 @@ def without_ranges(file: api.File) -> api.File | None:
 
     Returns None if that changes nothing, or if the file is then rejected.
     """
-    text = api.sources(file)[file.path].text
+    text = file.resolved.source.text
     ranges = [r"-?\w+\.\.\w+(?: [-+*] \w+)*", *re.findall(r"(?m)^type (\w+) += -?\w+\.\.", text)]
     changed = re.sub(rf"(?m)^(    [\w :]+: +)(?:{'|'.join(ranges)})( += )", r"\1int\2", text)
     changed = re.sub(r"(?m)^(    [\w :]+: .*) up to [^=\n]+= ", r"\1 = ", changed)

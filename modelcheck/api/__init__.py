@@ -756,28 +756,6 @@ def bounded(
     return with_scenarios(with_enough_capacity(check, search, probe=search), scenarios)
 
 
-def sources(file: File) -> dict[str, Source]:
-    """Return the sources of a file and of all its transitive imports, by path.
-
-    The path of an import is taken relative to the importing file, even for a shipped file.
-    """
-    from modelcheck.parse import tree
-
-    found = {file.path: file.resolved.source}
-    todo = [(file.path, file.resolved.source.path, file.syntax)]
-    while todo:
-        place, path, parsed = todo.pop()
-        for each in parsed.declarations:
-            if not isinstance(each, tree.Import):
-                continue
-            imported = _read_import(path, each.path, {})
-            target = os.path.normpath(os.path.join(os.path.dirname(place), each.path))
-            if imported is not None and target not in found:
-                found[target] = imported[0]
-                todo.append((target, imported[0].path, imported[1]))
-    return found
-
-
 def processors() -> int:
     """Return the number of processors that this process may use, within a container's quota."""
     from modelcheck.native.control_groups import processor_quota

@@ -280,7 +280,6 @@ _WRITING_CALL = re.compile(
 
 OTHER_WRITERS = {
     ("parse.parser", "TABLES.write_bytes"): "no command regenerates the tables",
-    ("commands.bug_report", "directory.mkdir"): "it fails if the name exists, even as a link",
     ("lsp.server", "shutil.rmtree"): "the server's own temporary directory",
     ("cache", "folder.mkdir"): "the user's own cache",
     ("native.handover", "os.open"): "lock files in the user's own cache",

@@ -45,7 +45,7 @@ def test_a_saved_bug_overwrites_none(counter: api.File, tmp_path: Path) -> None:
     assert first != second
 
 
-def test_a_shipped_import_is_saved_where_it_is_looked_for(tmp_path: Path) -> None:
+def test_the_copy_of_a_shipped_file_finds_its_imports(tmp_path: Path) -> None:
     file = api.load("fencing/fenced_leader")
     directory = save(file, COMMAND, "findings", tmp_path)
     own = (directory / "command.txt").read_text("utf-8").split()[-1]

@@ -185,6 +185,6 @@ def test_the_command_exits_with_70_and_saves_a_reproducer(
     Path("planted.model").write_text(text, "utf-8")
     result = CliRunner().invoke(program, ["prove", "planted.model"], standalone_mode=False)
     assert result.return_value == 70 and "proved" not in result.stdout
-    saved = tmp_path / "modelcheck-bug-planted"
+    (saved,) = tmp_path.glob("modelcheck-bug-planted-*")
     assert (saved / "planted.model").read_text("utf-8") == text
     assert (saved / "command.txt").read_text("utf-8") == "modelcheck prove planted.model Any\n"
