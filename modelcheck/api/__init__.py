@@ -765,24 +765,6 @@ def processors() -> int:
     return min(count, processor_quota() or count)
 
 
-def emit_ir(check: Check) -> str:
-    """Return the unoptimised LLVM IR for a check's search. Raises SpecError."""
-    from modelcheck.checking.search import rejecting_uncompiled
-    from modelcheck.native.search.prepare import text_of
-
-    with rejecting_uncompiled():
-        return text_of(check.model)
-
-
-def emit_layout(check: Check) -> str:
-    """Return a table of the memory layout of a check's packed states. Raises SpecError."""
-    from modelcheck.checking.search import rejecting_uncompiled
-    from modelcheck.native.layout import layout_of
-
-    with rejecting_uncompiled():
-        return layout_of(check.model).table()
-
-
 def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
     """Build the error for an unknown check name, with a hint if the name is a property's."""
     from modelcheck.text import command_line

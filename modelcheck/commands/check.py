@@ -306,16 +306,19 @@ class Checking:
 
     def emit(self, file: api.File, names: Sequence[str], what: str) -> None:
         """Print the LLVM IR ("ir") or the state layout ("layout") of the file's checks."""
-        show = api.emit_ir if what == "ir" else api.emit_layout
+        from modelcheck.checking.search import rejecting_uncompiled
+        from modelcheck.native.layout import layout_of
+        from modelcheck.native.search.prepare import text_of
+
         self.report_if_no_checks(file)
         for each in file.checks:
             if names and each.name not in names:
                 continue
-            with self.out.guarded(f"code of {each.name} of {file.path}"):
-                check = file.instance(each.name, self.options.settings)
+            with self.out.guarded(f"code of {each.name} of {file.path}"), rejecting_uncompiled():
+                model = file.instance(each.name, self.options.settings).model
                 comment = ";" if what == "ir" else "#"
                 self.out.printer.show(f"{comment} {visible(shipped.called(file.path))} {each.name}")
-                self.out.printer.show(show(check))
+                self.out.printer.show(text_of(model) if what == "ir" else layout_of(model).table())
 
 
 def chosen_checks(file: api.File, names: Sequence[str]) -> tuple[list[str], Columns]:

@@ -12,6 +12,7 @@ from modelcheck import api
 from modelcheck.linearizability.numbering import Tracker
 from modelcheck.model.types import INT
 from modelcheck.native.histories import Histories, Marker, histories_of
+from modelcheck.native.search.prepare import text_of
 from modelcheck.report.reasons import stop_texts
 
 from .texts import cell
@@ -55,9 +56,9 @@ def test_an_interruption_in_machine_code_comes_after_it(monkeypatch: pytest.Monk
 
 def test_markers_alike_are_one_so_that_code_is_the_same_each_time() -> None:
     check = cell()["only"]
-    text = api.emit_ir(check)
+    text = text_of(check.model)
     assert "@history(" in text
-    assert api.emit_ir(check) == text
+    assert text_of(check.model) == text
 
 
 @pytest.mark.slow
