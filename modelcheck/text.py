@@ -258,6 +258,14 @@ def first_of(names: Sequence[str], most: int) -> str:
     return f"{shown} and {len(names) - most:,} more" if len(names) > most else shown
 
 
+def size_text(size: int) -> str:
+    """Format a number of bytes as `--memory` takes it: `50M`."""
+    for unit, exponent in (("G", 30), ("M", 20), ("K", 10)):
+        if size >= 1 << exponent:
+            return f"{size / (1 << exponent):.1f}".removesuffix(".0") + unit
+    return str(size)
+
+
 def parse_size(text: str) -> int | None:
     """Parse a positive number of bytes with an optional binary unit; None if it is not one.
 

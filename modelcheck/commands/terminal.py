@@ -153,34 +153,41 @@ def progress(label: str) -> Iterator[Progress]:
     ends the search when the process is interrupted.
     """
     reported: set[str] = set()
+
+    def show(line: str) -> None:
+        if bar is None:
+            complain(line)
+        else:
+            bar.write(_fitted(_without_controls(line), sys.stderr), file=sys.stderr)
+
+    def advance(so_far: Snapshot) -> bool:
+        for line in _news(label, so_far, reported):
+            show(line)
+        if bar is not None:
+            bar.set_postfix(_counts(so_far), refresh=False)
+            bar.set_description_str(f"{label}: {_rounded(so_far.distinct)} states", refresh=False)
+            bar.update()
+        return interruption.came
+
+    with _progress_line(label) as bar, _logging_to(show, label):
+        yield advance
+
+
+@contextmanager
+def _progress_line(label: str) -> Iterator[Any]:
+    """Provide a tqdm bar on standard error; None if that is not a terminal."""
     if not sys.stderr.isatty():
-
-        def listen(so_far: Snapshot) -> bool:
-            for line in _news(label, so_far, reported):
-                complain(line)
-            return interruption.came
-
-        with _logging_to(complain, label):
-            yield listen
+        yield None
         return
     from tqdm import tqdm  # type: ignore[import-untyped]
 
     how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    with tqdm(bar_format="{desc} [{elapsed}{postfix}]", **how) as bar:
-
-        def above_bar(line: str) -> None:
-            bar.write(_fitted(_without_controls(line), sys.stderr), file=sys.stderr)
-
-        def advance(so_far: Snapshot) -> bool:
-            for line in _news(label, so_far, reported):
-                above_bar(line)
-            bar.set_postfix(_counts(so_far), refresh=False)
-            bar.set_description_str(f"{label}: {_rounded(so_far.distinct)} states", refresh=False)
-            bar.update()
-            return interruption.came
-
-        with _logging_to(above_bar, label):
-            yield advance
+    monitor, tqdm.monitor_interval = tqdm.monitor_interval, 0  # a thread would rule out `fork`
+    try:
+        with tqdm(desc=label, bar_format="{desc} [{elapsed}{postfix}]", **how) as bar:
+            yield bar
+    finally:
+        tqdm.monitor_interval = monitor
 
 
 @contextmanager
@@ -217,6 +224,8 @@ def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
 
 def _counts(so_far: Snapshot) -> dict[str, str]:
     """Return the fields that follow the state count on the progress line."""
+    from modelcheck.text import size_text
+
     shown = {"depth": str(so_far.depth)}
     if violated := (*so_far.violated, *so_far.sampled):
         shown["violated"] = ", ".join(dict.fromkeys(result.name for result in violated))
@@ -238,6 +247,8 @@ def _counts(so_far: Snapshot) -> dict[str, str]:
 
 def _expected(so_far: Snapshot, guess: Estimate) -> str:
     """Format the estimated time, memory and state count of the whole search."""
+    from modelcheck.text import size_text
+
     seconds = so_far.seconds * guess.factor
     memory = size_text(round((so_far.disk or so_far.bytes) * guess.factor))
     whole = f"{seconds:,.0f} s, {memory}, {_rounded(guess.states(so_far.distinct))} states"
@@ -284,26 +295,8 @@ class StageBar:
 @contextmanager
 def stages(label: str, unit: str = "") -> Iterator[StageBar]:
     """Provide a progress line on standard error, if that is a terminal. `unit` is a plural."""
-    if not sys.stderr.isatty():
-        yield StageBar(label, unit, None)
-        return
-    from tqdm import tqdm
-
-    how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    monitor, tqdm.monitor_interval = tqdm.monitor_interval, 0  # a thread would rule out `fork`
-    try:
-        with tqdm(desc=label, bar_format="{desc} [{elapsed}]", **how) as bar:
-            yield StageBar(label, unit, bar)
-    finally:
-        tqdm.monitor_interval = monitor
-
-
-def size_text(size: int) -> str:
-    """Format a number of bytes with a binary unit, such as "7.3 GiB"."""
-    for unit, exponent in (("GiB", 30), ("MiB", 20), ("KiB", 10)):
-        if size >= 1 << exponent:
-            return f"{size / (1 << exponent):.1f} {unit}"
-    return f"{size} B"
+    with _progress_line(label) as bar:
+        yield StageBar(label, unit, bar)
 
 
 def complain(text: str) -> None:

@@ -8,7 +8,7 @@ from typing import assert_never
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.results import reasons
 from modelcheck.results.reasons import Evaluated, Reason, Undecided
-from modelcheck.text import plural
+from modelcheck.text import plural, size_text
 
 _UNDECIDED = {
     Undecided.ENDED_EARLY: "the search stopped early, once the check's expectations were decided",
@@ -50,9 +50,11 @@ def reason_text(reason: Reason | None) -> str:
         case reasons.Stopped(stops):
             return f"a limit stopped the search ({', '.join(stop_texts(stops))})"
         case reasons.NeedsOneMachine(memory):
-            return f"it needs all states on one machine (memory: {_size(memory)})"
+            return f"it needs all states on one machine (memory: {size_text(memory)})"
         case reasons.NeedsAllInMemory(memory):
-            return f"it cannot be checked on disk, and needs more memory (memory: {_size(memory)})"
+            return (
+                f"it cannot be checked on disk, and needs more memory (memory: {size_text(memory)})"
+            )
         case reasons.NotWithinSteps(steps):
             return f"not found within {plural(steps, 'step')}"
         case reasons.SolverGaveUp(steps, message):
@@ -104,7 +106,7 @@ def _stop_text(stop: Stop) -> str:
             return f"seconds: {stop.amount:g}"
         case StopReason.MEMORY:
             machine = "" if stop.machine is None else f" on {stop.machine}"
-            return f"memory: {_size(int(stop.amount or 0))}{machine}"
+            return f"memory: {size_text(int(stop.amount or 0))}{machine}"
         case StopReason.INTERRUPTED:
             return "an interruption"
         case StopReason.MACHINE_LOST:
@@ -119,11 +121,3 @@ def _stop_text(stop: Stop) -> str:
             return "a damaged file of states"
         case _:
             assert_never(stop.reason)
-
-
-def _size(size: int) -> str:
-    """A number of bytes as `--memory` takes it: `50M`."""
-    for unit, exponent in (("G", 30), ("M", 20), ("K", 10)):
-        if size >= 1 << exponent:
-            return f"{size / (1 << exponent):.1f}".removesuffix(".0") + unit
-    return str(size)

@@ -59,8 +59,8 @@ def test_a_recorded_search_has_the_levels_of_a_real_one() -> None:
 @pytest.mark.parametrize(
     ("states", "guess", "text"),
     [
-        (10**6, Estimate(2, early=False), "about 20 s, 2.0 GiB, 2.0M states"),
-        (10**400, Estimate(30, early=True), "300 s, 30.0 GiB, 3.0e401 states or far more"),
+        (10**6, Estimate(2, early=False), "about 20 s, 2G, 2.0M states"),
+        (10**400, Estimate(30, early=True), "300 s, 30G, 3.0e401 states or far more"),
     ],
     ids=["late", "early and huge"],
 )
