@@ -12,12 +12,14 @@ from modelcheck.diagnose.timeline import Timeline
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.values import naming_members, show
+from modelcheck.report.checks.finding_picture import picture_of_history
 from modelcheck.report.reasons import stopped_by
 from modelcheck.report.reports import Report, ReportOptions, assemble
 from modelcheck.report.status import result_line
 from modelcheck.report.trace import timeline as timelines
-from modelcheck.report.trace.picture.timeline_svg import timeline_svg
-from modelcheck.text import WIDTH, clipped, plural, wrap_notes
+from modelcheck.report.trace.picture.data import Finding
+from modelcheck.report.trace.picture.svg import svg
+from modelcheck.text import WIDTH, clipped, plural, visible, wrap_notes
 
 _CONTEXT = 8
 """The largest number of earlier operations that a timeline shows."""
@@ -144,10 +146,10 @@ def picture(result: HistoryResult) -> str:
     """Draw the timeline of a history that is not linearizable as an SVG document."""
     violation = result.violation
     assert violation is not None
-    sentences = [sentence for _, sentence in notes(result)]
-    title = f"{name(result)} is {verdict_text(result)}"
+    sentences = tuple(visible(sentence) for _, sentence in notes(result))
+    finding = Finding(visible(verdict_text(result)), True, notes=sentences)
     with timeline(result, around(violation, _CONTEXT)) as drawn:
-        return timeline_svg(drawn, title, sentences)
+        return svg(picture_of_history(drawn, finding), name(result))
 
 
 def record(result: HistoryResult) -> dict[str, Any]:

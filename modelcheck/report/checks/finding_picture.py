@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator, Sequence
 from attrs import evolve
 
 from modelcheck.diagnose.blame import quoted
+from modelcheck.diagnose.timeline import Timeline
 from modelcheck.model.model import Check, Model
 from modelcheck.report.checks import words
 from modelcheck.report.reasons import reason_text
@@ -16,7 +17,14 @@ from modelcheck.report.trace import timeline
 from modelcheck.report.trace.deciding import deciding_of
 from modelcheck.report.trace.fair_loop import fair_loop
 from modelcheck.report.trace.picture.build import drawn_picture_of
-from modelcheck.report.trace.picture.data import Column, Finding, Operation, Picture, SourceLine
+from modelcheck.report.trace.picture.data import (
+    Column,
+    Finding,
+    Operation,
+    Picture,
+    Row,
+    SourceLine,
+)
 from modelcheck.report.trace.violation import abstract_of, explained, timeline_of
 from modelcheck.results.outcome import VIOLATED, PropertyResult
 from modelcheck.source import Source
@@ -41,7 +49,8 @@ def picture_of_finding(
     picture = drawn_picture_of(
         model, result.trace, abstract=abstract, full=full, only=only, field_names=field_names
     )
-    operations = tuple(_operations(model, result))
+    line = timeline_of(model, result)
+    operations = () if line is None else tuple(_operations(line))
     known = {lane.name for lane in picture.lanes}
     stateless = () if only else dict.fromkeys(o.lane for o in operations if o.lane not in known)
     lanes = (*(Column(name, "owner") for name in stateless), *picture.lanes)
@@ -49,12 +58,36 @@ def picture_of_finding(
     return evolve(picture, lanes=lanes, operations=operations, finding=finding, deciding=deciding)
 
 
-def _operations(model: Model, result: PropertyResult) -> Iterator[Operation]:
-    line = timeline_of(model, result)
-    for each in () if line is None else timeline.record(line):
+def picture_of_history(line: Timeline, finding: Finding) -> Picture:
+    """Build the picture of a recorded history, with a row for each call and each return.
+
+    line  its events are numbered by their lines in a file, which become the labels of the rows
+    """
+    rows = [Row(0, "", {}, {})]
+    for position, number, each, _ in timeline.events(line):
+        caller = timeline.caller_name(line, each.caller)
+        rows.append(Row(position + 1, f"line {number}", {}, {}, actor=caller))
+    by_row = (
+        evolve(each, called=each.begin + 1, ended=None if each.end is None else each.end + 1)
+        for each in line.intervals
+    )
+    operations = tuple(_operations(evolve(line, intervals=tuple(by_row))))
+    lanes = tuple(Column(name, "owner") for name in dict.fromkeys(o.lane for o in operations))
+    return Picture(lanes, tuple(rows), None, {}, operations=operations, finding=finding)
+
+
+def _operations(line: Timeline) -> Iterator[Operation]:
+    for each in timeline.record(line):
         text = f"{each['operation']}({', '.join(each['arguments'].values())})"
+        if each["return"] is None and each["answer"]:  # a recorded history has later results too
+            text += f": {each['answer']}"
         yield Operation(
-            each["caller"], text, each["call"], each["return"], each["answer"], each["placed"]
+            each["caller"],
+            visible(text),
+            each["call"],
+            each["return"],
+            each["answer"],
+            each["placed"],
         )
 
 

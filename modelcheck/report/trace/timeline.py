@@ -127,7 +127,7 @@ def _either(words: list[str]) -> str:
 
 
 def _drawn(line: Timeline, unit: str) -> list[str]:
-    columns, edge = event_columns(line)
+    columns, edge = _event_columns(line)
     # Types in the order of their first calls: their numbers depend on who has searched.
     kinds = [each.caller.kind for each in line.intervals]
     callers = sorted({e.caller for e in line.intervals}, key=lambda c: (kinds.index(c.kind), c))
@@ -151,22 +151,22 @@ def _drawn(line: Timeline, unit: str) -> list[str]:
     return [each.rstrip() for each in lines]
 
 
-def _events(line: Timeline) -> list[tuple[int, int, Interval, bool]]:
+def events(line: Timeline) -> list[tuple[int, int, Interval, bool]]:
     """List the events of a history in order, as (position, step, operation, is a call)."""
-    events = [(each.begin, each.called, each, True) for each in line.intervals]
-    events += [
+    calls = [(each.begin, each.called, each, True) for each in line.intervals]
+    ends = [
         (each.end, each.ended, each, False)
         for each in line.intervals
         if each.end is not None and each.ended is not None
     ]
-    return sorted(events, key=lambda event: event[0])
+    return sorted(calls + ends, key=lambda event: event[0])
 
 
-def event_columns(line: Timeline) -> tuple[dict[int, int], int]:
+def _event_columns(line: Timeline) -> tuple[dict[int, int], int]:
     """Return the column of each event, leaving space for labels and numbers, and the right edge."""
     columns: dict[int, int] = {}
     at = edge = 0
-    for position, step, interval, is_call in _events(line):
+    for position, step, interval, is_call in events(line):
         if not is_call:
             at = max(at, columns[interval.begin] + len(label(interval)) + 4)
         columns[position] = at
@@ -181,7 +181,7 @@ def _steps(line: Timeline, columns: dict[int, int]) -> str:
     """Format the row of step numbers above the events, with each number only once."""
     row = ""
     last = None
-    for position, step, _, _ in _events(line):
+    for position, step, _, _ in events(line):
         if step != last:
             row = row.ljust(columns[position]) + str(step)
         last = step
@@ -193,7 +193,7 @@ def _steps(line: Timeline, columns: dict[int, int]) -> str:
 
 def _listed(line: Timeline) -> list[str]:
     lines = []
-    for position, step, each, is_call in _events(line):
+    for position, step, each, is_call in events(line):
         who = caller_name(line, each.caller)
         what = _call(each)
         if is_call:
