@@ -5,9 +5,8 @@ from __future__ import annotations
 import click
 
 from modelcheck import shipped
-from modelcheck.commands.terminal import line_width, terminal_width
+from modelcheck.commands.terminal import terminal_width
 from modelcheck.diagnostics import SpecError, did_you_mean
-from modelcheck.report.fit import reflow
 from modelcheck.report.help import explanations, glossary, reference_pages, topics
 from modelcheck.text import WIDTH, visible
 
@@ -27,8 +26,7 @@ def explanation(phrase: str) -> str | None:
     if assumptions := _assumptions_of(phrase):
         return assumptions
     if page := explanations.page_or_summary("-".join(phrase.lower().split())):
-        width = line_width()
-        return page if width is None else reflow(page, width)
+        return page
     # A topic says more than a definition, but `deciding step` must not find the topic `step`.
     is_topic = topics.key(phrase) in topics.by_key()
     if not is_topic and (entry := glossary.definition(phrase, _document(glossary.PAGE), columns)):

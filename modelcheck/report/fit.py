@@ -23,12 +23,6 @@ _LABEL = re.compile(r" *(?:(?:= )?(?:note|help): |\S.*?  +(?=\S))")
 _LOCATION = re.compile(r" *(-->|:::) ")
 """The start of a source location, which terminals and editors turn into a link if it is whole."""
 
-_PROSE_LINE = r"(?!```|[-*#|] |\d+\. )\S.*"
-_BLOCK = re.compile(
-    rf"(?m)^(?P<code>```.*\n(?:.*\n)*?```$)|(?<=\n\n){_PROSE_LINE}(?:\n{_PROSE_LINE})*"
-)
-"""A fenced code block, or a paragraph of prose."""
-
 _CONTINUES = " \\"
 
 
@@ -39,21 +33,6 @@ def fit(text: str, width: int) -> str:
     shell. A single word that is too wide, such as a path, stays whole.
     """
     return "\n".join(piece for line in text.split("\n") for piece in _fit_line(line, width))
-
-
-def reflow(markdown: str, width: int) -> str:
-    """Wrap the paragraphs of a Markdown text anew if they are wider than `width` columns.
-
-    Breaking each of their lines on its own would leave every second line nearly empty. Code blocks,
-    headings, lists and tables are left as they are.
-    """
-
-    def wrapped(block: re.Match[str]) -> str:
-        if block["code"] or max(map(cell_len, block[0].split("\n"))) <= width:
-            return block[0]
-        return "\n".join(wrap_prose(block[0].replace("\n", " "), width))
-
-    return _BLOCK.sub(wrapped, markdown)
 
 
 def _fit_line(line: str, width: int) -> list[str]:

@@ -6,7 +6,7 @@ import shlex
 
 import pytest
 
-from modelcheck.report.fit import fit, reflow
+from modelcheck.report.fit import fit
 from modelcheck.text import command_line
 from tests.terminal import too_wide
 
@@ -40,10 +40,3 @@ def test_a_command_is_continued_between_its_words(head: str) -> None:
         assert too_wide(shown, width) == []
         assert shlex.split(shown.removeprefix(head).replace("\\\n", "")) == words
         assert "-D 'S={1, 2, 3}'" in shown
-
-
-def test_paragraphs_are_wrapped_anew_and_code_is_not() -> None:
-    code = "```model\nfirst line of code\n\nsecond line of code\n```"
-    page = f"# Title\n\none two three four\nfive\n\n{code}"
-    assert reflow(page, 14) == f"# Title\n\none two three\nfour five\n\n{code}"
-    assert reflow(page, 18) == page
