@@ -307,12 +307,13 @@ class _Checker:
         request = self._with_sorts([run])
         if request.sorts == shared.request.sorts:
             return failure
-        self._instance = smaller = shared.with_request(request)
+        self._instance = shared.with_request(request)
         try:
             alone = self._check(run)
         finally:
-            self._instance = shared
+            smaller, self._instance = self._instance, shared
         if alone is None:
+            self._instance = smaller.with_request(shared.request)  # the pass rests on its bounds
             self._growth_gaps |= dict.fromkeys(gaps_of_sizes(shared, request.sorts))
             return None
         if not alone.obstacles:

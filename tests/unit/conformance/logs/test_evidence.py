@@ -668,6 +668,20 @@ def test_a_key_that_passes_only_without_the_members_of_another_is_undecided(
     assert conform(VOTES, lines, settings={"Node": 3}).verdict == "rejected"
 
 
+def test_a_key_that_passes_alone_keeps_the_gaps_of_the_bounds_that_it_needs(
+    conform: Conform,
+) -> None:
+    model = VOTES.replace("action vote", "    x: Slot = 0\naction vote").replace(
+        "check small",
+        "param MAX: int\ntype Slot = 0..MAX\naction up\n  limit s.x < MAX\n  s.x += 1\n"
+        "action look\n  when exists t in Slot: t > s.x\ncheck small\n  MAX = 1",
+    )
+    grown = [*transaction(1, "ab"), *[{"step": "up", "key": 1}] * 2]
+    assert [gap.name for gap in conform(model, grown).caveats.open] == ["MAX"]
+    result = conform(model, grown + transaction(2, "abc"), waive="Node")
+    assert [gap.name for gap in result.caveats.open] == ["MAX"]
+
+
 def test_a_key_that_fails_alone_is_shown_with_its_own_names(conform: Conform) -> None:
     result = conform(VOTES, transaction(1, "abc") + transaction(2, "z"))
     assert (result.verdict, result.key, result.members) == ("rejected", '"2"', {"Node": ["z"]})
