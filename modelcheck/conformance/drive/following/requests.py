@@ -43,6 +43,9 @@ class RequestFollower(Follower):
         super().__init__(graph.model, graph.stepper.initial)
         self.graph = graph
         self._other_check = other_check
+        inputs = graph.interface.inputs
+        shared = {name for pair in inputs.items() if pair[0] != pair[1] for name in pair}
+        self._picked = graph.interface.by_itself.difference(inputs) | shared
 
     def advance(
         self, before: Candidates, record: Record | None, facts: Sequence[Fact], entry: int
@@ -95,7 +98,7 @@ class RequestFollower(Follower):
             for part in order:
                 candidates = self.after_part(candidates, part, entry, compares=compares)
             for run in candidates.values():
-                _add(found, run)
+                self._add(found, run)
         return found
 
     def after_part(
@@ -119,7 +122,7 @@ class RequestFollower(Follower):
                 is_explained = has_effect or is_enabled or position or not compares
                 violated = "" if move is None else graph.properties.violated_by(state, move)
                 extended = run if move is None else run.then(move, entry, violated)
-                _add(effective if is_explained or not call.changes else idle, extended)
+                self._add(effective if is_explained or not call.changes else idle, extended)
         # A call without an effect of its own may still complete the work of the paused call.
         completed = matching(self.with_own_steps(idle, entry), call.changes)
         return completed | self.with_own_steps(effective, entry)
@@ -131,10 +134,9 @@ class RequestFollower(Follower):
         for run in queue:
             for move, _ in graph.own_steps(graph.node(run.state)):
                 assert move.after is not None
-                if move.after not in found or found[move.after].violated:
-                    violated = graph.properties.violated_by(run.state, move)
-                    if _add(found, run.then(move, entry, violated, own=True)):
-                        queue.append(found[move.after])
+                violated = graph.properties.violated_by(run.state, move)
+                if self._add(found, run.then(move, entry, violated, own=True)):
+                    queue.append(found[move.after])
         return found
 
     def has_reply(self, call: CallRecord) -> bool:
@@ -177,13 +179,18 @@ class RequestFollower(Follower):
                 select = with_arguments(graph.stepper.actions[name], call.input.arguments)
                 yield Unused(name, first.previous.state, select, first.step.after is None)
 
+    def _add(self, candidates: Candidates, run: History) -> bool:
+        """Add a run, and return true if that changes what is known about its state.
 
-def _add(candidates: Candidates, run: History) -> bool:
-    """Keep the first run to each state, but prefer one that violates no property."""
-    known = candidates.get(run.state)
-    if is_better := known is None or bool(known.violated and not run.violated):
-        candidates[run.state] = run
-    return is_better
+        The first run to a state is kept, unless it violates a property and this one does not. An
+        action that the system picks counts as taken only if all these runs have it.
+        """
+        known = candidates.setdefault(run.state, run)
+        kept = run if known.violated and not run.violated else known
+        if in_doubt := kept.taken & self._picked & (known.taken ^ run.taken):
+            kept = kept._replace(taken=kept.taken - in_doubt)
+        candidates[run.state] = kept
+        return kept is run or kept is not known
 
 
 def _layout(model: Model) -> list[object]:

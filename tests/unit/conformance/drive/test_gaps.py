@@ -137,6 +137,26 @@ def test_a_goal_behind_an_outcome_that_the_system_never_picks_is_a_gap(drive) ->
     assert open_gaps(result) == ["missed-goals"] and "mend" in result.missed
 
 
+@pytest.mark.parametrize("is_own", [False, True], ids=["one method", "by itself"])
+def test_neither_of_two_actions_with_the_same_effect_counts_as_taken(drive, is_own) -> None:
+    actions = (
+        f"action {name}\n  when lamp.wear == 0\n  lamp.wear := 1" for name in ("age", "rust")
+    )
+
+    class Worn(Ageing):
+        by_itself = ("age", "rust") if is_own else ()
+
+        def press(self):
+            self.lit, self.wear = not self.lit, self.wear or int(is_own)
+
+        def age(self):
+            self.wear = 1
+
+        age = rust = None if is_own else age
+
+    assert drive(LAMP.format("\n".join(actions)), Worn).never_taken == ("age", "rust")
+
+
 @pytest.mark.parametrize(("slowdown", "verdict"), [(1, "pass"), (100, "undecided")])
 def test_a_late_fair_step_is_no_failure(drive, monkeypatch, slowdown, verdict) -> None:
     clock = SimpleNamespace(monotonic=count(0, slowdown / 10).__next__, sleep=lambda _: None)
