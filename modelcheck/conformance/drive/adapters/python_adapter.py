@@ -8,6 +8,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
+from operator import itemgetter, methodcaller
 from typing import Any
 
 from modelcheck.api.readable import Record, plain
@@ -130,7 +131,7 @@ class PythonAdapter:
 
     def begin_observation(self) -> PythonJob:
         """Start `observe`."""
-        return self._begin("observe", lambda system: system.observe(), self._observation)
+        return self._begin("observe", methodcaller("observe"), partial(self._data, "observe"))
 
     def observation_place(self) -> Span | None:
         """Return the first line of `observe`."""
@@ -201,45 +202,47 @@ class PythonAdapter:
         return result
 
     def _reply(self, name: str, result: object) -> object:
-        self._no_generator(name, result)
         if self._model is None:
-            return _snapshot(result)
+            return self._data(name, result)
         try:
-            return _without_records(result)
+            return _without_records(self._no_generator(name, result))
         except (RepeatedKey, RecursionError):
             return object()  # it equals no reply, and is harmless if the model has none
 
-    def _observation(self, result: object) -> object:
-        self._no_generator("observe", result)
+    def _data(self, name: str, result: object) -> object:
+        """Copy a result that is compared in full. Raises AdapterFailure if that is impossible."""
+        self._no_generator(name, result)
         try:
-            return _snapshot(result) if self._model is None else _without_records(result)
+            return _snapshot(result, {}) if self._model is None else _without_records(result)
         except RepeatedKey as error:
             problem, help = f"a mapping that has the key `{error}` twice", "give each key once"
         except RecursionError:
             problem = "a value that contains itself, or is nested too deeply"
             help = "return plain data: numbers, strings, lists and dicts without cycles"
-        headline = f"`observe` returned {problem}"
-        raise invalid_answer("invalid-observation", headline, help, self.observation_place())
+        place = Method(self._cls, name).definition
+        raise invalid_answer("invalid-observation", f"`{name}` returned {problem}", help, place)
 
 
-def _snapshot(value: object, *, is_field: bool = False) -> str:
-    """Format a value so that equal ones look the same in every run.
+def _snapshot(value: object, shown: dict[int, tuple[int, object]]) -> str:
+    """Format a value so that equal ones look the same in every run. Raises RecursionError.
 
-    is_field  true within an object, whose references to other objects may form cycles
+    shown  the objects so far by their `id`, each with the number by which a repetition refers to it
     """
-    part = partial(_snapshot, is_field=is_field)
     if isinstance(value, Mapping):
-        entries = (f"{part(key)}: {part(each)}" for key, each in value.items())
-        return f"{{{', '.join(sorted(entries))}}}"
-    if isinstance(value, set | frozenset):
-        return f"{{{', '.join(sorted(map(part, value)))}}}"
+        keyed = sorted(((_snapshot(k, {}), v) for k, v in value.items()), key=itemgetter(0))
+        return f"{{{', '.join(f'{key}: {_snapshot(each, shown)}' for key, each in keyed)}}}"
+    if isinstance(value, set | frozenset):  # its order may change, so it must not affect numbers
+        return f"{{{', '.join(sorted(_snapshot(each, dict(shown)) for each in value))}}}"
     if isinstance(value, list | tuple):
-        return f"[{', '.join(map(part, value))}]"
+        return f"[{', '.join(_snapshot(each, shown) for each in value)}]"
     kind: Any = type(value)
-    if kind.__repr__ is object.__repr__:  # it would show only an address, which hides the contents
-        fields = {} if is_field else object.__getstate__(value) or {}  # with the `__slots__`
-        return f"{kind.__name__}({_snapshot(fields, is_field=True)})"
-    return re.sub(r" at 0x[0-9a-fA-F]+", "", repr(value))
+    if kind.__repr__ is not object.__repr__:  # that shows only an address, which hides the contents
+        return re.sub(r" at 0x[0-9a-fA-F]+", "", repr(value))
+    if id(value) in shown:
+        return f"{kind.__name__}#{shown[id(value)][0]}"
+    shown[id(value)] = len(shown) + 1, value
+    fields = object.__getstate__(value) or {}  # with the `__slots__`
+    return f"{kind.__name__}({_snapshot(fields, shown)})"
 
 
 def _without_records(value: object) -> object:

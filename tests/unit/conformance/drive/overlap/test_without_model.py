@@ -7,7 +7,7 @@ import random
 import threading
 import uuid
 from decimal import Decimal
-from functools import lru_cache
+from functools import lru_cache, reduce
 from itertools import count
 from xml.etree import ElementTree
 
@@ -165,7 +165,14 @@ def test_a_decorated_method_is_an_operation(drive_alone, decorator):
     assert drive_alone(type("Decorated", (Settings,), members), True).failure.pair == "count/count"
 
 
-@pytest.mark.parametrize("wrap", [float, Decimal, lambda n: [n], lambda n: {"n": n}])
+class Box:
+    def __init__(self, content):
+        self.content, self.itself = content, self
+
+
+@pytest.mark.parametrize(
+    "wrap", [float, Decimal, lambda n: [n], lambda n: {"n": n}, lambda n: Box({Box(n)})]
+)
 def test_the_fields_of_an_object_without_a_repr_are_compared(drive_alone, wrap):
     class Account:
         def __init__(self, balance):
@@ -192,7 +199,23 @@ def test_the_slots_of_an_object_are_compared_too():
         def __init__(self, balance):
             self.balance = balance
 
-    assert _snapshot(Account(1)) == _snapshot(Account(1)) != _snapshot(Account(2))
+    assert _snapshot(Account(1), {}) == _snapshot(Account(1), {}) != _snapshot(Account(2), {})
+
+
+def test_objects_that_all_refer_to_each_other_are_each_shown_once():
+    boxes = [Box(n) for n in range(30)]
+    for each in boxes:
+        each.others = boxes
+    assert _snapshot(boxes, {}).count("content") == len(boxes)
+
+
+def test_a_reply_that_is_too_deep_to_compare_is_an_error():
+    class Deep(Settings):
+        def look(self):
+            return reduce(lambda inner, _: Box(inner), range(5000), None)
+
+    with pytest.raises(SpecError, match="`look` returned a value that contains itself"):
+        modelcheck.drive(Deep, True)
 
 
 def test_a_schedule_is_a_regression_test(drive_alone):
