@@ -20,7 +20,8 @@ MOST_PAUSES = 2
 _BOUNDS = (
     "no race needs more than 2 calls during a pause, or 2 in a later state than the nearest of "
     "its kind",
-    "no race needs a pause in C code (extensions, `ctypes`, `mmap`)",
+    "no race needs a pause in C code (extensions, `ctypes`, `mmap`), or at a short connection "
+    "that it opens without the proxy",
 )
 _PARTIAL = "the further overlaps that were not run have no race (set `steps` higher to run them)"
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import socket
 import sqlite3
 import sys
@@ -79,6 +80,17 @@ def test_one_use_of_an_open_connection_is_a_gap(drive, is_unix):
             assert gaps(drive(COUNTER, Using, use, steps=200)) == ["add.bypass"]
             result = drive(COUNTER, Using, use, schedule=OVERLAP)
     assert result and not assumes(result, "only through the proxy")
+
+
+def test_a_pass_says_that_a_short_connection_of_c_code_may_be_missed(drive, server, monkeypatch):
+    def use():
+        connection = socket.SocketType()  # the class in C, whose `connect` has no hook
+        connection.connect(server.server_address)
+        connection.close()
+
+    monkeypatch.setattr(bypasses.Bypasses, "poll_seconds", math.inf)
+    result = drive(COUNTER, Using, use, steps=200)
+    assert result and assumes(result, "a short connection that it opens without the proxy")
 
 
 def test_a_bypass_that_only_an_overlap_leads_to_is_a_gap(drive, server):
