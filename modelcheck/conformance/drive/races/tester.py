@@ -41,6 +41,7 @@ class OverlapTester(Racer):
         self._missed: set[Plan] = set()
         self._raced: set[tuple[str, Route | None]] = set()
         self._sighted: set[tuple[str, Route]] = set()
+        self._vanished: set[tuple[str, Route | None]] = set()
 
     def run_required(
         self, must_stop: Callable[[], bool], is_out_of_time: Callable[[], bool]
@@ -110,7 +111,8 @@ class OverlapTester(Racer):
             try:
                 is_on_route = route_of(self.points_alone(plan)) == plan.route
                 # A route that does not come again is work that is done once, such as connecting.
-                is_futile = goal in self._sighted and not is_on_route
+                if is_futile := goal in self._sighted and not is_on_route:
+                    self._vanished.add(goal)
                 self._done[plan] = not is_futile and self.race(plan)
             except Avoided:
                 self._missed.add(plan)
@@ -165,8 +167,8 @@ class OverlapTester(Racer):
                 action for action, _ in plans.left_out()
             },
             "sequences of contacts that did not come again have no race": {
-                action for action, _ in self._sighted - self._raced - plans.left_out()
-            }.difference(interface.atomic, plans.kept_apart),
+                action for action, _ in self._vanished - self._raced
+            },
         }
         ours = (
             f"{clause} ({', '.join(interface.name_of(name) for name in inputs if name in names)})"
@@ -180,12 +182,17 @@ class OverlapTester(Racer):
             description = "could not be run: the system took other steps that the model allows"
             yield Gap("missed-overlaps", f"{plural(missed, 'required overlap')} {description}")
         interface = self._graph.interface
-        unraced = (self._sighted & self._plans.left_out()) - self._raced
-        for name in sorted({interface.name_of(action) for action, _ in unraced}):
-            description = (
-                f"`{name}` has a sequence of contacts at which the model allows no overlap"
+        unraced = (self._sighted & self._plans.left_out()) - self._raced - self._vanished
+        sightings = self._session.routes.sightings.items()
+        examples = {interface.name_of(key[0]): each for key, each in sightings if key in unraced}
+        for name, (_, prefix, edge) in examples.items():
+            yield Gap(
+                f"{name}.contacts",
+                f"`{name}` has a sequence of contacts at which the model allows no overlap, as at "
+                f"the end of `{'; '.join(map(str, (*prefix, edge.input)))}`",
+                "let the model make another call there, in either order: raise its `limit`s or "
+                "sizes, or shorten `only_if_enabled`",
             )
-            yield Gap(f"{name}.contacts", description, "raise the `limit`s of the model")
         for name in map(interface.name_of, self._session.routes.countless):
             description = f"`{name}` has more than {MOST_ROUTES} sequences of contacts"
             yield Gap(f"{name}.contacts", description, "drive a smaller check")

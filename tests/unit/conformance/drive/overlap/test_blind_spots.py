@@ -234,6 +234,7 @@ def test_overlaps_that_the_model_does_not_predict_are_a_gap(drive, model, exempt
 
     result = drive(model.replace("< 3", "< 1"), Racy, steps=STEPS)
     assert result.status is Status.UNDECIDED and "add.contacts" in gaps(result)
+    assert "at the end of `add(c" in " ".join(str(result).split())
 
 
 @pytest.mark.slow

@@ -141,6 +141,26 @@ def test_a_route_that_depends_on_state_which_the_model_lacks_is_raced(drive):
     assert drive(model, Worn).failure.schedule[0] == "reset"
 
 
+def test_a_route_that_does_not_come_again_is_an_assumption_also_next_to_a_limit(drive):
+    class Warming(Counter):
+        atomic = ("reset",)
+        is_warm = False
+
+        def add(self, c):
+            if self.value == 2 and not Warming.is_warm:
+                Warming.is_warm = True
+                modelcheck.pause("fills a cache")
+            modelcheck.pause()
+            self.value += 1
+
+        def reset(self):
+            self.value = 0
+
+    # At 2, the `limit` excludes the overlap of `add` with `add`, but not that with `reset`.
+    result = drive(COUNTER.replace("stops", "action reset\n  counter.value := 0\nstops"), Warming)
+    assert result and "did not come again have no race (add)" in " ".join(result.assumptions)
+
+
 def test_traffic_that_shifts_the_contacts_does_not_hide_a_race(drive):
     calls = count()
 
