@@ -72,7 +72,9 @@ def test_a_race_is_found_through_psycopg(pool, version):
     assert is_race(result), str(result)
     (paused,) = (each for each in result.failure.timeline if each.stack)
     assert any(each.call.startswith(bug) for each in result.failure.timeline)
-    assert "`select 1 from job where" in paused.detail
+    # Only an observation during the pause shows the race of `rescue`, and none is made at a reply.
+    window = "before it sends `update job" if bug == "rescue" else "`select 1 from job where"
+    assert window in paused.detail
     assert "change" in [each.function for each in paused.stack]
 
 

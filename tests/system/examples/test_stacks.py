@@ -77,11 +77,11 @@ def test_the_repair_passes(drive, stack: str) -> None:
 
 
 @pytest.mark.release
+@pytest.mark.parametrize("stack", STACKS)
 @pytest.mark.parametrize("repetition", range(20))
-def test_the_verdicts_are_right_again_and_again(drive, repetition: int) -> None:
-    for stack in STACKS:
-        assert drive(stack, locks=False).status is Status.FAIL
-        assert (result := drive(stack, locks=True)), str(result)
+def test_the_verdicts_are_right_again_and_again(drive, stack: str, repetition: int) -> None:
+    assert drive(stack, locks=False).status is Status.FAIL
+    assert (result := drive(stack, locks=True)), str(result)
 
 
 @pytest.mark.nightly
