@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import NamedTuple, Protocol, TypeAlias
 
@@ -191,12 +191,51 @@ def values_of_call(model: Model, input_: Input) -> Values:
     return {b.name: (b.type, v) for b, v in zip(action.binders, input_.arguments, strict=True)}
 
 
+@frozen
+class Declarations:
+    """Reads the attributes of an adapter's class, or the keys of a child's reply to `hello`.
+
+    get      returns the value of a key, or the given default
+    invalid  returns the error to raise for a key, and a phrase that says what is wrong with it
+    actions  the actions by the names that the adapter may use in place of their own
+    """
+
+    get: Callable[[str, object], object]
+    invalid: Callable[[str, str], Exception]
+    actions: Mapping[str, str] = Factory(dict)
+
+    def flag(self, key: str) -> bool:
+        """Read a Boolean."""
+        if not isinstance(value := self.get(key, False), bool):
+            raise self.invalid(key, f"has a `{key}` that is neither true nor false")
+        return value
+
+    def names(self, key: str) -> list[str]:
+        """Read a list or a set of names."""
+        value = self.get(key, ())
+        return self._listed(key, list(value) if isinstance(value, set | frozenset) else value)
+
+    def table(self, key: str) -> dict[str, list[str]]:
+        """Read a `group` for each of some names."""
+        table = self.get(key, {})
+        if not isinstance(table, Mapping) or not all(isinstance(each, str) for each in table):
+            raise self.invalid(key, f"has `{key}`, which does not map actions to names")
+        return {self.actions.get(name, name): self.group(key, v) for name, v in table.items()}
+
+    def group(self, key: str, value: object) -> list[str]:
+        """Read a part of a key's value that is one name, or a list of names."""
+        return self._listed(key, [value] if isinstance(value, str) else value)
+
+    def _listed(self, key: str, value: object) -> list[str]:
+        if not isinstance(value, tuple | list) or not all(isinstance(each, str) for each in value):
+            raise self.invalid(key, f"has a `{key}` that is not a list of names")
+        return [self.actions.get(each, each) for each in value]
+
+
 def interface_of(
     model: Model,
     methods: Mapping[str, Hashable | None],
-    by_itself: Collection[str],
-    only_if_enabled: Collection[str],
-    sequences: Mapping[str, Sequence[str]],
+    declared: Declarations,
     *,
     can_start_in: bool,
     help: str,
@@ -205,9 +244,10 @@ def interface_of(
 
     methods  by action, a value that is equal for actions that share a method; None for an action
              that the adapter leaves out on purpose
-    sequences  the actions that a method stands for, by the name of that method
     help     how to declare an action in this kind of adapter
     """
+    by_itself, only_if_enabled = declared.names("by_itself"), declared.names("only_if_enabled")
+    sequences = declared.table("sequences")
     steps = [name for names in sequences.values() for name in names]
     actions = {action.name: action for action in model.actions}
     errors = [
@@ -215,8 +255,8 @@ def interface_of(
         for n in (*methods, *by_itself, *only_if_enabled, *steps)
         if n not in actions
     ]
-    declared = {*methods, *by_itself, *steps}
-    if missing := [action for action in model.actions if action.name not in declared]:
+    handled = {*methods, *by_itself, *steps}
+    if missing := [action for action in model.actions if action.name not in handled]:
         headline = f"the adapter does not handle {listing(action.name for action in missing)}"
         errors.append(_error(headline, help, at=missing[0].span))
     if errors:
@@ -234,7 +274,8 @@ def interface_of(
         if (method := methods.get(action.name)) is not None:
             inputs[action.name] = first.setdefault((method, _signature(action)), action.name)
     own, exempt = frozenset(by_itself), frozenset(only_if_enabled)
-    return Interface(inputs, own, exempt, can_start_in, sequences=series)
+    interface = Interface(inputs, own, exempt, can_start_in, sequences=series)
+    return with_overlap_rules(model.actions, interface, declared)
 
 
 def _problem_of_sequence(actions: Sequence[Action], methods: Mapping[str, Hashable | None]) -> str:
@@ -248,22 +289,14 @@ def _problem_of_sequence(actions: Sequence[Action], methods: Mapping[str, Hashab
 
 
 def with_overlap_rules(
-    actions: Iterable[Action],
-    interface: Interface,
-    *,
-    shared: bool,
-    atomic: Collection[str] | None,
-    interrupts: Mapping[str, Collection[str]],
+    actions: Iterable[Action], interface: Interface, declared: Declarations
 ) -> Interface:
-    """Check an adapter's declarations about overlaps, and add them. Raises SpecError.
-
-    atomic      None for all inputs
-    interrupts  by action, values of `Interruption` and names of faults
-    """
+    """Check an adapter's declarations about overlaps, and add them. Raises SpecError."""
+    shared, interrupts = declared.flag("shared"), declared.table("interrupts")
     inputs = {**interface.inputs, **{s.name: first for first, s in interface.sequences.items()}}
     faults = [each.name for each in actions if each.fault and each.name in inputs]
     requests = [name for name in inputs if name not in faults]
-    atomic = requests if atomic is None else atomic
+    atomic = requests if declared.get("atomic", ()) is True else declared.names("atomic")
     known = {each.value: Interrupt(each) for each in Interruption}
     known |= {name: Interrupt(Interruption.KILL, name) for name in faults}
     errors = []

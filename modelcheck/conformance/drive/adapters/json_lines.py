@@ -11,12 +11,12 @@ from typing import Any
 
 from modelcheck.conformance.drive.adapters.adapter import (
     AdapterFailure,
+    Declarations,
     Interface,
     Job,
     Values,
     interface_of,
     values_of_call,
-    with_overlap_rules,
 )
 from modelcheck.conformance.drive.adapters.child import Child
 from modelcheck.conformance.drive.adapters.child_requests import Request, Requests, ending
@@ -90,30 +90,20 @@ class JsonLinesAdapter:
         groups = reply.get("actions")
         if not isinstance(groups, list):
             raise self._invalid("has no list `actions`")
-        methods: dict[str, int | None] = dict.fromkeys(self._names(reply.get("never", []), "never"))
+        declared = Declarations(reply.get, lambda _, problem: self._invalid(problem))
+        methods: dict[str, int | None] = dict.fromkeys(declared.names("never"))
         for number, group in enumerate(groups):
-            for name in self._names([group] if isinstance(group, str) else group, "actions"):
+            for name in declared.group("actions", group):
                 if name in methods:
                     raise self._invalid(f"lists `{name}` twice")
                 methods[name] = number
-        interface = interface_of(
-            model,
-            methods,
-            self._names(reply.get("by_itself", []), "by_itself"),
-            self._names(reply.get("only_if_enabled", []), "only_if_enabled"),
-            self._table(reply, "sequences"),
-            can_start_in=self._flag(reply, "start_in"),
-            help="list each action under `actions`, `by_itself` or `never` in the reply to `hello`",
+        help = "list each action under `actions`, `by_itself` or `never` in the reply to `hello`"
+        self._interface = interface_of(
+            model, methods, declared, can_start_in=declared.flag("start_in"), help=help
         )
-        atomic = reply.get("atomic", [])
-        self._interface = with_overlap_rules(
-            model.actions,
-            interface,
-            shared=self._flag(reply, "shared"),
-            atomic=None if atomic is True else self._names(atomic, "atomic"),
-            interrupts=self._table(reply, "interrupts"),
-        )
-        for name, address in self._object(reply, "proxies").items():
+        if not isinstance(proxies := reply.get("proxies", {}), dict):
+            raise self._invalid("has a `proxies` that is not a JSON object")
+        for name, address in proxies.items():
             try:
                 self._stage.proxies[name] = Proxy(
                     self._address(address), lambda: self._stage.watch, is_required=True
@@ -214,31 +204,12 @@ class JsonLinesAdapter:
             if proxy.error is not None and not proxy.has_connected:
                 raise _invalid_proxy(name, proxy.error)
 
-    def _table(self, reply: dict[str, Any], key: str) -> dict[str, list[str]]:
-        entries = self._object(reply, key).items()
-        return {k: self._names([v] if isinstance(v, str) else v, key) for k, v in entries}
-
-    def _flag(self, reply: dict[str, Any], key: str) -> bool:
-        if not isinstance(value := reply.get(key, False), bool):
-            raise self._invalid(f"has a `{key}` that is neither true nor false")
-        return value
-
-    def _object(self, reply: dict[str, Any], key: str) -> dict[str, Any]:
-        if not isinstance(value := reply.get(key, {}), dict):
-            raise self._invalid(f"has a `{key}` that is not a JSON object")
-        return value
-
     def _address(self, value: object) -> tuple[str, int]:
         found = _ADDRESS.fullmatch(value) if isinstance(value, str) else None
         if found is None or not 0 < int(found["port"]) <= _HIGHEST_PORT:
             help = 'write `"proxies": {"db": "127.0.0.1:5432"}`'
             raise self._invalid("has an address in `proxies` that is not HOST:PORT", help)
         return found["bracketed"] or found["host"], int(found["port"])
-
-    def _names(self, value: object, key: str) -> list[str]:
-        if not isinstance(value, list) or not all(isinstance(each, str) for each in value):
-            raise self._invalid(f"has a `{key}` that is not a list of names")
-        return value
 
 
 @frozen

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from difflib import get_close_matches
 
 from modelcheck.conformance.drive.adapters.adapter import (
+    Declarations,
     Interface,
     interface_of,
     with_overlap_rules,
@@ -14,9 +15,15 @@ from modelcheck.conformance.drive.adapters.adapter import (
 from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_names
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.model import Action, Model
+from modelcheck.model.model import Model
 
 _SIMILARITY = 0.85
+
+_EXAMPLES = {
+    "shared": "write `shared = True`",
+    "sequences": 'write `sequences = {"work": ("claim", "finish")}`',
+    "interrupts": 'write `interrupts = {"release": ("lost connection", "lost reply")}`',
+}
 
 
 def invalid_adapter(cls: object, problem: str, help: str) -> SpecError:
@@ -29,9 +36,7 @@ def invalid_adapter(cls: object, problem: str, help: str) -> SpecError:
 def interface_for(cls: type, model: Model) -> tuple[Interface, dict[str, str]]:
     """Return how a class treats a model's actions, and their methods' names. Raises SpecError."""
     names = method_names(model)
-    actions = {name: action for action, name in names.items()}
-    example = 'write `sequences = {"work": ("claim", "finish")}`'
-    sequences = _table(cls, "sequences", actions, example)
+    declared = _declarations(cls, {name: action for action, name in names.items()})
     methods: dict[str, int | None] = {}
     for action, name in names.items():
         if name in dir(cls):  # `hasattr` would also find `register` of `abc.ABCMeta`
@@ -39,27 +44,21 @@ def interface_for(cls: type, model: Model) -> tuple[Interface, dict[str, str]]:
             if method is not None and not callable(getattr(cls, name)):
                 raise invalid_adapter(cls, f"has a `{name}` that is not a method", "rename it")
             methods[action] = None if method is None else id(method)
-    by_itself = _names(cls, "by_itself", actions)
     renamed = (
         f"; the Python name of `{action}` is `{name}`"
         for action, name in names.items()
-        if name != action and action not in (*methods, *by_itself)
+        if name != action and action not in (*methods, *declared.names("by_itself"))
     )
     advice = "give each action a method, list it in `by_itself`, or write `NAME = None`"
+    advice += "".join(renamed)
     interface = interface_of(
-        model,
-        methods,
-        by_itself,
-        _names(cls, "only_if_enabled", actions),
-        sequences,
-        can_start_in=hasattr(cls, "start_in"),
-        help=advice + "".join(renamed),
+        model, methods, declared, can_start_in=hasattr(cls, "start_in"), help=advice
     )
     for first, (name, _) in interface.sequences.items():
         names[first] = names.get(name, name)
         if not callable(getattr(cls, names[first], None)):
             raise invalid_adapter(cls, f"has no method `{name}` for its `sequences`", "add it")
-    return _with_overlap_rules(cls, model.actions, interface, actions), names
+    return interface, names
 
 
 def operations_of(cls: type) -> tuple[Interface, list[Input]]:
@@ -89,7 +88,7 @@ def operations_of(cls: type) -> tuple[Interface, list[Input]]:
     if not calls:
         raise invalid_adapter(cls, "has no operation", "add a public method for each operation")
     interface = Interface({each.action: each.action for each in calls})
-    return _with_overlap_rules(cls, (), interface, {}), calls
+    return with_overlap_rules((), interface, _declarations(cls, {})), calls
 
 
 def abort_errors(cls: type) -> tuple[type[BaseException], ...]:
@@ -104,49 +103,17 @@ def abort_errors(cls: type) -> tuple[type[BaseException], ...]:
     return errors
 
 
-def _with_overlap_rules(
-    cls: type, of_model: Iterable[Action], interface: Interface, actions: Mapping[str, str]
-) -> Interface:
-    if not isinstance(shared := getattr(cls, "shared", False), bool):
-        raise invalid_adapter(cls, "has a `shared` that is not a bool", "write `shared = True`")
-    if not hasattr(cls, "interrupts"):
-        _reject_misspelled_interrupts(cls)
-    example = 'write `interrupts = {"release": ("lost connection", "lost reply")}`'
-    return with_overlap_rules(
-        of_model,
-        interface,
-        shared=shared,
-        atomic=None if getattr(cls, "atomic", ()) is True else _names(cls, "atomic", actions),
-        interrupts=_table(cls, "interrupts", actions, example),
-    )
+def _declarations(cls: type, actions: Mapping[str, str]) -> Declarations:
+    """Return the reader of a class's attributes. Raises SpecError for one such as `interupts`."""
 
+    def invalid(key: str, problem: str) -> SpecError:
+        help = _EXAMPLES.get(key, f'write `{key} = ("name",)`, with the comma')
+        return invalid_adapter(cls, problem, help)
 
-def _names(cls: type, attribute: str, actions: Mapping[str, str]) -> list[str]:
-    """Return the actions that an attribute lists. `actions` has them by their Python names."""
-    names = getattr(cls, attribute, ())
-    is_collection = isinstance(names, tuple | list | set | frozenset)
-    if not is_collection or not all(isinstance(each, str) for each in names):
-        help = f'write `{attribute} = ("name",)`, with the comma'
-        raise invalid_adapter(cls, f"has a `{attribute}` that is not a tuple of names", help)
-    return [actions.get(each, each) for each in names]
-
-
-def _table(
-    cls: type, attribute: str, actions: Mapping[str, str], help: str
-) -> dict[str, list[str]]:
-    """Do the same for a dict of such lists, in which a single name may stand for a tuple."""
-    error = invalid_adapter(cls, f"has `{attribute}`, which does not map actions to names", help)
-    if not isinstance(declared := getattr(cls, attribute, {}), Mapping):
-        raise error
-    found = {k: v if isinstance(v, tuple | list) else (v,) for k, v in declared.items()}
-    if not all(isinstance(each, str) for key, names in found.items() for each in (key, *names)):
-        raise error
-    return {actions.get(k, k): [actions.get(each, each) for each in v] for k, v in found.items()}
-
-
-def _reject_misspelled_interrupts(cls: type) -> None:
-    """Raise SpecError for a name such as `interupts`: nothing would show that none was tested."""
+    # If this one were misspelled, nothing would show that no interruption was tested.
     for name in get_close_matches("interrupts", dir(cls), cutoff=_SIMILARITY):
-        if isinstance(value := getattr(cls, name, None), Mapping) and value:
+        value = getattr(cls, name, None)
+        if isinstance(value, Mapping) and value and not hasattr(cls, "interrupts"):
             help = "write `interrupts`; if it is something else, add `interrupts = {}`"
             raise invalid_adapter(cls, f"has `{name}`, which `drive` does not know", help)
+    return Declarations(lambda key, default: getattr(cls, key, default), invalid, actions)

@@ -222,7 +222,7 @@ def test_a_nonsensical_observation_is_an_error_with_its_place(lock, observed, me
         (type("Bare", (), {"observe": Lock.observe}), "does not handle `acquire` and `release`"),
         (variant(observe=None), "no method `observe`"),
         (variant(release=3), "not a method"),
-        (variant(by_itself="release"), "not a tuple of names"),
+        (variant(by_itself="release"), "not a list of names"),
         (variant(only_if_enabled=("relaese",)), "`relaese`, which is not an action"),
         (Lock(), "not a class"),
     ],

@@ -197,10 +197,10 @@ def test_an_interruption_that_never_happens_is_a_gap(drive):
     [
         ({"interrupts": {"save": "murder"}}, "neither an interruption nor a fault"),
         ({"interrupts": {"safe": "kill"}}, "not an action with a method"),
-        ({"interrupts": {"save": OSError}}, "does not map actions to names"),
+        ({"interrupts": {"save": OSError}}, "not a list of names"),
         ({"interrupts": ("save",)}, "does not map actions to names"),
         ({"atomic": ("safe",)}, "not an action with a method"),
-        ({"shared": "yes"}, "not a bool"),
+        ({"shared": "yes"}, "neither true nor false"),
         ({"may_abort": ("OSError",)}, "not a tuple of exception classes"),
         ({"may_abort": (BaseException,)}, "not a tuple of exception classes"),
     ],
