@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from enum import Enum, auto
 from typing import NamedTuple
 
 from modelcheck.conformance.drive.pausing import postgres
@@ -20,12 +19,6 @@ class Piece(NamedTuple):
     request: Request | None
 
 
-class _Protocol(Enum):
-    UNDECIDED = auto()
-    POSTGRES = auto()
-    UNKNOWN = auto()
-
-
 class Framing:
     """Reads the client's side of one connection.
 
@@ -35,7 +28,7 @@ class Framing:
     """
 
     def __init__(self) -> None:
-        self._protocol = _Protocol.UNDECIDED
+        self._is_postgres: bool | None = None
         self._unsent = b""
         self._prepared: dict[bytes, bytes] = {}
 
@@ -48,29 +41,18 @@ class Framing:
 
     def _next_piece(self) -> Piece | None:
         data = self._unsent
-        if self._protocol is _Protocol.UNDECIDED:
-            return self._first_piece()
-        if self._protocol is _Protocol.UNKNOWN:
+        if self._is_postgres is None:
+            if (length := postgres.opening_length(data)) is None:
+                return None
+            # After a special request the start-up follows, unless the server agrees to encrypt.
+            if not postgres.is_special_request(opening := data[:length]):
+                self._is_postgres = b"user\0" in opening
+            if self._is_postgres is not False:
+                return Piece(opening, None)
+        if not self._is_postgres:
             return Piece(data, message(data))
         if (length := postgres.request_length(data)) is None:
             return None
         request = data[:length]
         statements = list(postgres.statements(postgres.messages(request), self._prepared))
         return Piece(request, statement("; ".join(statements)) if statements else None)
-
-    def _first_piece(self) -> Piece | None:
-        data = self._unsent
-        if postgres.may_become_start_up(data):
-            return None
-        is_start_up = postgres.is_start_up(data)
-        if is_start_up or postgres.is_special_request(data):
-            length = postgres.start_up_length(data)
-            if len(data) < length:
-                return None
-            if is_start_up and b"user\0" in data[:length]:
-                self._protocol = _Protocol.POSTGRES
-                return Piece(data[:length], None)
-            if not is_start_up:  # the start-up follows, unless the server agrees to encrypt
-                return Piece(data[:length], None)
-        self._protocol = _Protocol.UNKNOWN
-        return self._next_piece()

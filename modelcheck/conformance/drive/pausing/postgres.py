@@ -27,32 +27,23 @@ class Message(NamedTuple):
     end: int
 
 
-def is_start_up(data: bytes) -> bool:
-    """Return true if data begins as the first message of a session does."""
-    return _has_header(data, _VERSION_3)
+def opening_length(data: bytes) -> int | None:
+    """Return the length of the start-up, or of a special request, with which data begins.
 
-
-def is_special_request(data: bytes) -> bool:
-    """Return true if data begins as a message does that is sent in place of the start-up."""
-    return _has_header(data, _SPECIAL_REQUEST)
-
-
-def may_become_start_up(data: bytes) -> bool:
-    """Return true if data is too short for a header, and further bytes could complete one."""
+    The result is 0 if data begins in another way, and None if further bytes have to tell.
+    """
     headers = (b"\0\0\0\xff" + each + b"\0\0" for each in (_VERSION_3, _SPECIAL_REQUEST))
-    completed = (data + each[len(data) :] for each in headers)
-    is_short = len(data) < _HEADER_BYTES
-    return is_short and any(is_start_up(each) or is_special_request(each) for each in completed)
+    for header in headers:
+        completed = data + header[len(data) :]
+        length = int.from_bytes(completed[:4])
+        if _HEADER_BYTES <= length <= _LONGEST_START_UP and completed[4:6] == header[4:6]:
+            return length if length <= len(data) else None
+    return 0
 
 
-def _has_header(data: bytes, version: bytes) -> bool:
-    is_plausible = _HEADER_BYTES <= start_up_length(data) <= _LONGEST_START_UP
-    return is_plausible and data[4:6] == version
-
-
-def start_up_length(data: bytes) -> int:
-    """Return the length of a start-up message or a special request."""
-    return int.from_bytes(data[:4])
+def is_special_request(opening: bytes) -> bool:
+    """Return true for an opening that is sent before the start-up, or in its place."""
+    return opening[4:6] == _SPECIAL_REQUEST
 
 
 def messages(data: bytes) -> Iterator[Message]:
