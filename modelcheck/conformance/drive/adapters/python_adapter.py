@@ -26,7 +26,7 @@ from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_
 from modelcheck.conformance.drive.adapters.threads import Threads, Work
 from modelcheck.conformance.drive.pausing.activity import Activity, activity_patches
 from modelcheck.conformance.drive.pausing.files import file_patches
-from modelcheck.conformance.drive.pausing.patches import Patches
+from modelcheck.conformance.drive.pausing.patches import patched
 from modelcheck.conformance.drive.pausing.sqlite import sqlite_patches
 from modelcheck.conformance.drive.pausing.stage import Stage, closing_new_proxies, staged
 from modelcheck.conformance.drive.pausing.watch import Watch
@@ -95,7 +95,7 @@ class PythonAdapter:
             assert self._stage.bypasses is not None
             self._threads.bypasses = self._stage.bypasses
             hooks = [*sqlite_patches(), *file_patches(), *activity_patches()]
-            with Patches([*hooks, *self._stage.bypasses.patches()]).applied():
+            with patched([*hooks, *self._stage.bypasses.patches()]):
                 yield self._stage
 
     def start(self, initial: Values) -> None:

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from typing import Any, NamedTuple
-
-_ABSENT = object()
+from unittest.mock import patch
 
 _UNTOUCHED_MODULES = ("importlib", "posix", "nt", "modelcheck.conformance.drive")
 """The interpreter's own machinery, and the modules that need the original functions."""
@@ -28,49 +27,38 @@ class Function(NamedTuple):
     replacement: object
 
 
-class Patches:
-    """A set of replacements that can be applied any number of times, one after the other."""
-
-    def __init__(self, patches: Iterable[Method | Function]) -> None:
-        patches = list(patches)
-        self._methods = [each for each in patches if isinstance(each, Method)]
-        functions = [each for each in patches if isinstance(each, Function)]
-        self._by_identity = {id(value): each for each in functions for value in each}
-        self._scanned: set[str] = set()
-        self._names: list[tuple[dict[str, Any], str, Function]] = []
-
-    @contextmanager
-    def applied(self) -> Iterator[None]:
-        """Apply the replacements within a `with` block."""
-        self._scan_new_modules()
-        saved = [(each, vars(each.owner).get(each.name, _ABSENT)) for each in self._methods]
-        try:
-            for each in self._methods:
-                setattr(each.owner, each.name, each.replacement)
-            for namespace, name, function in self._names:
-                if namespace.get(name) is function.original:
-                    namespace[name] = function.replacement
+@contextmanager
+def patched(patches: Sequence[Method | Function]) -> Iterator[None]:
+    """Apply replacements within a `with` block."""
+    functions = {id(v): each for each in patches if isinstance(each, Function) for v in each}
+    modules = set(sys.modules)
+    names = list(_names_of(functions, modules))
+    try:
+        with ExitStack() as methods:
+            for each in patches:
+                if isinstance(each, Method):
+                    methods.enter_context(patch.object(each.owner, each.name, each.replacement))
+            for namespace, name, function in names:
+                namespace[name] = function.replacement
             yield
-        finally:
-            for each, original in saved:
-                if original is not _ABSENT:
-                    setattr(each.owner, each.name, original)
-                elif each.name in vars(each.owner):  # it was inherited
-                    delattr(each.owner, each.name)
-            self._scan_new_modules()  # a module that was loaded meanwhile has imported replacements
-            for namespace, name, function in self._names:
-                if namespace.get(name) is function.replacement:
-                    namespace[name] = function.original
+    finally:
+        # A module that was loaded meanwhile has imported replacements.
+        names += _names_of(functions, sys.modules.keys() - modules)
+        for namespace, name, function in names:
+            if namespace.get(name) is function.replacement:
+                namespace[name] = function.original
 
-    def _scan_new_modules(self) -> None:
-        for module in sys.modules.keys() - self._scanned:
-            self._scanned.add(module)
-            if module != "__main__" and _is_untouched(module):
-                continue
+
+def _names_of(
+    functions: Mapping[int, Function], modules: Iterable[str]
+) -> Iterator[tuple[dict[str, Any], str, Function]]:
+    """Yield the places at which modules have a value whose `id` is among the keys."""
+    for module in modules:
+        if module == "__main__" or not _is_untouched(module):
             namespace = getattr(sys.modules.get(module), "__dict__", {})
             for name, value in list(namespace.items()):
-                if (function := self._by_identity.get(id(value))) is not None:
-                    self._names.append((namespace, name, function))
+                if id(value) in functions:
+                    yield namespace, name, functions[id(value)]
 
 
 def _is_untouched(module: str) -> bool:

@@ -11,7 +11,7 @@ import pytest
 
 from modelcheck import Status
 from modelcheck.conformance.drive.pausing import files
-from modelcheck.conformance.drive.pausing.patches import Patches
+from modelcheck.conformance.drive.pausing.patches import patched
 from modelcheck.conformance.drive.pausing.pauses import Contact
 
 pytestmark = pytest.mark.skipif(sys.platform != "linux", reason="uses functions of Linux")
@@ -49,7 +49,7 @@ def test_an_operation_is_a_contact_that_names_its_file(name, tmp_path, monkeypat
 
     monkeypatch.setattr(files, "contact", contact)
     monkeypatch.setattr(files, "is_in_system", lambda: True)
-    with Patches(files.file_patches()).applied(), path.open() as file:
+    with patched([*files.file_patches()]), path.open() as file:
         seen.clear()
         assert isinstance(sys.__stdout__.buffer, io.BufferedIOBase | io.FileIO)
         (READS | CHANGES)[name](path, file)
@@ -59,7 +59,7 @@ def test_an_operation_is_a_contact_that_names_its_file(name, tmp_path, monkeypat
 
 
 def test_an_older_file_keeps_its_class(tmp_path):
-    with io.FileIO(tmp_path / "data", "w") as file, Patches(files.file_patches()).applied():
+    with io.FileIO(tmp_path / "data", "w") as file, patched([*files.file_patches()]):
         assert isinstance(file, io.FileIO)
 
 
