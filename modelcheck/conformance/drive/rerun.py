@@ -40,11 +40,12 @@ def rerun(session: Session, schedule: Sequence[str]) -> Caveats:
     for position, entry in enumerate(entries):
         if isinstance(entry, Overlap):
             first = Overlap(entry.stopped, entry.phases[:1])
+            plan = Plan(start, entries[:position], first, entries[position + 1 :])
             with suppress(Avoided):
-                if tester.race(Plan(start, entries[:position], first, entries[position + 1 :])):
-                    while tester.retries:
-                        tester.race_retry()
-                    continue
+                if tester.race(plan):
+                    tester.race_retries()
+                    if plan not in tester.missed:
+                        continue
             gaps.append(Gap(None, f"the call of `{entry}` was never stopped at such a contact"))
     found = session.system.overlapper.caveats(frozenset())
     return Caveats((*gaps, *found.gaps), found.assumptions)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import suppress
 from typing import NamedTuple
 
 from modelcheck.conformance.drive.overlapper import CONNECT
@@ -49,22 +49,22 @@ class OutOfBudget(Exception):
 
 
 class Avoided(Exception):
-    """Raised if the system has taken other steps than those that lead to a plan's overlap."""
+    """Gives a plan up: the system has taken other steps, or the plan has nothing more to show."""
 
 
 class Racer(ABC):
     """Runs plans. A subclass judges the runs: with a model, or by the code's own serial runs.
 
     must_stop  is asked before each run
-    retries    the overlaps in which the stop has led the call onto a route that it does not take
-               alone, as a retry is, each with its plan. Simpler races are looked for first
+    missed     the plans that were given up
     is_partial true if some of the optional overlaps were not run
     """
 
     def __init__(self, system: System) -> None:
         self.system = system
         self.must_stop: Callable[[], bool] = bool
-        self.retries: deque[tuple[Plan, CallRecord]] = deque()
+        self.missed: set[Plan] = set()
+        self._retries: deque[tuple[Plan, CallRecord]] = deque()
         self.is_partial = False
         self._retried: list[tuple[Plan, CallRecord]] = []
         self._is_thorough = False
@@ -92,13 +92,31 @@ class Racer(ABC):
         """Run a plan at all stops; return false if there is none. Raises OutOfBudget, Avoided."""
         alone = self.points_alone(plan)
         records = list(self._at_each_stop(plan, (), plan.overlap.phases[0], alone))
-        self.retries += ((plan, r) for r in records if route_of(r.points) != route_of(alone))
+        self._retries += ((plan, r) for r in records if route_of(r.points) != route_of(alone))
         return bool(records)
 
-    def race_retry(self) -> None:
-        """Take the first of `retries`, and stop its call a second time. Raises as `race` does."""
-        plan, record = self.retries.popleft()
-        self._retried.append((plan, record))
+    def race_retries(self) -> None:
+        """Stop each call again that a stop has led onto a new route. Raises OutOfBudget."""
+        while self._retries:
+            plan, record = self._retries.popleft()
+            self._retried.append((plan, record))
+            try:
+                self._race_retry(plan, record)
+            except Avoided:
+                self.missed.add(plan)
+
+    def race_further(self, race_plans: Callable[[], None], must_stop: Callable[[], bool]) -> None:
+        """Run optional plans, and then all retries in each state, and not once for each route."""
+        self.must_stop, self.is_partial = must_stop, True
+        with suppress(OutOfBudget):
+            race_plans()
+            self.race_retries()
+            self._retries, self._retried, self._is_thorough = deque(self._retried), [], True
+            self.race_retries()
+            self.is_partial = False
+        self._retries, self._is_thorough = deque(), False
+
+    def _race_retry(self, plan: Plan, record: CallRecord) -> None:
         first, point = record.entry, record.stops[0].stop.point
         assert isinstance(first, Overlap) and point is not None
         later = record.points[record.points.index(point) + 1 :]
@@ -111,15 +129,6 @@ class Racer(ABC):
             is_new = goal not in self._second_goals
             if is_new and list(self._at_each_stop(plan, first.phases, second, later)):
                 self._second_goals.add(goal)
-
-    @contextmanager
-    def repeating_retries(self) -> Iterator[None]:
-        """Queue all retries again, to be raced in each state, and not only once for each route."""
-        self.retries, self._retried, self._is_thorough = deque(self._retried), [], True
-        try:
-            yield
-        finally:
-            self.retries, self._is_thorough = deque(), False
 
     def note_last_stop(self, record: CallRecord) -> None:
         """Note that a call's action was paused, or that one of its interruptions was reached."""

@@ -20,7 +20,7 @@ from modelcheck.conformance.drive.overlapper import raised
 from modelcheck.conformance.drive.pausing.pauses import Stop, route_of
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.planning.orders import orders
-from modelcheck.conformance.drive.races.racer import OutOfBudget, Plan, Racer
+from modelcheck.conformance.drive.races.racer import Avoided, OutOfBudget, Plan, Racer
 from modelcheck.conformance.drive.races.timeline import timeline
 from modelcheck.conformance.drive.result import (
     OUT_OF_TIME,
@@ -62,10 +62,6 @@ class _Transcript(NamedTuple):
     @property
     def outcome(self) -> Hashable:
         return tuple(each.reply for each in self.records), self.state
-
-
-class _Closed(Exception):
-    """Raised when a plan has shown all that is to be said about its operations."""
 
 
 class SerialSearch(Racer):
@@ -131,7 +127,7 @@ class SerialSearch(Racer):
         pair = "/".join(sorted(names) * (2 if len(names) == 1 else 1))
         self._closed[names] = self._confirmed(plan, found, pair)
         self.note_last_stop(record)
-        raise _Closed
+        raise Avoided
 
     def second_phases(self, plan: Plan, first: Overlap) -> Iterator[tuple[Hashable, Phase]]:
         """See `Racer`."""
@@ -154,7 +150,7 @@ class SerialSearch(Racer):
         for name, is_cut in ("overlapping pairs", False), ("interrupted calls", True):
             if group := [each for each in goals.values() if each.overlap.is_interrupted == is_cut]:
                 self._race_all(name, group, is_required=True)
-        self._race_retries()
+        self.race_retries()
         if self._races():
             return
         required = set(goals.values())
@@ -168,14 +164,10 @@ class SerialSearch(Racer):
         further.sort(key=self._rank)
         end = self.system.overlapper.steps + DEFAULT_OVERLAP_STEPS
         end = end if self._options.steps is None else self._options.steps
-        self.must_stop = lambda: self.system.overlapper.steps >= end or self._deadline.has_expired
-        self.is_partial = True
-        with suppress(OutOfBudget):
-            self._race_all("further overlaps", further, is_required=False)
-            self._race_retries()
-            with self.repeating_retries():
-                self._race_retries()
-            self.is_partial = False
+        self.race_further(
+            lambda: self._race_all("further overlaps", further, is_required=False),
+            lambda: self.system.overlapper.steps >= end or self._deadline.has_expired,
+        )
 
     def _explore(self) -> None:
         """Find a shortest series of calls for each of the first states, breadth first."""
@@ -229,16 +221,11 @@ class SerialSearch(Racer):
         try:
             for plan in plans:
                 if not self._is_closed(plan.overlap):
-                    with suppress(_Closed):
+                    with suppress(Avoided):
                         self.race(plan)
                 done += 1
         finally:
             self._coverage += [Coverage(name, done, len(plans), is_required)] if plans else []
-
-    def _race_retries(self) -> None:
-        while self.retries:
-            with suppress(_Closed):
-                self.race_retry()
 
     def _is_closed(self, overlap: Overlap) -> bool:
         """Return true if an overlap includes operations whose race is known."""
@@ -262,11 +249,11 @@ class SerialSearch(Racer):
             raise invalid_entry(overlap.text, "is the last entry, but stops no call")
         stopped = overlap.stopped
         plan = Plan(None, tuple(map(call, schedule[:-1])), Overlap(stopped, overlap.phases[:1]))
-        with suppress(_Closed):
+        with suppress(Avoided):
             self.attempt(plan, overlap)
             if not self.race(plan):
                 return f"{stopped} has no such contact, so it was never stopped"
-            self._race_retries()
+            self.race_retries()
         return ""
 
     def _is_over_budget(self) -> bool:

@@ -38,7 +38,6 @@ class OverlapTester(Racer):
         self._planned_starts = 0
         self._sources: dict[Plan, Node] = {}
         self._done: dict[Plan, bool] = {}
-        self._missed: set[Plan] = set()
         self._raced: set[tuple[str, Route | None]] = set()
         self._sighted: set[tuple[str, Route]] = set()
         self._vanished: set[tuple[str, Route | None]] = set()
@@ -62,14 +61,12 @@ class OverlapTester(Racer):
 
     def run_optional(self, must_stop: Callable[[], bool]) -> None:
         """Run the further plans, group by group and the shortest first."""
-        self.must_stop, self.is_partial = must_stop, True
-        with suppress(OutOfBudget):
+
+        def run_groups() -> None:
             for group in self._plans.optional:
                 self._run_all(group.values())
-            with self.repeating_retries():
-                self._run_all(())
-            self.is_partial = False
-        self.retries.clear()
+
+        self.race_further(run_groups, must_stop)
 
     def attempt(self, plan: Plan, entry: Input | Overlap) -> CallRecord:
         """See `Racer`."""
@@ -105,7 +102,7 @@ class OverlapTester(Racer):
 
     def _run_all(self, plans: Iterable[Plan]) -> None:
         for plan in sorted(plans, key=lambda each: len(each.prefix) + len(each.overlap.others)):
-            if plan in self._done or plan in self._missed:
+            if plan in self._done or plan in self.missed:
                 continue
             goal = plan.overlap.stopped.action, plan.route
             try:
@@ -115,15 +112,10 @@ class OverlapTester(Racer):
                     self._vanished.add(goal)
                 self._done[plan] = not is_futile and self.race(plan)
             except Avoided:
-                self._missed.add(plan)
+                self.missed.add(plan)
             else:
                 self._raced |= {goal} if is_on_route else set()
-        while self.retries:
-            plan = self.retries[0][0]
-            try:
-                self.race_retry()
-            except Avoided:
-                self._missed.add(plan)
+        self.race_retries()
 
     def _learn_start(self, run: Run, stopped: Input) -> None:
         """Have plans start from a state that only half of a call leads to, to test the recovery."""
@@ -178,7 +170,7 @@ class OverlapTester(Racer):
         return Caveats((*self._gaps_of_plans(), *theirs.gaps), (*theirs.assumptions, *ours))
 
     def _gaps_of_plans(self) -> Iterator[Gap]:
-        if missed := sum(each in self._missed for each in self._required()):
+        if missed := sum(each in self.missed for each in self._required()):
             description = "could not be run: the system took other steps that the model allows"
             yield Gap("missed-overlaps", f"{plural(missed, 'required overlap')} {description}")
         interface = self._graph.interface
