@@ -72,7 +72,7 @@ class Campaign:
         self._transitions = Planner(graph, criteria.Transitions(graph))
         after = [Planner(graph, criteria.AfterFault(graph, name)) for name in dict.fromkeys(faults)]
         decisions = [Decisions, OwnDecisions] if graph.interface.by_itself else [Decisions]
-        conditions = [Planner(graph, each(graph, session.observed)) for each in decisions]
+        conditions = [Planner(graph, each(graph, session.parts.observed)) for each in decisions]
         basic = [self.outcomes, *conditions, *after]
         self.planners = [*basic, self._transitions]
         self.required = {

@@ -87,7 +87,7 @@ def _overlooked_goals(campaign: Campaign) -> int:
 
     The adapter leaves such variables out on purpose, so they are an assumption of the result.
     """
-    observed = {position for position, _ in campaign.session.observed}
+    observed = {position for position, _ in campaign.session.parts.observed}
     changes = (
         planner.criterion.variables(goal, edge)
         for planner in campaign.required

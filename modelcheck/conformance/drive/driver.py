@@ -235,7 +235,7 @@ def _summary_of_schedule(check: Check, session: Session, caveats: Caveats) -> Dr
     """Build the result of a given schedule that has not failed."""
     return evolve(
         _totals(check, session),
-        reason="" if session.observed else NOTHING_OBSERVED,
+        reason="" if session.parts.observed else NOTHING_OBSERVED,
         gaps=(
             *caveats.gaps,
             *_reply_gaps(session, session.graph.interface.by_itself),
@@ -325,7 +325,7 @@ def _coverage(campaign: Campaign) -> tuple[Coverage, ...]:
 
 def _undecided_reason(campaign: Campaign) -> str:
     session = campaign.session
-    if not session.observed:
+    if not session.parts.observed:
         return NOTHING_OBSERVED
     if campaign.cut_short:
         return "the budget ended before the required goals were covered"

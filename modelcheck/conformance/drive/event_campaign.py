@@ -180,7 +180,7 @@ class EventCampaign:
         schedule = self._options.schedule
         if schedule is not None and self.events < len(schedule):
             return f"the run ended before event {self.events + 1}, `{schedule[self.events]}`"
-        if not self.session.observed:
+        if not self.session.parts.observed:
             return NOTHING_OBSERVED
         if not self.session.varied:
             return "nothing was tested: no event changed a variable that `observe` reports"

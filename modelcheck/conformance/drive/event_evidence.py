@@ -119,7 +119,7 @@ class Evidence:
             yield Gap(name, description, help)
         yield from session.parts.gaps(session.follower.model)
         yield from session.follower.reply_gaps("give it with the step: `.returning(reply)`")
-        observed = {position for position, _ in session.observed}
+        observed = {position for position, _ in session.parts.observed}
         for name, changed in self._changed.items():
             if name in session.taken and name not in self._confirmed and changed & observed:
                 yield Gap(name, f"after `{name}`, `observe` always left out what it changes")

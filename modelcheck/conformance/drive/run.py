@@ -34,7 +34,7 @@ from modelcheck.conformance.drive.planning.orders import is_offered
 from modelcheck.conformance.drive.planning.routes import Routes
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, SystemEvent
 from modelcheck.conformance.records.errors import BadValue
-from modelcheck.conformance.tracking.patterns import Fact, is_known
+from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.lazy_attrs import define
 from modelcheck.model.values import State
 from modelcheck.report.trace.cells import Slot, lanes
@@ -95,8 +95,7 @@ class Session:
     """What all runs against one model share, and the totals of these runs.
 
     patience  the seconds to wait for a fair own step
-    observed  the variables that were observed, as a position in the state and a member
-    parts     which entries and fields of these variables were observed
+    parts     which variables, and which of their entries and fields, were observed
     varied    true once an observation has excluded the states that the system was in before
     taken     the actions that the system has certainly taken
     has_skipped_observation
@@ -107,7 +106,6 @@ class Session:
     follower: Follower
     patience: float
     refusals: int = 0
-    observed: set[tuple[int, int | None]] = Factory(set)
     parts: ObservedParts = Factory(ObservedParts)
     routes: Routes = Factory(Routes)
     varied: bool = False
@@ -365,8 +363,6 @@ class Run:
                 headline = f"`observe` returned an invalid `{name}`: {error}"
                 place = adapter.observation_place()
                 raise _invalid_observation(headline, error.help, place) from None
-        known = (fact for fact in facts if is_known(fact.type, fact.pattern))
-        self.session.observed.update((fact.position, fact.slot) for fact in known)
         return data, facts
 
     def _ends_beyond_bounds(self, error: BadValue) -> bool:

@@ -25,18 +25,21 @@ _MOST_NAMED = 4
 
 
 class ObservedParts:
-    """Knows of each variable and each of its parts whether it was known always, or ever."""
+    """Knows of each variable and each of its parts whether it was known always, or ever.
+
+    observed  the variables that were ever known, each with the number of these observations
+    """
 
     def __init__(self) -> None:
         self._observations = 0
-        self._times_known: Counter[Place] = Counter()
+        self.observed: Counter[Place] = Counter()
         self._parts: dict[Place, _Parts] = defaultdict(lambda: defaultdict(set))
         self._missing: dict[Place, dict[str, None]] = defaultdict(dict)
 
     def record(self, facts: Sequence[Fact], state: State, initial: State) -> None:
         """Note what an observation has. `state` is a state of the model that agrees with it."""
         self._observations += 1
-        self._times_known.update(
+        self.observed.update(
             {(each.position, each.slot) for each in facts if is_known(each.type, each.pattern)}
         )
         for fact in facts:
@@ -51,7 +54,7 @@ class ObservedParts:
         for name, place in _variables(model):
             if place[0] not in positions:
                 continue
-            if self._times_known[place]:
+            if self.observed[place]:
                 yield from self._named_parts(name, place, {False})
             else:
                 yield name
@@ -59,9 +62,9 @@ class ObservedParts:
     def sometimes_known(self, model: Model) -> Iterator[str]:
         """Yield the variables and parts that some observations had, and others did not."""
         for name, place in _variables(model):
-            if self._times_known[place] == self._observations:
+            if self.observed[place] == self._observations:
                 yield from self._named_parts(name, place, {False, True})
-            elif self._times_known[place]:
+            elif self.observed[place]:
                 yield name
 
     def gaps(self, model: Model) -> Iterator[Gap]:

@@ -53,7 +53,7 @@ class Decisions(Criterion):
     name = "conditions"
 
     def __init__(self, graph: Graph, observed: Collection[tuple[int, int | None]]) -> None:
-        """Create the criterion. `observed` is `Session.observed`, which may still grow."""
+        """Create the criterion. `observed` is that of `ObservedParts`, which may still grow."""
         super().__init__(graph)
         self._observed = observed
         self._positions = [

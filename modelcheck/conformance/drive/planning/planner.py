@@ -94,13 +94,11 @@ class Planner:
         The most distant goals are tried first, because their paths cover others on the way. With
         `random` the order is shuffled, so that any prefix of it is a fair sample.
         """
-        self._parents = {}
         self._waiting = []
         self._surveyed_version = self.graph.version
         self.complete = True
         found: set[Hashable] = set()
-        roots = [(node, None) for node in self.graph.starts]
-        positions = [position for _, position in self._search(roots, self._parents)]
+        positions = list(self.positions())
         self.criterion.study(edge for _, edge in self._steps_from(positions))
         for position, edge in self._steps_from(positions):
             for goal in self.criterion.goals(position[1], edge, lambda each: each not in found):
@@ -168,11 +166,10 @@ class Planner:
         return _path(self._parents, *random.choice(ends), None) if ends else None
 
     def positions(self) -> Iterator[Position]:
-        """Yield the positions that planning can explore, cheapest first, for `path_to`."""
+        """Yield the positions that planning reaches, cheapest first, for `path_to`."""
         self._parents = {}
         roots = [(node, None) for node in self.graph.starts]
-        found = (position for _, position in self._search(roots, self._parents))
-        return (position for position in found if self.graph.may_expand(position[0]))
+        return (position for _, position in self._search(roots, self._parents))
 
     def path_to(self, position: Position, last: Edge) -> Path:
         """Return the cheapest path to one of `positions`, followed by a step from there."""

@@ -102,7 +102,7 @@ class Plans:
             return Sighting(path.start, tuple(each.input for each in path.edges[:-1]), edge)
 
         refusals = []
-        for position in planner.positions():
+        for position in (each for each in planner.positions() if graph.may_expand(each[0])):
             self.nodes.add(position[0])
             for edge in graph.edges(position[0]).values():
                 if is_out_of_time():
