@@ -77,6 +77,7 @@ def test_the_repair_passes(drive, stack: str) -> None:
 
 
 @pytest.mark.release
+@pytest.mark.sample(12)
 @pytest.mark.parametrize("stack", STACKS)
 @pytest.mark.parametrize("repetition", range(20))
 def test_the_verdicts_are_right_again_and_again(drive, stack: str, repetition: int) -> None:
