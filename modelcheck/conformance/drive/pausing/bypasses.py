@@ -19,6 +19,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
+from os import fstat, listdir  # without the hooks, which would double the cost of a poll
 from typing import Any, NamedTuple
 
 from modelcheck.conformance.drive.pausing.patches import Method
@@ -175,9 +176,9 @@ class _Sockets:
 
 def _socket_inodes() -> Iterator[tuple[int, int]]:
     """Yield the descriptor and the inode of each socket."""
-    for descriptor in map(int, os.listdir(_DESCRIPTORS)):
+    for descriptor in map(int, listdir(_DESCRIPTORS)):
         try:
-            status = os.fstat(descriptor)
+            status = fstat(descriptor)
         except OSError:  # it has been closed
             continue
         if stat.S_ISSOCK(status.st_mode):
@@ -203,5 +204,5 @@ def _inspected(descriptor: int, inode: int) -> _Socket | None:
                 found = _Socket(inode, local, peer) if address == each.getsockname() else None
         finally:
             each.detach()
-        return found if os.fstat(descriptor).st_ino == inode else None
+        return found if fstat(descriptor).st_ino == inode else None
     return None

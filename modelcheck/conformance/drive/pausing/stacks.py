@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Iterator
+from functools import cache
 from types import FrameType
 from typing import Any
 
@@ -50,6 +51,7 @@ def interesting_lines(frames: Iterable[FrameType]) -> tuple[CodeLine, ...]:
     return (*own, *called[1 - _MOST_LINES :])[-_MOST_LINES:]
 
 
+@cache  # it is asked for each frame at each operation on a file
 def is_plumbing(module: str, file: str) -> bool:
     """Return true for a module of the standard library, a driver, an ORM or a web framework."""
     # A file of the user may have the name of a standard module, such as `queue` or `test`.
