@@ -26,12 +26,13 @@ from modelcheck.conformance.drive.subject import Subject
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.tracking.broken_checks import checks_allowing
 from modelcheck.conformance.tracking.patterns import differing, show_pattern
-from modelcheck.conformance.tracking.steps import Move, Stepper, false_conditions, with_arguments
+from modelcheck.conformance.tracking.steps import Move, Stepper, false_conditions
 from modelcheck.diagnose.disabled import attempts
 from modelcheck.diagnostics import SpecError, listing
 from modelcheck.model.model import Action, Model
 from modelcheck.model.statements import Guard
 from modelcheck.model.values import State, show, values_of
+from modelcheck.reference.replay import selector
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.checks.why_not import reasons
 from modelcheck.results.trace import Process, Step, Trace
@@ -97,7 +98,7 @@ def _with_differences(failed: FailedRun, run: Run, deviation: Deviation, width: 
     if suspects := list(_taken_while_disabled(stepper, deviation) if differences else ()):
         _, before, move = min(suspects, key=lambda each: each[0])
         action, conditions = move.action, " and ".join(false_conditions(move))
-        tried = attempts(stepper.semantics, action, before, with_arguments(action, move.arguments))
+        tried = attempts(stepper.semantics, action, before, selector(action, move.arguments))
         failed = evolve(
             failed,
             false_guard=f"{action.call(move.arguments)} is disabled by {conditions}",
@@ -211,7 +212,7 @@ def _labelled(action: Action, move: Move, *, is_own: bool) -> Action:
 
 def _process(semantics: Semantics, state: State, move: Move) -> Process:
     action, model = move.action, semantics.model
-    for step in semantics.steps_of(action.name, state, with_arguments(action, move.arguments)):
+    for step in semantics.steps_of(action.name, state, selector(action, move.arguments)):
         return step.process
     member = None if action.process is None else move.arguments[action.process]
     keys = [owner.key for owner in model.owners if owner.name == action.group and owner.key]

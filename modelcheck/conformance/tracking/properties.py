@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from attrs import field
 
 from modelcheck.conformance.tracking.events import RunStep
-from modelcheck.conformance.tracking.steps import Move, Stepper, with_arguments
+from modelcheck.conformance.tracking.steps import Move, Stepper
 from modelcheck.diagnose.message import message_in
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import frozen
@@ -21,6 +21,7 @@ from modelcheck.model.model import (
 )
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
+from modelcheck.reference.replay import selector
 from modelcheck.reference.semantics import Instance
 from modelcheck.results.expectations import matters, should_hold
 from modelcheck.source import Span
@@ -105,7 +106,7 @@ class PropertyChecker:
     def _frames(self, each: StepProperty, before: State, move: Move) -> Iterator[Frame]:
         steps: Iterable[Instance | Move] = [move]
         if each.reads_result:  # a move does not have it
-            select = with_arguments(move.action, move.arguments)
+            select = selector(move.action, move.arguments)
             steps = self._semantics.steps_of(move.action.name, before, select)
         return (frame for step in steps for frame in step_frames(each, before, step))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
 from typing import NamedTuple
@@ -13,9 +13,10 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.events import Reply
 from modelcheck.model.model import Action, Model
 from modelcheck.model.statements import Bind, Choice, Guard, Invoke, Statement
-from modelcheck.model.terms import Binder, Term
+from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value
 from modelcheck.model.visit import conjuncts
+from modelcheck.reference.replay import selector
 from modelcheck.reference.semantics import Semantics
 
 
@@ -76,9 +77,7 @@ class Stepper:
         The result is None if the arguments cannot be chosen or the updates are undefined.
         """
         action = self.actions[name]
-        for frame in self.semantics.argument_choices(
-            name, state, with_arguments(action, arguments)
-        ):
+        for frame in self.semantics.argument_choices(name, state, selector(action, arguments)):
             self._guard_truths(action, frame)  # guards bind names that the updates read
             return self._executed(name, frame)
         return None
@@ -88,7 +87,7 @@ class Stepper:
         if move.after is None:
             return ()
         action = move.action
-        select = with_arguments(action, move.arguments)
+        select = selector(action, move.arguments)
         frame = next(self.semantics.argument_choices(action.name, state, select))
         self._guard_truths(action, frame)  # guards bind names that the updates read
         return self.semantics.execute(action.name, frame).replies
@@ -140,21 +139,6 @@ class Stepper:
                 yield bool(self.semantics.evaluators.of(each)(scratch))
             except (Failed, KeyError):  # KeyError: it reads a name of a pattern that did not match
                 yield None
-
-
-def with_arguments(action: Action, arguments: Sequence[Value]) -> Selector:
-    """Build the selector for exactly these arguments of an action."""
-    given = {binder.name: each for binder, each in zip(action.binders, arguments, strict=True)}
-
-    def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:
-        if binder.name not in given:
-            return values
-        wanted = given[binder.name]
-        if isinstance(values, range):
-            return (wanted,) if wanted in values else ()
-        return (value for value in values if wanted == value)
-
-    return select
 
 
 def false_conditions(move: Move, *, of_limits: bool = False) -> list[str]:

@@ -26,9 +26,10 @@ from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.drive.schedule import CallRecord, Ending
 from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.conformance.tracking.replies import show_replies, show_reported
-from modelcheck.conformance.tracking.steps import Move, with_arguments
+from modelcheck.conformance.tracking.steps import Move
 from modelcheck.model.model import Check, Model
 from modelcheck.model.values import State
+from modelcheck.reference.replay import selector
 
 
 class RequestFollower(Follower):
@@ -176,7 +177,7 @@ class RequestFollower(Follower):
             return
         for name, shared in graph.interface.inputs.items():
             if shared == call.input.action:
-                select = with_arguments(graph.stepper.actions[name], call.input.arguments)
+                select = selector(graph.stepper.actions[name], call.input.arguments)
                 yield Unused(name, first.previous.state, select, first.step.after is None)
 
     def _add(self, candidates: Candidates, run: History) -> bool:

@@ -15,9 +15,9 @@ from modelcheck.conformance.drive.planning.criteria import Criterion, shows_diff
 from modelcheck.conformance.drive.planning.graph import Edge, Graph
 from modelcheck.conformance.tracking.footprints import Footprint
 from modelcheck.conformance.tracking.patterns import Fact, is_known
-from modelcheck.conformance.tracking.steps import with_arguments
 from modelcheck.diagnose.blame import quoted
 from modelcheck.model.values import State, Value
+from modelcheck.reference.replay import selector
 
 
 class Sign(IntEnum):
@@ -134,7 +134,7 @@ class Decisions(Criterion):
         stepper, state = self.graph.stepper, self.graph.states[edge.source]
         found = {}
         for name in self._actions[edge.input.action]:
-            given = with_arguments(stepper.actions[name], edge.input.arguments)
+            given = selector(stepper.actions[name], edge.input.arguments)
             for frame in stepper.semantics.argument_choices(name, state, given):
                 outcome, mutants = self._mutators[name].original(state, frame.names)
                 found[name] = Attempt(frame.names, outcome, mutants)
