@@ -12,7 +12,7 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck.analysis.exceeded import too_small
-from modelcheck.diagnose.blocked import blocked_goal, is_stuck, is_within_reach
+from modelcheck.diagnose.blocked import blocked_goal, is_within_reach
 from modelcheck.diagnose.disabled import Attempt, attempts
 from modelcheck.diagnostics import SpecError
 from modelcheck.interpreter.frame import Failed
@@ -21,15 +21,14 @@ from modelcheck.model.capacities import AMPLE, Inferred
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action, Check, Liveness, Model, Refinement
 from modelcheck.model.values import State
+from modelcheck.reference.confirm import checked_at_end
 from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.lasso import lasso_violates
 from modelcheck.reference.refinement import violation_at_end, with_mapped
 from modelcheck.reference.replay import replay_loop
-from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.conclude import all_undecided
-from modelcheck.results.graph import Edge, Graph
 from modelcheck.results.itf import encode, encode_state
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import IN_INIT
@@ -220,7 +219,7 @@ def _result_at_end(
     result = evolve(result, verdict=Verdict(run.verdict), steps=len(trace.steps), trace=trace)
     if result.kind in _SEARCHED and not run.is_witness:
         return result
-    safety = _checked_at_end(semantics, trace.states, last)
+    safety = checked_at_end(semantics, trace.states, last)
     if run.is_witness != (result.kind == "reachable") or not safety.is_found(run.name):
         verb = "reaches" if run.is_witness else "violates"
         raise Departure(0, f"its last step no longer {verb} `{run.name}`")
@@ -362,27 +361,3 @@ def _difference(model: Model, state: State, recorded: dict[str, Any] | None) -> 
     ]
     left = len(parts) - _MOST_DIFFERENCES
     return "; ".join(parts[:_MOST_DIFFERENCES]) + (f"; and {left} more" if left > 0 else "")
-
-
-def _checked_at_end(semantics: Semantics, states: Sequence[State], last: Instance | None) -> Safety:
-    """Check the last state and the last step of a run, as a search would."""
-    safety = Safety(semantics)
-    graph = Graph()
-    numbers = [graph.add(state, depth) for depth, state in enumerate(states)]
-    safety.see_state(graph, numbers[-1])
-    if last is not None:
-        position = [each.name for each in semantics.model.actions].index(last.action.name)
-        if last.after is None:
-            safety.see_failure(graph, numbers[-1], last, position)
-        else:
-            fault = int(last.action.fault)
-            edge = Edge(position, last.arguments, fault, last.process, numbers[-1], last.result)
-            safety.see_step(graph, numbers[-2], last.action.name, edge)
-    if not safety.see_constraint(graph, numbers[-1]):
-        return safety  # the search does not expand it, so it is no deadlock
-    for each in semantics.successors(states[-1]):
-        if not each.enabled:  # a runtime error in a guard, which is no step of the trace
-            safety.see_failure(graph, numbers[-1], each, semantics.model.actions.index(each.action))
-    if is_stuck(semantics, states[-1]):
-        safety.see_rest(graph, numbers[-1])
-    return safety

@@ -6,6 +6,8 @@ trace that it does not confirm reveals a bug in one of the engines, and raises N
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from attrs import evolve
 
 from modelcheck.interpreter.frame import Failed
@@ -16,7 +18,7 @@ from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.lasso import lasso_violates
 from modelcheck.reference.replay import instance_of, replay
 from modelcheck.reference.safety import Safety
-from modelcheck.reference.semantics import Semantics
+from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.graph import Graph
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.reasons import IN_INIT, Evaluated, Where
@@ -95,31 +97,38 @@ def _ends_in(model: Model, result: PropertyResult, trace: Trace) -> bool:
             model, properties=tuple(e for e in model.properties if e.name == result.name)
         )
     semantics = Semantics(model)
-    safety, graph = Safety(semantics), Graph()
-    last = graph.add(trace.states[-1], 0)
-    is_inside = safety.see_constraint(graph, last)
-    safety.see_state(graph, last)
+    last = None
     if trace.steps:
-        _see_last_step(semantics, safety, graph, trace)
+        last = instance_of(semantics, trace.states[len(trace.steps) - 1], trace.steps[-1])
+        assert last is not None, "the trace was replayed"
     where = result.reason.part if isinstance(result.reason, Where) else None
-    if is_inside and (result.kind == "deadlock" or where in (Evaluated.GUARD, Evaluated.STOPS)):
-        _see_expansion(semantics, safety, graph, last)
+    expand = result.kind == "deadlock" or where in (Evaluated.GUARD, Evaluated.STOPS)
+    safety = checked_at_end(semantics, trace.states, last, expand=expand)
     if not is_error:
         return safety.is_found(result.name)
     return any(_is_error(each.failure, result) for each in safety.errors.kinds[result.kind].nearest)
 
 
-def _see_last_step(semantics: Semantics, safety: Safety, graph: Graph, trace: Trace) -> None:
-    """Check the step that leads to state 0 of the graph, or that fails there."""
-    step, before = trace.steps[-1], trace.states[len(trace.steps) - 1]
-    instance = instance_of(semantics, before, step)
-    assert instance is not None, "the trace was replayed"
+def checked_at_end(
+    semantics: Semantics, states: Sequence[State], last: Instance | None, *, expand: bool = True
+) -> Safety:
+    """Check the last state and the last step of a run, as a search would.
+
+    last    the step that leads to the last state, or that fails there; None if there is no step
+    expand  whether to try all steps from the last state, for a deadlock or an error in a guard
+    """
+    safety, graph = Safety(semantics), Graph()
+    end = graph.add(states[-1], 0)
+    is_inside = safety.see_constraint(graph, end)
+    safety.see_state(graph, end)
     # `Safety` keeps only the nearest findings. At depth -1, the step is as near as the last state.
-    source = graph.add(before, -1)
-    if instance.after is None:
-        safety.see_failure(graph, source, instance, 0)
-    else:
-        safety.see_step(graph, source, step.action.name, instance.edge(0, 0))
+    if last is not None and last.after is not None:
+        safety.see_step(graph, graph.add(states[-2], -1), last.action.name, last.edge(0, end))
+    elif last is not None and last.enabled:
+        safety.see_failure(graph, graph.add(states[-1], -1), last, 0)
+    if is_inside and expand:
+        _see_expansion(semantics, safety, graph, end)
+    return safety
 
 
 def _see_expansion(semantics: Semantics, safety: Safety, graph: Graph, number: int) -> None:
