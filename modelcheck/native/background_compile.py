@@ -35,6 +35,10 @@ _OUT_OF_MEMORY = 3
 _KEPT = 4
 
 
+class NoCompiler(Exception):
+    """Raised when the compiler process cannot be started, or fails."""
+
+
 @lru_cache(maxsize=_KEPT)
 @charged_to("compiling")
 def compile_ir(
@@ -56,7 +60,8 @@ def compile_ir(
         if text:
             count_one("compilations")
         if text.count("\n") >= (_MANY_LINES if level else _MANY_UNOPTIMISED_LINES):
-            return object_code_in_subprocess(text, level, current_budget().memory, inlined)
+            with contextlib.suppress(NoCompiler):  # this process has to wait anyway
+                return object_code_in_subprocess(text, level, current_budget().memory, inlined)
         return object_code(text, level, inlined)
 
     code = cached(cache_key(text, level, inlined), make)
@@ -74,6 +79,8 @@ def optimise_ir(
     """Do as `compile_ir` at a level above 0, but always in a subprocess of `memory` bytes.
 
     handover  once it is given, the end of the current budget leaves the subprocess running
+
+    Raises NoCompiler rather than compile here: the search would have to wait for LLVM's lock.
     """
     key = cache_key(text, level, parts)
     code = cached(key, lambda: object_code_in_subprocess(text, level, memory, parts, handover))
@@ -98,8 +105,7 @@ def object_code_in_subprocess(
 ) -> bytes:
     """Compile LLVM IR to an object file in a subprocess that may grow by `memory` bytes.
 
-    Compiles in this process instead if the subprocess cannot be started or fails.
-    Raises BadIR, OutOfMemory, and OutOfTime according to the current budget.
+    Raises NoCompiler, BadIR, OutOfMemory, and OutOfTime according to the current budget.
     """
     with contextlib.suppress(OSError, ValueError, MemoryError):
         arguments = str(level), str(memory), _digest(level, parts), *parts
@@ -108,8 +114,8 @@ def object_code_in_subprocess(
             raise OutOfMemory("the compiler needs more memory")
         if status == 0 and code:
             return code
-    current_budget().check()  # nobody waits for a compiler that has given up after a handover
-    return object_code(text, level, parts)
+    current_budget().check()  # it may have given up because the work has ended
+    raise NoCompiler
 
 
 def _digest(level: int, parts: Sequence[str]) -> str:
@@ -121,12 +127,13 @@ def _run_compiler(
 ) -> tuple[int, bytes]:
     """Run the compiler subprocess on `text`, and return its exit code and output."""
     shared = () if handover is None else (handover.descriptor,)
+    parent = str(os.getpid()), str(shared[0]) if shared else ""
     # Files, not pipes: the subprocess may still write when nobody reads any more.
     with tempfile.TemporaryFile() as module, tempfile.TemporaryFile() as output:
         module.write(text.encode())
         module.seek(0)
         process = subprocess.Popen(
-            [sys.executable, "-P", "-m", __name__, str(shared[0]) if shared else "", *arguments],
+            [sys.executable, "-P", "-m", __name__, *parent, *arguments],
             env=os.environ | {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))},
             stdin=module,
             stdout=output,
@@ -155,7 +162,9 @@ def _watch(budget: Budget, parent: int, handover: int | None, job: str) -> None:
     """Exit this process when it exceeds a limit, or its parent has died without a handover."""
     try:
         while True:
-            is_orphan = os.getppid() != parent  # look first: the parent hands over before it exits
+            # Look first: the parent hands over before it exits. On Windows a launcher may stand
+            # between the two processes, and the answer never changes.
+            is_orphan = os.name != "nt" and os.getppid() != parent
             if handover is not None and is_given(handover):
                 supervise(job, budget)
                 break
@@ -172,18 +181,17 @@ def _watch(budget: Budget, parent: int, handover: int | None, job: str) -> None:
 def main() -> int:
     """Run the compiler subprocess: compile the IR on stdin, and write an object file to stdout.
 
-    The command-line arguments are the file descriptor of a `Handover` or "", the optimisation
-    level, the memory limit in bytes, a digest of the parent's compiler and kernel, and the kernel
-    files to link in. Returns the exit code.
+    The command-line arguments are the parent's process id (it may have died already), the file
+    descriptor of a `Handover` or "", the optimisation level, the memory limit in bytes, a digest of
+    the parent's compiler and kernel, and the kernel files to link in. Returns the exit code.
     """
-    descriptor, written_level, memory, digest, *parts = sys.argv[1:]
+    parent, descriptor, written_level, memory, digest, *parts = sys.argv[1:]
     handover, level = int(descriptor) if descriptor else None, int(written_level)
-    parent = os.getppid()
     object_code("define void @warm() { ret void }", level)  # load LLVM before measuring
     budget = Budget(memory=float(memory))
     text = sys.stdin.buffer.read().decode()
     job = sha256(text.encode()).hexdigest()
-    Thread(target=_watch, args=(budget, parent, handover, job), daemon=True).start()
+    Thread(target=_watch, args=(budget, int(parent), handover, job), daemon=True).start()
     try:
         if digest != _digest(level, parts):  # the installed version has changed
             return 1

@@ -12,7 +12,7 @@ import psutil
 import pytest
 
 from modelcheck.native import background_compile
-from modelcheck.native.background_compile import compile_ir
+from modelcheck.native.background_compile import NoCompiler, compile_ir, optimise_ir
 
 ADD = "define i64 @add(i64 %a, i64 %b) {{\n  %c = add i64 %a, {}\n  ret i64 %c\n}}\n"
 
@@ -52,6 +52,27 @@ def test_an_interruption_does_not_wait_for_the_compiler(
         compile_ir(ADD.format("7"), 2)
     _, alive = psutil.wait_procs(set(psutil.Process().children()) - others, timeout=30)
     assert not alive
+
+
+def test_only_code_that_is_waited_for_is_compiled_here_if_no_process_starts(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("MODELCHECK_CACHE", "off")
+    monkeypatch.setattr(background_compile.sys, "executable", str(tmp_path / "missing"))
+    with pytest.raises(NoCompiler):
+        optimise_ir(ADD.format("11"), 2, (), "", 1 << 30, None)
+    assert compile_ir(ADD.format("11"), 2).function("add", 2)(2, 0) == 13
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(os.name == "nt", reason="an orphan keeps its parent's id")
+def test_a_compiler_whose_parent_has_died_before_it_began_ends(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    text = "".join(ADD.replace("@add", f"@add{n}").format(n) for n in range(5_000))
+    monkeypatch.setattr(background_compile.os, "getpid", os.getppid)
+    digest = background_compile._digest(2, ())
+    assert background_compile._run_compiler(text, "2", "inf", digest) == (1, b"")
 
 
 @pytest.mark.slow
