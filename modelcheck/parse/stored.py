@@ -8,6 +8,7 @@ import re
 import sys
 from contextlib import suppress
 from functools import cache, partial
+from hashlib import sha256
 from importlib.util import find_spec
 from pathlib import Path
 
@@ -80,13 +81,13 @@ def _parse_text(source: Source, text: str) -> tree.File:
         writer.dump(parser.parse(source if text is source.text else Source(source.path, text)))
         return written.getvalue()
 
-    file: tree.File = Reader(io.BytesIO(cached([parser_source(), text], make))).load()
+    file: tree.File = Reader(io.BytesIO(cached([parser_digest(), text], make))).load()
     return file
 
 
 @cache
-def parser_source() -> str:
-    """Return the parser's own source code, for use in cache keys.
+def parser_digest() -> str:
+    """Return a hash of the parser's own source code, for use in cache keys.
 
     A version number would not change while the parser is being edited.
     """
@@ -95,4 +96,4 @@ def parser_source() -> str:
     paths += [here.parent / "source.py", here.parent / "lazy_attrs.py"]
     lark = find_spec("lark")  # its first file has its version
     paths += [Path(lark.origin)] if lark and lark.origin else []
-    return sys.version + "".join(path.read_text("utf-8") for path in paths)
+    return sys.version + sha256(b"".join(path.read_bytes() for path in paths)).hexdigest()
