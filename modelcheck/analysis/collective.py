@@ -32,5 +32,5 @@ def is_collective(action: Action) -> bool:
 
 
 def _owners(statement: Statement) -> set[Owner]:
-    written = (each for each in walk(statement) if isinstance(each, Place | Lose))
+    written = (each for each in walk(statement, terms=False) if isinstance(each, Place | Lose))
     return {each.owner if isinstance(each, Lose) else each.variable.owner for each in written}

@@ -55,7 +55,7 @@ def is_unordered(binder: Binder) -> bool:
 
 def member_loops(part: object) -> Iterator[Repeat]:
     """Yield the `for` statements in a model node whose order depends on the members of a sort."""
-    loops = (each for each in walk(part) if isinstance(each, Repeat))
+    loops = (each for each in walk(part, terms=False) if isinstance(each, Repeat))
     return (each for each in loops if any(map(is_unordered, each.binders)))
 
 

@@ -93,7 +93,7 @@ def _rivals(node: Any) -> Iterator[set[ErrorKind]]:
 
 
 def _writes(part: object) -> Iterator[Assign | Change]:
-    return (each for each in walk(part) if isinstance(each, Assign | Change))
+    return (each for each in walk(part, terms=False) if isinstance(each, Assign | Change))
 
 
 def _own_errors(node: Any) -> Iterator[ErrorKind]:

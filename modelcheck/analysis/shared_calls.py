@@ -43,7 +43,9 @@ def is_shared(function: Function) -> bool:
 def _sizes(function: Function) -> _Sizes:
     if id(function) not in _SIZES:
         inlined = _inlined_size(function.body)
-        _SIZES[id(function)] = _Sizes(inlined, len(list(walk(function.body))))
+        # Counting walks through all callees, and the count does not matter for a small function.
+        written = len(list(walk(function.body))) if inlined > LARGEST_INLINED else inlined
+        _SIZES[id(function)] = _Sizes(inlined, written)
         weakref.finalize(function, _SIZES.pop, id(function), None)
     return _SIZES[id(function)]
 

@@ -97,7 +97,9 @@ def _read_by_properties(model: Model) -> set[int]:
 
 def _failing(actions: Sequence[Action]) -> Iterator[int]:
     """Yield the positions of the ghosts whose updates may raise a runtime error."""
-    writes = (each for each in walk(tuple(actions)) if isinstance(each, Assign | Change))
+    writes = (
+        each for each in walk(tuple(actions), terms=False) if isinstance(each, Assign | Change)
+    )
     for each in writes:
         if each.place.variable.ghost and may_fail(each):
             yield each.place.variable.position

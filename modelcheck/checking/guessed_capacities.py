@@ -99,7 +99,9 @@ def guess_again(
 def _copies(model: Model, bound: Inferred) -> set[Inferred]:
     """Return a bound, and those of its kind in the variables that are computed from its values."""
     inside = [_bounds_in(each.type, bound.kind) for each in model.variables]
-    updates = (each for each in walk(model.actions) if isinstance(each, Assign | Change))
+    updates = (
+        each for each in walk(model.actions, terms=False) if isinstance(each, Assign | Change)
+    )
     flows = [(read_in(each.value), inside[each.place.variable.position]) for each in updates]
     found, more = set[Inferred](), {bound}
     while not more <= found:

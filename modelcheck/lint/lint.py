@@ -36,6 +36,8 @@ def always_disabled(
             enabled[name] = enabled.get(name, 0) + count
     warnings = []
     for name, count in enabled.items():
+        if count or name in without:
+            continue
         able = [outcome for outcome in outcomes if not _is_ruled_out(_action(outcome, name))]
         action = _action(outcomes[0], name)
         if not able and (action.is_of_module if action else "." in name):
@@ -43,7 +45,7 @@ def always_disabled(
         if _is_spare_library_action(name, outcomes[0].check, enabled):
             continue
         certain = all(outcome.complete for outcome in able)
-        if count or name in without or not (certain or any(each.complete for each in able)):
+        if not (certain or any(each.complete for each in able)):
             continue
         where = "reachable state of any check" if certain else "state that was explored"
         warning = warning_at(

@@ -36,21 +36,27 @@ def children(part: Any, *, called: bool = True) -> Sequence[Any]:
 
 
 @cache
-def _inner_fields(kind: Any, called: bool) -> list[str] | None:
+def _inner_fields(kind: Any, called: bool, terms: bool = True) -> list[str] | None:
     """Return the names of a node class's child fields; None for other classes, such as int."""
     aside = ("type", "variable") if called else ("type", "variable", "function", "effect")
-    return [name for name in _fields(kind) if name not in aside] if has(kind) else None
+    is_node = has(kind) and (terms or not issubclass(kind, Term))
+    return [name for name in _fields(kind) if name not in aside] if is_node else None
 
 
-def walk(part: Any, *, called: bool = True) -> Iterator[Any]:
-    """Yield every expression, statement and binder in `part` once, outer ones first."""
+def walk(part: Any, *, called: bool = True, terms: bool = True) -> Iterator[Any]:
+    """Yield every expression, statement and binder in `part` once, outer ones first.
+
+    terms  if false, skip expressions, which are most of a model and contain no statements
+    """
     seen: set[int] = set()
     waiting = [part]
     while waiting:
         node = waiting.pop()
         if isinstance(node, tuple):
             waiting += node[::-1]
-        elif (names := _inner_fields(node.__class__, called)) is not None and id(node) not in seen:
+        elif id(node) in seen:
+            continue
+        elif (names := _inner_fields(node.__class__, called, terms)) is not None:
             seen.add(id(node))
             for name in reversed(names):
                 waiting.append(getattr(node, name))

@@ -85,7 +85,7 @@ def _history_sorts(model: Model) -> Iterator[Sort]:
     """Yield the sorts of callers, and of the objects' variables, parameters and results."""
     if model.history is None:
         return
-    markers = (each for each in walk(model.actions) if isinstance(each, _Marker))
+    markers = (each for each in walk(model.actions, terms=False) if isinstance(each, _Marker))
     types = [each.caller.type for each in markers if each.caller]
     for claim in model.history.claims:
         types += (each.type for each in claim.object.variables)
@@ -97,7 +97,7 @@ def _history_sorts(model: Model) -> Iterator[Sort]:
 def _fixed_sorts(model: Model) -> Iterator[Sort]:
     """Yield the sorts over which a loop calls or returns. The order of their members matters."""
     for loop in member_loops(model.actions):
-        if any(isinstance(each, _Marker) for each in walk(loop)):
+        if any(isinstance(each, _Marker) for each in walk(loop, terms=False)):
             yield from (sort for each in loop.binders for sort in sorts_in(each.type))
 
 

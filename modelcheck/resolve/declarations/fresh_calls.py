@@ -31,7 +31,8 @@ class _Made(NamedTuple):
 
 def validate_fresh_calls(body: Sequence[stmt.Statement], collector: Collector) -> None:
     """Report each line of an action, effect or operation that shares a fresh value with a call."""
-    calls = (each for each in walk(tuple(body), called=False) if isinstance(each, stmt.Invoke))
+    statements = walk(tuple(body), called=False, terms=False)
+    calls = (each for each in statements if isinstance(each, stmt.Invoke))
     arguments = {id(value) for call in calls for value in _fresh_in(call.arguments)}
     _Checker(arguments, collector).block(body, [])
 
