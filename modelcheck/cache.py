@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -81,25 +82,21 @@ def code_digest() -> str:
     return sha256(b"".join(sha256(each.read_bytes()).digest() for each in _code())).hexdigest()
 
 
-def is_code_current(*, recheck: bool = False) -> bool:
+def is_code_current() -> bool:
     """Return true if the user's cache is on, and `code_digest` describes the code that is running.
 
     After an upgrade or an edit of the package, a process that is still running has other code than
     the files. It must neither read nor write entries whose key is the digest of those files.
-
-    recheck  look at the files again, which takes milliseconds. Do so before writing an entry: a
-             module that was imported late may be newer than the digest
     """
-    if recheck:
-        _is_code_unchanged.cache_clear()
-    return user_folder() is not None and _is_code_unchanged()
+    return user_folder() is not None and _is_code_unchanged(len(sys.modules))
 
 
 @cache
-def _is_code_unchanged() -> bool:
+def _is_code_unchanged(imported: int) -> bool:
+    """Look at the files. That takes milliseconds, so it is repeated only after further imports."""
     with suppress(OSError):
         code_digest()  # read the files first: a change after this line is seen below
-        return all(each.stat().st_ctime_ns <= _STARTED_NS for each in _code())
+        return all(os.stat(each).st_ctime_ns <= _STARTED_NS for each in _code())
     return False
 
 

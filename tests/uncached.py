@@ -14,7 +14,7 @@ from modelcheck import cache
 
 
 @contextmanager
-def _with_answer(is_code_current: Callable[..., bool]) -> Iterator[None]:
+def _with_answer(is_code_current: Callable[[], bool]) -> Iterator[None]:
     with (
         patch("modelcheck.native.lower.stored.is_code_current", is_code_current),
         patch("modelcheck.checking.remembered_capacities.is_code_current", is_code_current),
@@ -25,12 +25,12 @@ def _with_answer(is_code_current: Callable[..., bool]) -> Iterator[None]:
 @contextmanager
 def uncached() -> Iterator[None]:
     """Lower every model anew, and remember no capacities. All tests run in such a block."""
-    with _with_answer(lambda **_: False):
+    with _with_answer(lambda: False):
         yield
 
 
 @contextmanager
 def cached() -> Iterator[None]:
     """Use both caches again, for a test of the caches themselves."""
-    with _with_answer(lambda **_: cache.user_folder() is not None):
+    with _with_answer(lambda: cache.user_folder() is not None):
         yield

@@ -1,10 +1,12 @@
-"""A canonical text for a check or model that ignores doc comments and source positions."""
+"""Describes a check or model by its content, without doc comments and source positions."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from enum import Enum
 from functools import cache
 from hashlib import sha256
+from operator import attrgetter
 from typing import Any
 
 from attrs import fields
@@ -14,7 +16,9 @@ from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
 from modelcheck.source import Documented, Span
 
-PLAIN = (type(None), bool, int, float, str, Assumption)
+PLAIN = frozenset({type(None), bool, int, float, str, Assumption})
+
+_DIGEST = "_digest"
 
 
 class Content:
@@ -33,47 +37,61 @@ class Content:
         return repr(list(self._described))
 
     def _describe(self, part: Any) -> str:
-        kind = type(part)
-        if kind in PLAIN:
-            return repr(part)
+        """Describe a value that is not plain."""
         number = self._numbers.get(id(part))
         if number is None:
+            kind = type(part)
             if kind is Span:
                 # Record only which spans are equal, not their positions.
-                inside = str(self._spans.setdefault(part, len(self._spans)))
+                text = f"Span({self._spans.setdefault(part, len(self._spans))})"
             elif isinstance(part, Enum):
                 return repr(part)
             else:
+                name, content = _reader(kind)
                 # Not `map`: a recursion through C code could overflow the stack of the process.
-                inside = ",".join([self._describe(each) for each in _content(part)])
-            text = f"{kind.__module__}.{kind.__name__}({inside})"
+                inside = [repr(e) if type(e) in PLAIN else self._describe(e) for e in content(part)]
+                text = f"{name}({','.join(inside)})"
             number = self._numbers[id(part)] = self._described.setdefault(text, len(self._parts))
             if number == len(self._parts):
                 self._parts.append(part)
         return f"#{number}"
 
 
-def digest(node: object) -> str:
-    """Return a hash of the `Content` of a model or of a part of it."""
-    return sha256(Content(node).text.encode()).hexdigest()
+def digest(part: Any) -> str:
+    """Return a hash of a frozen node or a tuple, which is equal only for equal content.
 
-
-def _content(part: Any) -> tuple[object, ...]:
-    """Return the fields of a node that affect a verdict, including those that `==` ignores.
-
-    Doc comments, messages and views are left out, like the fields of a check that no engine reads.
+    Each node remembers its own hash, so only the nodes that no earlier call has seen cost time.
     """
-    if isinstance(part, tuple):
-        return part
-    if isinstance(part, Settings):
-        return (str(part),)
-    if isinstance(part, Check):
-        # A search goes on after a failure if modules get verdicts of their own.
-        return part.name, part.model, part.expectations, part.span, bool(part.model.summaries)
-    return tuple([getattr(part, name) for name in _field_names(part.__class__)])
+    kind = type(part)
+    if kind is Span:
+        return "Span"
+    known: dict[str, str] = getattr(part, "__dict__", {})
+    if _DIGEST not in known:
+        if kind in PLAIN or isinstance(part, Enum):
+            return repr(part)
+        name, content = _reader(kind)
+        inside = [repr(each) if type(each) in PLAIN else digest(each) for each in content(part)]
+        known[_DIGEST] = sha256(f"{name}({','.join(inside)})".encode()).hexdigest()
+    return known[_DIGEST]
 
 
 @cache
-def _field_names(kind: Any) -> list[str]:
+def _reader(kind: Any) -> tuple[str, Callable[[Any], tuple[object, ...]]]:
+    """Return the name of a class, and a function that gives the fields that affect a verdict.
+
+    They include those that `==` ignores. Doc comments, messages and views are left out, like the
+    fields of a check that no engine reads, and those that a node computes for itself.
+    """
+    name = f"{kind.__module__}.{kind.__name__}"
+    if issubclass(kind, tuple):
+        return name, tuple
+    if kind is Settings:
+        return name, lambda part: (str(part),)
+    if kind is Check:
+        # A search goes on after a failure if modules get verdicts of their own.
+        return name, lambda e: (e.name, e.model, e.expectations, e.span, bool(e.model.summaries))
     for_reports = ("doc", "messages") if issubclass(kind, Documented) else ("views",)
-    return [each.name for each in fields(kind) if each.name not in for_reports]
+    names = [each.name for each in fields(kind) if each.init and each.name not in for_reports]
+    if len(names) > 1:
+        return name, attrgetter(*names)
+    return name, lambda part: tuple([getattr(part, each) for each in names])

@@ -17,7 +17,7 @@ from functools import cached_property
 
 from attrs import Factory, evolve
 
-from modelcheck.analysis.fingerprint import Content
+from modelcheck.analysis.fingerprint import digest
 from modelcheck.analysis.unread_ghosts import maybe_unread
 from modelcheck.cache import code_digest, is_code_current, load, read_entry, store, write_entry
 from modelcheck.checking.guessed_capacities import guess, guess_again
@@ -84,7 +84,7 @@ class RememberedCapacities:
     @cached_property
     def _key(self) -> list[str]:
         options = "" if self.options.checkpoint else self.options.cache_key()
-        return ["capacities", code_digest(), options, Content(self.check).text]
+        return ["capacities", code_digest(), options, digest(self.check)]
 
     @property
     def _is_worth_caching(self) -> bool:
@@ -115,7 +115,7 @@ class RememberedCapacities:
         content = json.dumps(entry).encode()
         if self.options.checkpoint is not None:
             store(self.options.checkpoint, self._key, content)
-        elif self._is_worth_caching and is_code_current(recheck=True):
+        elif self._is_worth_caching and is_code_current():
             write_entry(self._key, content)
 
     def _is_valid(self, raised: Raised) -> bool:

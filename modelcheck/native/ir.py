@@ -14,7 +14,8 @@ beforehand, so none of them overflows.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import TypeAlias, TypeVar
+from hashlib import sha256
+from typing import NamedTuple, TypeAlias, TypeVar
 
 from modelcheck.native.budget import current_budget
 from modelcheck.native.layout import Unsupported
@@ -24,6 +25,9 @@ Operand: TypeAlias = int | str
 
 Flag: TypeAlias = bool | str
 """An LLVM i1 operand: a constant, or the name of an SSA value."""
+
+Definitions: TypeAlias = dict[str, tuple[str, int]]
+"""The text of each function, constant and declaration by name, and the words of its stack frame."""
 
 T = TypeVar("T")
 
@@ -45,28 +49,32 @@ def low_bits(count: int) -> int:
     return (1 << count) - 1
 
 
+def _name_for(stem: str, text: str) -> str:
+    """Name a definition after its text, so that it has that name in whatever module it is."""
+    return f"{stem}.{sha256(text.encode()).hexdigest()[:24]}"
+
+
+class Blocks(NamedTuple):
+    """Code that `Function.paste` can insert, with the state of its function at its end."""
+
+    allocas: str
+    lines: str
+    frame_words: int
+    block: str
+    reachable: bool
+
+
 class Module:
     """An LLVM module under construction: declarations, global constants and functions."""
 
     def __init__(self) -> None:
-        self._declarations: dict[str, str] = {}
-        self._tables: dict[tuple[int, ...], str] = {}
-        self._functions: list[str] = []
+        self.definitions: Definitions = {}
         self._frame_words = 0
         self.parts: list[str] = []
         """The kernel files that the module's own code calls."""
         self._addresses: dict[str, int] = {}
-        self.borrowed_lines = 0  # the IR of lent steps, which optimised code has itself
         self.polls = False
         """True if some of the module's code may run for long, and polls for cancellation."""
-        self.budget = current_budget()
-
-    def __getstate__(self) -> dict[str, object]:
-        return vars(self) | {"budget": None, "_addresses": dict.fromkeys(self._addresses)}
-
-    def relocate(self, address_of: Callable[[str], int]) -> None:
-        """Prepare a module that was unpickled for use: give it the addresses of this process."""
-        self._addresses = {name: address_of(name) for name in self._addresses}
         self.budget = current_budget()
 
     @property
@@ -76,7 +84,7 @@ class Module:
 
     def declare(self, name: str, text: str) -> str:
         """Add a declaration or global to the module unless it is there; return `@name`."""
-        self._declarations.setdefault(name, text)
+        self.definitions.setdefault(name, (text, 0))
         return f"@{name}"
 
     def address(self, name: str, value: int) -> str:
@@ -86,29 +94,38 @@ class Module:
 
     def table(self, values: Iterable[int]) -> str:
         """Add a constant array of i64 and return its name. Equal arrays are shared."""
-        key = tuple(signed(value) for value in values)
-        name = self._tables.get(key)
-        if name is None:
-            name = self._tables[key] = f"table.{len(self._tables)}"
-            items = ", ".join(f"i64 {value}" for value in key)
-            self._declarations[name] = (
-                f"@{name} = private unnamed_addr constant [{len(key)} x i64] [{items}]"
-            )
-        return f"@{name}"
+        items = [f"i64 {signed(value)}" for value in values]
+        array = f"[{len(items)} x i64] [{', '.join(items)}]"
+        name = _name_for("table", array)
+        return self.declare(name, f"@{name} = private unnamed_addr constant {array}")
 
     def add(self, function: Function) -> None:
         """Add a finished function. Raises Unsupported if the stack frames become too large."""
-        self._frame_words += function.frame_words
+        assert function.heading not in self.definitions
+        self.include({function.heading: (function.text(), function.frame_words)})
+
+    def add_helper(self, function: Function, stem: str) -> str:
+        """Add a function whose heading calls it `@stem` as `add` does; return its unique name."""
+        text = function.text()
+        name = _name_for(stem, text)
+        self.include({name: (text.replace(f"@{stem}(", f"@{name}(", 1), function.frame_words)})
+        return f"@{name}"
+
+    def include(self, definitions: Definitions) -> None:
+        """Add those of the definitions that the module lacks. Raises as `add`."""
+        for name, (text, frame_words) in definitions.items():
+            if name not in self.definitions:
+                self.definitions[name] = text, frame_words
+                self._frame_words += frame_words
         if self._frame_words > _MAX_FRAME_WORDS:
             raise Unsupported(
                 "expressions whose intermediate values take "
                 f"{self._frame_words * 8:,} bytes at a time"
             )
-        self._functions.append(function.text())
 
     def text(self) -> str:
         """Return the LLVM IR text of the whole module."""
-        return "\n".join([*self._declarations.values(), "", *self._functions, ""])
+        return "\n".join([*(text for text, _ in self.definitions.values()), ""])
 
 
 class Function:
@@ -117,11 +134,13 @@ class Function:
     frame_words  the size of the stack frame in words
     heading      the text between `define` and the brace:
                  `internal i64 @twice(i64 %x) alwaysinline`
+    prefix       keeps its names apart from those of the function that its code is pasted into
     """
 
-    def __init__(self, module: Module, heading: str) -> None:
+    def __init__(self, module: Module, heading: str, prefix: str = "") -> None:
         self.module = module
-        self._heading = heading
+        self.heading = heading
+        self._prefix = prefix
         self._allocas: list[str] = []
         self._lines: list[str] = []
         self._numbers = 0
@@ -133,17 +152,30 @@ class Function:
 
     def text(self) -> str:
         """Return the function's LLVM IR text. Its last block must be terminated."""
-        assert not self.reachable, f"{self._heading}: the last block has no end"
+        assert not self.reachable, f"{self.heading}: the last block has no end"
         lines = "\n".join(self._lines)
         allocas = "\n".join(self._allocas)
-        return f"define {self._heading} {{\nentry:\n{allocas}\n{lines}\n}}\n"
+        return f"define {self.heading} {{\nentry:\n{allocas}\n{lines}\n}}\n"
+
+    def blocks(self) -> Blocks:
+        """Return the code so far. It must not refer to the block `entry`, which it leaves first."""
+        allocas, lines = "\n".join(self._allocas), "\n".join(self._lines)
+        return Blocks(allocas, lines, self.frame_words, self.block, self.reachable)
+
+    def paste(self, code: Blocks) -> None:
+        """Emit the code of another function, which may use this one's operands and stack cells."""
+        if self.reachable:
+            self._allocas.append(code.allocas)
+            self._lines.append(code.lines)
+            self.frame_words += code.frame_words
+            self.block, self.reachable = code.block, code.reachable
 
     def draft(self) -> Function:
         """Return a scratch function whose code is discarded, and which may use this one's values.
 
         The draft continues this function's numbering, because values with one name count as equal.
         """
-        other = Function(self.module, "")
+        other = Function(self.module, "", self._prefix)
         other._numbers = self._numbers
         return other
 
@@ -152,7 +184,7 @@ class Function:
     def name(self, hint: str = "v") -> str:
         """Return a fresh name for an SSA value."""
         self._numbers += 1
-        return f"%{hint}.{self._numbers}"
+        return f"%{hint}.{self._prefix}{self._numbers}"
 
     def line(self, text: str) -> None:
         """Emit an instruction that has no result."""
@@ -202,7 +234,7 @@ class Function:
         """Return a fresh label for a basic block, to be jumped to and then passed to `begin`."""
         self.module.budget.count_block()
         self._numbers += 1
-        return f"{hint}.{self._numbers}"
+        return f"{hint}.{self._prefix}{self._numbers}"
 
     def begin(self, label: str) -> None:
         """Start the basic block `label`. An unterminated current block falls through to it."""

@@ -18,7 +18,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from itertools import accumulate
 from typing import Any, assert_never
 
@@ -340,6 +340,7 @@ class Entry:
     offset: int
     stride: int
     copies: int | None
+    is_counter: bool = False
 
     @property
     def bits(self) -> int:
@@ -364,6 +365,12 @@ class Layout:
     @_known.default
     def _nothing_known(self) -> tuple[dict[int, Value], ...]:
         return tuple({} for _ in self.entries)
+
+    @cached_property
+    def without_counters(self) -> Layout:
+        """The layout for code that reads no fault counter. It hides what budgets have changed."""
+        nothing = Entry("", Nothing(), 0, 0, None)
+        return Layout(tuple(nothing if e.is_counter else e for e in self.entries), 0, self.words)
 
     def pack(self, state: State) -> int:
         """Encode a state as one integer, with the first word in the lowest bits."""
@@ -435,9 +442,10 @@ def layout_of(model: Model) -> Layout:
         widest = max(model.variables, key=lambda each: sizes[each.position])
         raise Unsupported(f"a state of {sum(sizes):,} bits", widest.span)
     offsets = _place(sizes)
+    counters = {each.counter for each in model.counters}
     entries = tuple(
-        Entry(name, type_, offset, width(type_), n)
-        for (name, type_, n), offset in zip(wanted, offsets, strict=True)
+        Entry(name, type_, offsets[position], width(type_), n, position in counters)
+        for position, (name, type_, n) in enumerate(wanted)
     )
     return Layout(entries, sum(sizes), max(1, -(-sum(sizes) // WORD)))
 

@@ -13,6 +13,7 @@ import atexit
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future
+from ctypes import c_uint64
 from threading import Thread, get_ident
 
 from modelcheck.cache import cached, is_cached
@@ -22,6 +23,7 @@ from modelcheck.native.handover import Handover, new_handover
 from modelcheck.native.ir import Module
 from modelcheck.native.jit import Native, cache_key
 from modelcheck.native.link import text_for_kernel, with_kernel
+from modelcheck.native.lower import lending
 from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import available_memory
 from modelcheck.native.shape import Shape
@@ -45,6 +47,7 @@ class TieredCode:
     module  the model's IR, which is compiled at `level`
     write   lowers the model again for a higher level; None if the code is never replaced
     native  the best code so far. Earlier code stays loaded, because it may still be called
+    lent_step  the address of the function that `native` lends to passes; 0 if it lends none
     spent   the processor seconds for which the code has run, in all searches that share it
     cost    the estimated processor seconds of optimising it
     """
@@ -59,10 +62,12 @@ class TieredCode:
         **constants: int,
     ) -> None:
         self.shape = shape
-        self.native = self.first = with_kernel(part, module, shape, level, **constants)
+        self.lent_step = c_uint64()
+        self.first = with_kernel(part, module, shape, level, **constants)
+        self._use(self.first)
         text = module.text()
         self.spent = 0.0
-        self.cost = _KERNEL_SECONDS + (text.count("\n") + module.borrowed_lines) / _LINES_PER_SECOND
+        self.cost = _KERNEL_SECONDS + text.count("\n") / _LINES_PER_SECOND
         self.is_final = write is None or level > 0
         self._part = part
         self._write = write
@@ -72,7 +77,7 @@ class TieredCode:
         if not self.is_final and is_cached(self._was_long):
             inputs = self._lowered_again()
             if is_cached(cache_key(*inputs[:3])):
-                self.native = compile_ir(*inputs)
+                self._use(compile_ir(*inputs))
                 self.is_final = True
 
     def is_due(self, remaining: float = 0.0) -> bool:
@@ -97,9 +102,13 @@ class TieredCode:
             self.spent = 0.0
             return False
         self.is_final = True
-        if job.result.exception() is None:  # without memory or a thread, the code stays as it is
-            self.native = job.result.result()
+        if job.result.exception() is None:  # without memory, thread or process, the code stays
+            self._use(job.result.result())
         return self.native is not self.first
+
+    def _use(self, native: Native) -> None:
+        self.native = native
+        self.lent_step.value = native.address(lending.NAME)
 
     def _lowered_again(self) -> tuple[str, int, tuple[str, ...], str]:
         """Return the arguments of `compile_ir` for the optimised code."""

@@ -76,22 +76,15 @@ class Encoding:
         self._is_open = is_open(model)
         self._listing = None if slots is None else listing_for(model, slots)
         self._ranges: dict[int, Range] | None = None if slots is None else {}
-        # These are keyed by `id`, so their values keep the identified objects alive.
-        self._digests: dict[int, tuple[str, object]] = {}
+        # This is keyed by `id`, so its values keep the identified objects alive.
         self._reads: dict[int, tuple[set[int], Term]] = {}
         self._pieces: dict[Hashable, tuple[Any, FiniteSets]] = {}
         if memory is not None:
             # Any piece may depend on this part of the model. The rest is in the keys of the pieces.
             common = evolve(model, actions=(), properties=(), stops=None, declared_stops=None)
             budgets = tuple((each.name, each.counter, each.at_most) for each in model.counters)
-            context = self.digest((common, budgets, self._is_open, strict))
+            context = digest((common, budgets, self._is_open, strict))
             self._pieces = memory.latest(("pieces", model.name, proof.name), context, dict)
-
-    def digest(self, code: object) -> str:
-        """Return a text that is equal only for nodes of a model with the same content."""
-        if id(code) not in self._digests:
-            self._digests[id(code)] = digest(code), code
-        return self._digests[id(code)][0]
 
     def reads(self, line: Term) -> set[int]:
         """Return the positions of the variables that a line reads, also through `let`s."""
@@ -166,7 +159,7 @@ class Encoder:
                 return [types, *axioms]
             return [*operands_of(types, z3.Z3_OP_AND), *axioms]
 
-        code = self.encoding.digest(proof.axioms), self.encoding.digest(proof.numbers)
+        code = digest(proof.axioms), digest(proof.numbers)
         self.add(self._piece(f"{name} allowed", code, allowed))
         return state
 
@@ -189,7 +182,7 @@ class Encoder:
     def holds(self, line: Term, state: Point, assumed: bool = False) -> Expr:
         """Build `System.holds` of one line of an invariant."""
         label = f"{state.name} {'assumes' if assumed else 'has'} "
-        code = self.encoding.digest(line)
+        code = digest(line)
         return self._piece(
             label + code[:12],
             (state.origin, code),
@@ -205,7 +198,7 @@ class Encoder:
         """
         strict = strict or self.encoding.strict
         label = f"{state.name} {'strict ' * strict}step {action.name}"
-        code = self.encoding.digest(action)
+        code = digest(action)
 
         def build(system: System) -> list[Step]:
             transitions = evolve(system, strict=strict).steps_of(action, state.values)
@@ -228,7 +221,7 @@ class Encoder:
 
     def step_holds(self, each: StepProperty, line: int, step: Step) -> Expr:
         """Build `System.step_holds`."""
-        code = self.encoding.digest(each)
+        code = digest(each)
         return self._piece(
             f"{step.after.name} obeys {code[:12]} {line}",
             (step.after.origin, code),

@@ -25,7 +25,6 @@ from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.mapping import abstract_of, map_function
 from modelcheck.native.lower.program import (
     Program,
-    cached_program,
     check_property,
     context_of,
     write_program,
@@ -33,7 +32,6 @@ from modelcheck.native.lower.program import (
 from modelcheck.native.lower.renaming import rename_instance_function
 from modelcheck.native.lower.scope import Scope, Value, Word
 from modelcheck.native.lower.steps import instance_words
-from modelcheck.native.lower.stored import digest_of
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 Names: TypeAlias = Mapping[str, tuple[Type, core.Value]]
@@ -93,16 +91,8 @@ def lower_claims(
     """
     invariants = tuple(each.invariant for each in predicates)
     model = evolve(model, properties=(*model.properties, *invariants))
-
-    def start() -> Context:
-        c = context_of(model, level, symmetry, detailed=detailed, lender=lender)
-        return evolve(c, fair=fair)
-
-    inputs = tuple((tuple(each.names.items()), digest_of(each.through)) for each in predicates)
-    return cached_program(start, lambda c: _write_claims(c, predicates), ("claims", inputs))
-
-
-def _write_claims(c: Context, predicates: Sequence[Predicate]) -> Program:
+    c = context_of(model, level, symmetry, detailed=detailed, lender=lender)
+    c.fair = fair
     known = len(c.model.properties) - len(predicates)
     if c.fair:
         rename_instance_function(c)
@@ -132,15 +122,8 @@ def lower_walks(model: Model, predicates: Sequence[Predicate], level: int) -> Pr
     The predicates are not properties, and report no event. They get a function of their own,
     `@evaluate_predicates(ptr s, ptr truths)`, which writes one byte for each.
     """
-
-    def start() -> Context:
-        return evolve(context_of(model, level), walks=True, fair=bool(predicates))
-
-    inputs = tuple((digest_of(each.invariant), tuple(each.names.items())) for each in predicates)
-    return cached_program(start, lambda c: _write_walks(c, predicates), ("walks", inputs))
-
-
-def _write_walks(c: Context, predicates: Sequence[Predicate]) -> Program:
+    c = context_of(model, level)
+    c.walks, c.fair = True, bool(predicates)
     program = write_program(c)
     f = c.f = Function(c.module, "void @evaluate_predicates(ptr noalias readonly %s, ptr %truths)")
     for number, predicate in enumerate(predicates):

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from ctypes import c_uint64
 
 from attrs import Factory, evolve
 
@@ -17,7 +18,8 @@ from modelcheck.native.ir import Function, Module
 from modelcheck.native.layout import Layout
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.events import Events
-from modelcheck.native.lower.scope import Scope, Site, Value, Word
+from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.lower.stored import StoredFragments
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
 
@@ -41,31 +43,14 @@ class Shared:
 
     compiled    the finished functions, by the `id` of the `let` and the types of the arguments
     statuses    the number that stands for each runtime error, from 1
-    started     the number of functions so far, including unfinished ones
     depth       the number of unfinished functions; 0 outside shared functions
     memo_words  the size of a memo for all finished functions
     """
 
     compiled: dict[tuple[object, ...], Compiled] = Factory(dict)
     statuses: dict[Site, int] = Factory(dict)
-    started: int = 0
     depth: int = 0
     memo_words: int = 1
-
-
-@frozen(eq=False)
-class Outlined:
-    """The LLVM function of a `let` in unoptimised code: see `outlining.py`.
-
-    result  what its body has returned: a constant, or an example of the values of all calls
-    """
-
-    name: str
-    result: Word
-
-
-LENT_ADDRESS = "LENT_STEP"
-"""The name of the constant through which a module calls `Lender.address`."""
 
 
 @frozen(eq=False)
@@ -73,24 +58,25 @@ class Lender:
     """The loaded successor function of a search, which passes may call: see `lending.py`.
 
     code       keeps the function loaded
+    cell       holds the address of its best version so far
     words      the length of the states that it copies
     hit_words  the length of the array in which it reports events
     polls      as in `Module`
-    lines      the length of the IR that it is part of
     """
 
     code: object
-    address: int
+    cell: c_uint64
     words: int
     hit_words: int
     polls: bool
-    lines: int
 
 
 @define(eq=False)
 class Context:
     """The code generator's state for one model, passed to nearly every lowering function.
 
+    model           in a fragment, only the `outline`: see `fragments.py`
+    fragments       the code that this module can reuse
     level           the optimisation level; at 0 only very small loops are unrolled
     detailed        the code writes a record of each step and failure: see `native/record.py`
     evaluate        `terms.evaluate`, for the modules that cannot import it without a cycle
@@ -105,17 +91,19 @@ class Context:
     histories       None if the model has no consistency claim about its calls
     depth           the nesting depth of the `let`s that are being inlined
     shared          the `let`s that are called instead of inlined
-    outlined        the functions of `let`s so far, or None for those that must be inlined
-    property_names  the names of the functions generated so far for step properties
+    has_markers     true once the code has the number of a marker, which only `histories` knows
+    first_site      the number of the first of `sites`
 
     The remaining fields are collected for `Program`.
     """
 
     model: Model
-    level: int
-    detailed: bool
+    outline: Model
     layout: Layout
     events: Events
+    fragments: StoredFragments
+    level: int
+    detailed: bool
     evaluate: Callable[[Context, Term, Scope], Value]
     branch_on: Callable[[Context, Term, Scope, str, str], None]
     module: Module = Factory(Module)
@@ -131,12 +119,11 @@ class Context:
     histories: Histories | None = None
     depth: int = 0
     shared: Shared = Factory(Shared)
-    outlined: dict[tuple[object, ...], Outlined | None] = Factory(dict)
-    property_names: dict[tuple[object, ...], str] = Factory(dict)
+    has_markers: bool = False
+    first_site: int = 0
     sites: list[Site] = Factory(list)
-    result_types: dict[int, Type] = Factory(dict)
     may_meet: set[ErrorKind] = Factory(set)
-    at_limits: Sequence[str] = ()
+    at_limits: tuple[str, ...] = ()
     """Stack cells of `@step`, set to 1 when a limit is reached: see `Stats.at_limits`."""
     argument_words: int = 0
     result_words: int = 0

@@ -29,9 +29,9 @@ class Events:
     def __init__(self, properties: Sequence[Property], bounds: Sequence[Inferred] = ()) -> None:
         count = len(properties)
         # Liveness needs no events: its coverage is computed from the graph after the search.
-        self.lines = [() if isinstance(each, Liveness) else lines_of(each) for each in properties]
+        self._lines = [() if isinstance(each, Liveness) else lines_of(each) for each in properties]
         self._by_step = [isinstance(each, StepProperty) for each in properties]
-        self._before = [0, *accumulate(map(len, self.lines))]
+        self._before = [0, *accumulate(map(len, self._lines))]
         self.checking = count
         self.expanding = count + 4
         self.stepping = count + 8
@@ -42,6 +42,8 @@ class Events:
         self.exceeded = self.initial + 4
         self.bounds = bounds
         self.count = self.exceeded + len(bounds)
+        self.numbering = tuple(self._before), tuple(bounds)
+        """All that the numbers of the events depend on."""
 
     def is_of_step(self, event: int) -> bool:
         """Return true if the event occurs in a step, which then ends the event's trace."""
@@ -55,7 +57,7 @@ class Events:
 
     def coverage_of(self, number: int, was_hit: Callable[[int], bool]) -> tuple[Coverage, ...]:
         """Return the coverage of each line of a property, from the events that were hit."""
-        lines = enumerate(self.lines[number])
+        lines = enumerate(self._lines[number])
         return tuple(self._line_coverage(number, index, line, was_hit) for index, line in lines)
 
     def _line_coverage(

@@ -1,8 +1,8 @@
 """Lets the passes after a search call the search's own machine code for the steps.
 
 The steps are nearly all of a model's code, and liveness alone needs them in up to three more
-variants. Without optimisation a variant gains nothing from being specialised. So the search *lends*
-a successor function that takes the differences as arguments:
+variants. To compile and optimise each would take longer than it saves. So the search *lends* a
+successor function that takes the differences as arguments:
 
     ptr @lent_step(ptr s, ptr ctx, ptr cur, ptr hits, ptr counts,
                    ptr emit, ptr fair, i64 faults, i64 twins, i64 checks)
@@ -12,16 +12,17 @@ a successor function that takes the differences as arguments:
     twins       1 if one of several interchangeable members takes the steps for all
     checks      1 if step properties and deadlock are checked
 
-The `@step` of the search and of each borrower only calls this function. Optimised code neither
-lends nor borrows.
+The `@step` of the search and of each borrower only calls this function. A borrower finds it
+through a cell, so it gets the optimised steps as soon as the search has them.
 """
 
 from __future__ import annotations
 
+from ctypes import addressof
 from typing import Literal
 
 from modelcheck.native.ir import Flag, Function
-from modelcheck.native.lower.context import LENT_ADDRESS, Context
+from modelcheck.native.lower.context import Context
 
 NAME = "lent_step"
 OPERANDS = "ptr %emit, ptr %fair, i64 %faults, i64 %twins, i64 %checks"
@@ -50,11 +51,11 @@ def forwarding_step(c: Context, heading: str) -> None:
     f = c.f = Function(c.module, heading)
     function, hits = f"@{NAME}", "%hits"
     if c.lender is not None:
-        function = f.value(f"load ptr, ptr {c.module.address(LENT_ADDRESS, c.lender.address)}")
+        cell = f.value(f"load ptr, ptr {c.module.address('LENT_STEP', addressof(c.lender.cell))}")
+        function = f.value(f"load atomic ptr, ptr {cell} acquire, align 8")
         # The steps report runtime errors by the lender's numbers. The search has seen them all.
         hits = f.alloca(c.lender.hit_words, "unread")
         c.module.polls |= c.lender.polls
-        c.module.borrowed_lines = c.lender.lines
     on = _switches(c)
     operands = f"ptr %s, ptr %ctx, ptr %cur, ptr {hits}, ptr %counts"
     callbacks = f"ptr @emit, ptr {'@fair' if on['fair'] else 'null'}"

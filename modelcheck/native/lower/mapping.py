@@ -10,7 +10,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import partial
 
 from attrs import evolve
 
@@ -22,9 +21,8 @@ from modelcheck.native.lower.bits import offset_of, write_value, zero_words
 from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.enumeration import rank_of
-from modelcheck.native.lower.program import Program, cached_program, context_of, write_program
+from modelcheck.native.lower.program import Program, context_of, write_program
 from modelcheck.native.lower.scope import Scope, Site, Value
-from modelcheck.native.lower.stored import digest_of
 from modelcheck.native.lower.terms import evaluate
 from modelcheck.native.lower.values import coerce
 
@@ -61,15 +59,9 @@ def lower_mapped(
     model: Model, each: Refinement, level: int, lender: Lender | None = None
 ) -> Program:
     """Lower a model with its `@map`. Raises Unsupported."""
-    abstract = layout_of(abstract_of(each))
-    bare = evolve(model, properties=())
-
-    def write(c: Context) -> Program:
-        map_function(c, each, abstract)
-        return write_program(c)
-
-    start = partial(context_of, bare, level, lender=lender)
-    return cached_program(start, write, ("mapped", digest_of(each)))
+    c = context_of(evolve(model, properties=()), level, lender=lender)
+    map_function(c, each, layout_of(abstract_of(each)))
+    return write_program(c)
 
 
 def map_function(c: Context, each: Refinement, abstract: Layout, function: str = "@map") -> None:

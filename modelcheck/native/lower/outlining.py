@@ -10,33 +10,58 @@ call needs no handling of errors and no buffers, unlike one in `shared_calls.py`
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from typing import TypeGuard
 
 from attrs import evolve
 
+from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms
 from modelcheck.model.types import Nothing
 from modelcheck.native.ir import Function
+from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.bits import from_operand, to_operand
-from modelcheck.native.lower.context import Context, Outlined
+from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.failures import passed_value
+from modelcheck.native.lower.fragments import define
 from modelcheck.native.lower.scope import Scope, Site, Value, Word
 
 LEAST_WEIGHT = 10
 """A `let` with a smaller body is about as short as a call of it."""
+
+_INLINE_DEPTH = 200
+
+
+@frozen(eq=False)
+class _Outlined:
+    """The LLVM function of a `let`.
+
+    result  what its body has returned: a constant, or an example of the values of all calls
+    """
+
+    name: str
+    result: Word
 
 
 class _MayFail(Exception):
     """Raised when the code of a `let` turns out to need the caller's handler of errors."""
 
 
-def call_outlined(
-    c: Context, function: terms.Function, scope: Scope, body: Callable[[Scope], Value]
-) -> Value | None:
+def inlined(c: Context, function: terms.Function, scope: Scope) -> Value:
+    """Emit the body of a function in a scope that binds its parameters, and check its result."""
+    c.depth += 1
+    if c.depth > _INLINE_DEPTH:
+        raise Unsupported("such a long chain of `let`s")
+    result = c.evaluate(c, function.body, scope)
+    c.depth -= 1
+    what, span = f"`{function.name}`", function.body.span
+    return passed_value(c, result, function.result, scope, what, "would return", span)
+
+
+def call_outlined(c: Context, function: terms.Function, scope: Scope) -> Value | None:
     """Emit a call of a `let`; return None, and emit nothing, if it must be inlined.
 
     scope  binds the parameters
-    body   emits the function's body in such a scope
     """
     # A step property reads two states, and a shared function passes its memo on to its callees.
     if c.level or scope.after is not None or scope.result is not None or c.shared.depth:
@@ -44,12 +69,11 @@ def call_outlined(
     arguments = {name: each for name, each in scope.names.items() if _is_in_register(each)}
     if len(arguments) < len(scope.names) or c.weights.of(function.body) < LEAST_WEIGHT:
         return None
-    # The model keeps the function alive, so its `id` is not reused.
-    key = (id(function), *map(_known_about, arguments.values()))
-    if key not in c.outlined:
-        c.outlined[key] = None  # reserves the number, since the body may outline other `let`s
-        c.outlined[key] = _compile(c, arguments, body)
-    if (callee := c.outlined[key]) is None:
+    received = tuple(
+        (name, each if _is_constant(each) else Word(each.type, f"%argument{n}", most=each.most))
+        for n, (name, each) in enumerate(arguments.items())
+    )
+    if (callee := define(c, _compile, function, received)) is None:
         return None
     if _is_constant(callee.result):
         return callee.result
@@ -59,28 +83,23 @@ def call_outlined(
 
 
 def _compile(
-    c: Context, arguments: Mapping[str, Word], body: Callable[[Scope], Value]
-) -> Outlined | None:
+    c: Context, function: terms.Function, arguments: Sequence[tuple[str, Word]]
+) -> _Outlined | None:
     """Generate the LLVM function for such arguments; None if the `let` cannot be outlined."""
-    name = f"@outlined.{len(c.outlined)}"
-    variable = [each for each, value in arguments.items() if not _is_constant(value)]
-    operands = {each: f"%argument{number}" for number, each in enumerate(variable)}
-    heading = ", ".join(["ptr %s", *(f"i64 {each}" for each in operands.values())])
-    caller, depth = c.f, c.depth
-    f = c.f = Function(c.module, f"internal i64 {name}({heading})")
+    operands = {name: each for name, each in arguments if not _is_constant(each)}
+    heading = ", ".join(["ptr %s", *(f"i64 {each.code}" for each in operands.values())])
+    f = c.f = Function(c.module, f"internal i64 @outlined({heading})")
+    received = {name: _from_operand(c, each, str(each.code)) for name, each in operands.items()}
     try:
-        received = {each: _from_operand(c, arguments[each], operands[each]) for each in variable}
-        result = body(Scope("%s", {**arguments, **received}, _give_up))
-        if not (f.reachable and _is_in_register(result)):
-            return None
-        if not _is_constant(result):
-            f.ret(f"i64 {to_operand(c, result)}")
-            c.module.add(f)
-        return Outlined(name, result)
+        result = inlined(c, function, Scope("%s", dict(arguments) | received, _give_up))
     except _MayFail:
         return None
-    finally:
-        c.f, c.depth = caller, depth
+    if not (f.reachable and _is_in_register(result)):
+        return None
+    if _is_constant(result):
+        return _Outlined("", result)
+    f.ret(f"i64 {to_operand(c, result)}")
+    return _Outlined(c.module.add_helper(f, "outlined"), result)
 
 
 def _give_up(site: Site, shown: Sequence[Value]) -> None:
@@ -93,11 +112,6 @@ def _is_in_register(value: Value) -> TypeGuard[Word]:
 
 def _is_constant(value: Word) -> bool:
     return not isinstance(value.code, str)
-
-
-def _known_about(value: Word) -> tuple[object, ...]:
-    """Return all that the code generator knows about an argument."""
-    return value.type, value.most, value.code if _is_constant(value) else None
 
 
 def _from_operand(c: Context, like: Word, operand: str) -> Word:

@@ -9,7 +9,7 @@ only looks them up in its bitmaps.
 
 from __future__ import annotations
 
-from attrs import asdict, evolve
+from attrs import evolve
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant, Model, Reachable
@@ -19,7 +19,7 @@ from modelcheck.native.ir import Function, Operand
 from modelcheck.native.layout import WORD, Entry, Layout
 from modelcheck.native.lower.bits import read_bits, write_bits
 from modelcheck.native.lower.context import Context, Lender
-from modelcheck.native.lower.program import Program, cached_program, context_of, write_program
+from modelcheck.native.lower.program import Program, context_of, write_program
 from modelcheck.native.lower.reporting import report_event
 from modelcheck.native.lower.steps import copy_state
 from modelcheck.native.symmetry import Symmetry
@@ -66,21 +66,11 @@ def lower_pending(
     The product's only property is violated in target states whose pending bit is set.
     """
     target = Invariant("pending", (Truth(True),))
-
-    def start() -> Context:
-        product = evolve(model, properties=(target,))
-        c = context_of(product, level, symmetry, detailed=detailed, lender=lender)
-        c.layout = pending_layout(c.layout)
-        if c.lender is not None and c.lender.words != c.layout.words:
-            c.lender = None  # its steps would not copy the word of the pending bit
-        return c
-
-    addresses = {f"known.{name}": at for name, at in asdict(known).items()}
-    inputs = "pending", tuple(map(bool, addresses.values()))  # an empty bitmap needs no code
-    return cached_program(start, lambda c: _write_pending(c, known), inputs, addresses)
-
-
-def _write_pending(c: Context, known: SearchAddresses) -> Program:
+    product = evolve(model, properties=(target,))
+    c = context_of(product, level, symmetry, detailed=detailed, lender=lender)
+    c.layout = pending_layout(c.layout)
+    if c.lender is not None and c.lender.words != c.layout.words:
+        c.lender = None  # its steps would not copy the word of the pending bit
     offset = c.layout.entries[-1].offset
 
     def at(name: str) -> str:

@@ -16,12 +16,11 @@ In detailed mode, functions that report events also take `ptr rec`, and pass rec
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from functools import cache, partial
-from typing import Any, TypeAlias
-
-from attrs import evolve, fields
+from functools import partial
+from typing import TypeAlias
 
 from modelcheck.analysis.equations import least_value
+from modelcheck.analysis.fingerprint import digest
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.effort import charged_to
 from modelcheck.model.model import (
@@ -52,6 +51,7 @@ from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.domains import each_value, require
 from modelcheck.native.lower.enumeration import at_rank
 from modelcheck.native.lower.events import Events
+from modelcheck.native.lower.fragments import outline_of, paste
 from modelcheck.native.lower.member_keys import symmetry_functions
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import report_antecedents, report_unless
@@ -64,7 +64,7 @@ from modelcheck.native.lower.reporting import (
 )
 from modelcheck.native.lower.scope import Scope, Site, Value
 from modelcheck.native.lower.steps import result_type, step_function
-from modelcheck.native.lower.stored import StoredCode
+from modelcheck.native.lower.stored import StoredFragments
 from modelcheck.native.lower.terms import branch_on, evaluate
 from modelcheck.native.lower.updates import write_initial
 from modelcheck.native.lower.values import coerce, retype
@@ -82,8 +82,7 @@ MOST_CODE = 1_000_000
 class Program:
     """A model lowered to LLVM IR, with the tables needed to decode what its code reports.
 
-    sites     returns the places of runtime errors, by number. For cached code, the first call
-              lowers the model, and may raise OutOfTime
+    site      returns the place of a runtime error by its number. May raise OutOfTime
     lends     true if passes can call the code of the steps: see `lending.py`
     choices   the positions of the variables that have a choice of initial values
     may_meet  the kinds of runtime error that can occur while a state is checked or mapped
@@ -93,7 +92,7 @@ class Program:
     module: Module
     layout: Layout
     events: Events
-    sites: Callable[[], Sequence[Site]]
+    site: Callable[[int], Site]
     result_types: dict[int, Type]
     argument_words: int
     result_words: int
@@ -114,57 +113,19 @@ def lower(
 ) -> Program:
     """Lower a model to LLVM IR, to be compiled at optimisation `level`. Raises Unsupported."""
     late = (isinstance(e, AlwaysPossible | Liveness | Refinement) for e in model.properties)
-    lends = level == 0 and not detailed and any(late)
-    context = partial(context_of, model, level, symmetry, detailed=detailed)
-    return cached_program(lambda: evolve(context(), lends=lends), write_program)
+    c = context_of(model, level, symmetry, detailed=detailed)
+    c.lends = not detailed and any(late)
+    return write_program(c)
 
 
 def lower_without_faults(model: Model, level: int, lender: Lender | None = None) -> Program:
     """Lower a model whose faults are never enabled, with the same layout. Raises Unsupported."""
-    context = partial(context_of, model, level, lender=lender)
-    return cached_program(lambda: evolve(context(), faults=False), write_program)
+    c = context_of(model, level, lender=lender)
+    c.faults = False
+    return write_program(c)
 
 
 @charged_to("compiling")
-def cached_program(
-    start: Callable[[], Context],
-    write: Callable[[Context], Program],
-    inputs: object = (),
-    addresses: Mapping[str, int] | None = None,
-) -> Program:
-    """Return `write(start())`, from the disk cache if possible. Raises Unsupported.
-
-    start      creates the context, and generates no code
-    inputs     EVERYTHING that `write` reads besides the context, and a name for `write` itself.
-               If something is missing, a search may run the code of another model
-    addresses  the values of the address constants that `write` itself declares
-    """
-    c = start()
-    stored = StoredCode(c, inputs, addresses or {})
-    given: dict[str, Any] = {
-        "model": c.model,
-        "layout": c.layout,
-        "events": c.events,
-        "symmetry": c.symmetry,
-    }
-    if (found := stored.load()) is None:
-        program = write(c)
-        names = {each.name for each in fields(Program)} - {"module", "sites", *given}
-        stored.save(program.module, {name: getattr(program, name) for name in sorted(names)})
-        return program
-    module, tables = found
-
-    @cache
-    def sites() -> Sequence[Site]:
-        # Sites hold closures and source positions, so they are not stored. Few searches need them.
-        again = write(start())
-        assert again.module.text() == text, "a model has the same code in every process"
-        return again.sites()
-
-    text = module.text() if c.detailed else ""  # only detailed code reports sites
-    return Program(**(given | tables), module=module, sites=sites)
-
-
 def context_of(
     model: Model,
     level: int,
@@ -175,21 +136,18 @@ def context_of(
 ) -> Context:
     """Create the lowering context for a model, with an empty LLVM module. Raises Unsupported.
 
-    lender  a search of the same actions and variables, whose steps unoptimised code will call
+    lender  a search of the same actions and variables, whose steps the code will call
     """
     # A probe tells overflows from the errors of the protocol by their traces.
     events = Events(model.properties, () if model.probed else model.inferred)
-    c = Context(model, level, detailed, layout_of(model), events, evaluate, branch_on)
+    outline, layout = outline_of(model), layout_of(model)
+    fragments = StoredFragments(digest((outline, level, detailed)))
+    c = Context(model, outline, layout, events, fragments, level, detailed, evaluate, branch_on)
     c.symmetry = symmetry
-    c.lender = lender if level == 0 and not detailed else None
+    c.lender = None if detailed else lender
     c.histories = None if model.history is None else histories_of(model.history)
     c.argument_words = max(map(_argument_words, model.actions), default=0)
     return c
-
-
-def _words_returned(action: Action) -> int:
-    type_ = result_type(action)
-    return 0 if type_ is None else record.words_of(type_)
 
 
 def _argument_words(action: Action) -> int:
@@ -197,14 +155,16 @@ def _argument_words(action: Action) -> int:
         return sum(record.words_of(binder.type) for binder in action.binders)
 
 
+@charged_to("compiling")
 def write_program(c: Context, write_check: CheckWriter | None = None) -> Program:
     """Generate all of a model's LLVM functions. Raises Unsupported.
 
     If given, `write_check` emits each state property's check instead of `check_property`.
     """
     _reject_oversized_code(c)
-    if c.detailed:
-        c.result_words = max(map(_words_returned, c.model.actions), default=0)
+    returned = enumerate(map(result_type, c.model.actions if c.detailed else ()))
+    result_types = {number: type_ for number, type_ in returned if type_ is not None}
+    c.result_words = max(map(record.words_of, result_types.values()), default=0)
     step_function(c)
     if c.reduces:
         symmetry_functions(c)
@@ -216,13 +176,15 @@ def write_program(c: Context, write_check: CheckWriter | None = None) -> Program
     choices = _first(c)
     if c.walks or not (c.detailed or c.fair):
         rejected_prefix_function(c, choices)
+    c.fragments.add_sites(c.first_site, c.sites)
+    c.fragments.save()
     return Program(
         c.model,
         c.module,
         c.layout,
         c.events,
-        partial(tuple, tuple(c.sites)),
-        c.result_types,
+        c.fragments.site,
+        result_types,
         c.argument_words,
         c.result_words,
         c.payload_words,
@@ -308,12 +270,22 @@ def check_property(
     names: Mapping[str, Value] | None = None,
 ) -> None:
     """Emit code that reports if a state violates an invariant or satisfies a `reachable`."""
+    paste(c, _check_property, number, each, state, tuple((names or {}).items()))
+
+
+def _check_property(
+    c: Context,
+    number: int,
+    each: Invariant | Reachable,
+    state: str,
+    names: Sequence[tuple[str, Value]],
+) -> None:
     f = c.f
     end = f.label("checked")
     fail = _check_failure_handler(c, record.STATE_PROPERTY, number, end, unclear=True)
-    scope = Scope(state, names or {}, fail)
+    scope = Scope(state, dict(names), fail)
     if isinstance(each, Invariant):
-        report_antecedents(c, number, scope)
+        report_antecedents(c, number, each, scope)
         report_unless(c, number, each.parts, scope, end)
     else:
         require(c, And(each.parts), scope, end)

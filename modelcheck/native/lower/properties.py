@@ -6,7 +6,8 @@ from collections.abc import Sequence
 
 from attrs import evolve
 
-from modelcheck.model.model import StepProperty
+from modelcheck.analysis.antecedent import lines_of
+from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.terms import (
     And,
     Term,
@@ -15,6 +16,7 @@ from modelcheck.model.types import Type
 from modelcheck.native.ir import Function
 from modelcheck.native.lower.bits import from_operand, placeholder
 from modelcheck.native.lower.context import Context
+from modelcheck.native.lower.fragments import define
 from modelcheck.native.lower.reporting import report_event, report_failure
 from modelcheck.native.lower.scope import Memory, Scope, Site, Value, Word
 from modelcheck.native.lower.terms import branch_on
@@ -54,24 +56,12 @@ def property_function(
     The function takes the states before and after the step, `hits`, and the values of `names`. It
     reports its events, and returns the kind of a runtime error, or -1.
     """
-    key = (number, tuple(names), tuple(types))
-    name = c.property_names.get(key)
-    if name is None:
-        name = c.property_names[key] = f"@property.{len(c.property_names)}"
-        before = c.f
-        _write_property(c, name, number, each, names, types)
-        c.f = before
-    return name
+    return define(c, _write_property, number, each, tuple(names), tuple(types))
 
 
 def _write_property(
-    c: Context,
-    name: str,
-    number: int,
-    each: StepProperty,
-    names: Sequence[str],
-    types: Sequence[Type],
-) -> None:
+    c: Context, number: int, each: StepProperty, names: Sequence[str], types: Sequence[Type]
+) -> str:
     operands = ["ptr readonly %s", "ptr readonly %after", "ptr %hits"]
     for index, type_ in enumerate(types):
         if isinstance(placeholder(c, type_), Word):
@@ -80,7 +70,7 @@ def _write_property(
             operands += [f"ptr %v{index}", f"i64 %o{index}"]
     if c.detailed:
         operands.append("ptr %rec")
-    f = c.f = Function(c.module, f"internal i64 {name}({', '.join(operands)})")
+    f = c.f = Function(c.module, f"internal i64 @property({', '.join(operands)})")
     bound: dict[str, Value] = {}
     for index, (bound_name, type_) in enumerate(zip(names, types, strict=True)):
         if not isinstance(placeholder(c, type_), Word):
@@ -95,18 +85,20 @@ def _write_property(
         f.ret(f"i64 {kind}")
 
     scope = Scope("%s", bound, fail, "%after", result)
-    report_antecedents(c, number, scope)
+    report_antecedents(c, number, each, scope)
     holds = f.label("holds")
     report_unless(c, number, each.parts, scope, holds)
     f.begin(holds)
     f.ret("i64 -1")
-    c.module.add(f)
+    return c.module.add_helper(f, "property")
 
 
-def report_antecedents(c: Context, number: int, scope: Scope) -> None:
+def report_antecedents(
+    c: Context, number: int, each: Invariant | StepProperty, scope: Scope
+) -> None:
     """Emit code that reports the coverage events of a property's lines, to detect vacuity."""
     by_step = scope.after is not None
-    for index, line in enumerate(c.events.lines[number]):
+    for index, line in enumerate(lines_of(each)):
         event = c.events.of_line(number, index)
         if line.chosen is not None:
             _once(c, event, line.chosen, scope, wanted=True)

@@ -72,7 +72,7 @@ def record_failure(c: Context, site: Site, shown: Sequence[Value]) -> None:
             c.f.when(here, lambda one=one: record_failure(c, one, shown))  # type: ignore[misc]
         return
     c.sites.append(site)
-    set_record(c, record.SITE, len(c.sites) - 1)
+    set_record(c, record.SITE, c.first_site + len(c.sites) - 1)
     at = record.ARGUMENTS + c.argument_words + c.result_words
     c.payload_words = max(c.payload_words, put_all(c, "%rec", at, shown) - at)
 

@@ -2,7 +2,7 @@
 
 `analysis/shared_calls.py` decides which functions are shared. Each becomes two LLVM functions:
 
-    void @let.N.body(ptr s, ptr arguments, ptr outcome, ptr memo)   evaluates the body
+    void @body.N(ptr s, ptr arguments, ptr outcome, ptr memo)       evaluates the body
     ptr  @let.N(ptr s, ptr arguments, ptr memo)                     returns the outcome, which it
                                                                     takes from `memo` if it can
 
@@ -128,30 +128,27 @@ def _compile(
 ) -> Compiled:
     """Generate both LLVM functions of a shared function, for arguments of the given types."""
     caller = c.f
-    name = f"@let.{c.shared.started}"
-    c.shared.started += 1
-    c.f = Function(
-        c.module, f"internal void {name}.body(ptr %s, ptr %arguments, ptr %outcome, ptr %memo)"
-    )
+    c.f = Function(c.module, "internal void @body(ptr %s, ptr %arguments, ptr %outcome, ptr %memo)")
     failures = _Failures(c)
     arguments = _get_all(c, "%arguments", 0, list(types.values()))
     c.shared.depth += 1
     result = body(Scope("%s", dict(zip(types, arguments, strict=True)), failures))
     c.shared.depth -= 1
     failures.finish(0, [result])
-    c.module.add(c.f)
-
-    compiled = Compiled(name, result.type, failures.sites, failures.words)
-    _lookup_function(c, compiled, sum(map(words_of, types.values())), c.weights.of(function.body))
+    evaluates = c.module.add_helper(c.f, "body")
+    argument_words, weight = sum(map(words_of, types.values())), c.weights.of(function.body)
+    name = _lookup_function(c, evaluates, argument_words, failures.words, weight)
     c.f = caller
-    return compiled
+    return Compiled(name, result.type, failures.sites, failures.words)
 
 
-def _lookup_function(c: Context, compiled: Compiled, argument_words: int, weight: int) -> None:
+def _lookup_function(
+    c: Context, body: str, argument_words: int, outcome_words: int, weight: int
+) -> str:
     """Generate the function that finds an outcome in the memo, or else computes it there."""
-    heading = f"internal ptr {compiled.name}(ptr %s, ptr %arguments, ptr %memo) noinline"
+    heading = "internal ptr @let(ptr %s, ptr %arguments, ptr %memo) noinline"
     f = c.f = Function(c.module, heading)
-    entry_words = argument_words + compiled.outcome_words
+    entry_words = argument_words + outcome_words
     section = f.word("%memo", c.shared.memo_words)
     c.shared.memo_words += 1 + _ENTRIES * entry_words
     computed = f.load(section)
@@ -172,12 +169,12 @@ def _lookup_function(c: Context, compiled: Compiled, argument_words: int, weight
     entry = entry_at(f.urem(computed, _ENTRIES))
     f.store(f.add(computed, 1), section)
     _copy(c, entry, "%arguments", argument_words)
-    outcome = _buffer(c, compiled.outcome_words, "outcome")
-    f.line(f"call void {compiled.name}.body(ptr %s, ptr %arguments, ptr {outcome}, ptr %memo)")
+    outcome = _buffer(c, outcome_words, "outcome")
+    f.line(f"call void {body}(ptr %s, ptr %arguments, ptr {outcome}, ptr %memo)")
     kept = f.word(entry, argument_words)
-    _copy(c, kept, outcome, compiled.outcome_words)
+    _copy(c, kept, outcome, outcome_words)
     f.ret(f"ptr {kept}")
-    c.module.add(f)
+    return c.module.add_helper(f, "let")
 
 
 # --- values in whole words ---

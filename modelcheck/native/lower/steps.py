@@ -27,7 +27,7 @@ from modelcheck.model.types import NOTHING, Sort, Type
 from modelcheck.model.visit import walk
 from modelcheck.native import record
 from modelcheck.native.ir import Flag, Function, Operand, signed
-from modelcheck.native.layout import WORD, placed
+from modelcheck.native.layout import WORD, Entry, placed
 from modelcheck.native.lower import lending
 from modelcheck.native.lower.bits import (
     Cells,
@@ -40,6 +40,7 @@ from modelcheck.native.lower.bits import (
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import apply_where, each_value, require
 from modelcheck.native.lower.enumeration import rank_of
+from modelcheck.native.lower.fragments import paste
 from modelcheck.native.lower.hoisting import hoist_guards
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.properties import property_function
@@ -88,9 +89,10 @@ def _steps(c: Context, heading: str) -> None:
     f.line("%at = alloca ptr, align 8")
     f.store_pointer("%cur", "%at")
     rests = f.cell(1, "rests")
-    c.at_limits = [f.cell(0, "limit") for _ in range(c.model.limit_counts)]
+    c.at_limits = tuple(f.cell(0, "limit") for _ in range(c.model.limit_counts))
     for number, action in enumerate(c.model.actions):
-        _action(c, number, action, rests)
+        counter = None if action.counter is None else c.layout.entries[action.counter]
+        paste(c, _action, number, action, counter, rests)
     for number, cell in enumerate(c.at_limits, len(c.model.actions)):
         f.store(f.add(f.fetch("%counts", number), f.load(cell)), f.word("%counts", number))
     _rest(c, rests)
@@ -118,26 +120,25 @@ def _rest(c: Context, rests: str) -> None:
 # --- actions ---
 
 
-def _action(c: Context, number: int, action: Action, rests: str) -> None:
+def _action(c: Context, number: int, action: Action, counter: Entry | None, rests: str) -> None:
     f = c.f
     end = f.label(f"after.{number}")
     enabled = f.cell(0, "enabled")
     if action.fault:
         f.leave_unless(lending.is_on(c, "faults"), end)
     if action.at_most is not None:
-        f.leave_unless(f.icmp("slt", _counter(c, action, "%s"), action.at_most), end)
+        assert counter is not None
+        f.leave_unless(f.icmp("slt", _counter(c, counter, "%s"), action.at_most), end)
     if f.reachable:
         with placed(action.span):
-            _Writer(c, number, action, rests, enabled).write()
+            _Writer(c, number, action, counter, rests, enabled).write()
     f.begin(end)
-    counter = f.word("%counts", number)
-    f.store(f.add(f.load(counter), f.load(enabled)), counter)
+    count = f.word("%counts", number)
+    f.store(f.add(f.load(count), f.load(enabled)), count)
 
 
-def _counter(c: Context, action: Action, state: str) -> Operand:
+def _counter(c: Context, entry: Entry, state: str) -> Operand:
     """Emit a read of the number of steps that a bounded fault has taken."""
-    assert action.counter is not None
-    entry = c.layout.entries[action.counter]
     value = read_value(c, state, entry.offset, entry.type)
     assert isinstance(value, Word)
     return value.operand
@@ -218,7 +219,7 @@ def _report_fairness(c: Context, action: Action, arguments: Sequence[Value], sam
     f.when(f.both(counts, lending.is_on(c, "fair")), call)
 
 
-def _report_action(c: Context, number: int, arguments: Sequence[Value]) -> None:
+def _report_action(c: Context, number: int, action: Action, arguments: Sequence[Value]) -> None:
     """Emit a call that tells a random run the action of a step, and a digest of its main argument.
 
     The main argument is the acting process, or else the first.
@@ -226,7 +227,6 @@ def _report_action(c: Context, number: int, arguments: Sequence[Value]) -> None:
     if not c.walks:
         return
     f = c.f
-    action = c.model.actions[number]
     digest: Operand = 0
     if arguments:
         position = action.process or 0
@@ -242,10 +242,19 @@ def _report_action(c: Context, number: int, arguments: Sequence[Value]) -> None:
 class _Writer:
     """Emits the code of one action into `@step`."""
 
-    def __init__(self, c: Context, number: int, action: Action, rests: str, enabled: str) -> None:
+    def __init__(
+        self,
+        c: Context,
+        number: int,
+        action: Action,
+        counter: Entry | None,
+        rests: str,
+        enabled: str,
+    ) -> None:
         self.c = c
         self.number = number
         self.action = action
+        self.counter = counter
         self.rests = rests
         self.enabled = enabled
         whens = tuple(takewhile(lambda g: not (isinstance(g, Guard) and g.limit), action.guards))
@@ -410,7 +419,6 @@ class _Writer:
         against, clock = f.alloca(hint="against"), f.alloca(hint="clock")
         step = Step(out, self.plan, noted, kind, against, process, channel, clock)
         if (type_ := self.returns) is not None:
-            c.result_types[self.number] = type_
             times = f.cell(0, "returned")
             step.result = (Cells(c, type_), times)
         return step
@@ -451,9 +459,8 @@ class _Writer:
 
     def _taken(self, arguments: list[Value], out: str, step: Step) -> None:
         c, f = self.c, self.c.f
-        if self.action.counter is not None:
-            entry = c.layout.entries[self.action.counter]
-            more = f.add(_counter(c, self.action, out), 1)
+        if (entry := self.counter) is not None:
+            more = f.add(_counter(c, entry, out), 1)
             write_bits(c, out, entry.offset, entry.stride, more)
         same: Operand = 0
         if not self.action.fault:
@@ -471,7 +478,7 @@ class _Writer:
         if c.detailed:
             emit_record(c, record.TAKEN, self.number, -1)
         else:
-            _report_action(c, self.number, arguments)
+            _report_action(c, self.number, self.action, arguments)
             _report_fairness(c, self.action, arguments, same)
             emit = lending.kernel_function(c, "emit")
             f.store_pointer(f.value(f"call ptr {emit}(ptr %ctx, ptr {out})", "cur"), "%at")
@@ -552,7 +559,8 @@ class _Writer:
 
 def result_type(action: Action) -> Type | None:
     """Return the type of the value that an action returns; None if it has no `return`."""
-    returns = [each.value for each in walk(action.updates) if isinstance(each, ReturnOperation)]
+    statements = walk(action.updates, terms=False)
+    returns = [each.value for each in statements if isinstance(each, ReturnOperation)]
     return join_all(each.type for each in returns if each) if returns else None
 
 

@@ -1,8 +1,7 @@
-"""A disk cache of lowered models, so that a second run generates no LLVM IR.
+"""Keeps fragments of LLVM IR in the user's cache: see `fragments.py`.
 
-An entry is found by everything that the code generator reads: the closed model, the options in the
-`Context`, and the source of modelcheck itself. It holds IR, which is the same for every processor.
-The machine code is then found by that IR and the processor: see `background_compile.py`.
+The fragments of similar modules share one cache entry, because a file for each would cost as much
+as lowering it. Each is found by its own key, so the choice of the entry affects only the speed.
 """
 
 from __future__ import annotations
@@ -10,108 +9,89 @@ from __future__ import annotations
 import pickle
 import sys
 import zlib
-from collections.abc import Mapping
-from functools import lru_cache
+from collections.abc import Callable, Sequence
 from typing import Any
 
-from attrs import evolve, fields
-
-from modelcheck.analysis.fingerprint import Content, digest
 from modelcheck.cache import code_digest, is_code_current, read_entry, write_entry
-from modelcheck.model.model import Model
-from modelcheck.native.cancellation import poll_address
-from modelcheck.native.ir import Module
-from modelcheck.native.lower.context import LENT_ADDRESS, Context
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.model import ErrorKind
+from modelcheck.native.ir import Blocks, Definitions
+from modelcheck.native.lower.scope import Site
 
-_NOT_OPTIONS = frozenset(
-    {"model", "layout", "histories", "lender"}  # these four are described separately
-    | {"events", "evaluate", "branch_on", "module", "f", "weights", "sizes", "shared"}
-    | {"outlined", "property_names", "sites", "result_types", "may_meet"}
-)
-"""The fields of a `Context` that follow from the others or are outputs. Every other field is part
-of the key, so that a new option cannot be forgotten."""
+_MOST_UNUSED = 200
+"""The fragments that an entry keeps for other checks and for earlier versions of the file."""
+
+_SITE_BITS = 23
 
 
-class _Same:
-    """A key that compares a node by identity, and keeps it alive so that its `id` is not reused."""
+@frozen(eq=False)
+class Fragment:
+    """All that lowering an action, a property or a `let` adds to a module.
 
-    def __init__(self, node: object) -> None:
-        self.node = node
+    result       what the function that wrote it has returned
+    blocks       the code for the function that is being generated, if it has any
+    definitions  the functions, tables and declarations that it has added
 
-    def __hash__(self) -> int:
-        return id(self.node)
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, _Same) and other.node is self.node
-
-
-@lru_cache(maxsize=128)
-def _digest(same: _Same) -> str:
-    return digest(same.node)
-
-
-def digest_of(node: object) -> str:
-    """Return a hash of the `Content` of a model node. It is remembered for the last few nodes."""
-    return _digest(_Same(node))
-
-
-def _digests(model: Model) -> list[str]:
-    """Describe a model in pieces: a check lowers the same actions with various properties."""
-    rest = evolve(model, actions=(), properties=(), shown=(), scenarios=())
-    rest = evolve(rest, actions_with_proof_updates=None, shows_private=False)
-    return [Content(rest).text, *map(digest_of, (model.actions, *model.properties))]
-
-
-class StoredCode:
-    """The cache entry for the code that is about to be generated in an unused context.
-
-    inputs     all else that the code depends on, as tuples of model nodes and plain values
-    addresses  the values in this process of the address constants that only this code declares
-
-    Costs at most one traversal of the model.
+    The other fields are as in `Context`.
     """
 
-    def __init__(self, c: Context, inputs: object, addresses: Mapping[str, int]) -> None:
-        self._histories = c.histories
-        self._addresses = dict(addresses)
-        borrowed = None
-        if c.lender is not None:
-            self._addresses[LENT_ADDRESS] = c.lender.address
-            borrowed = c.lender.hit_words, c.lender.polls
-        # The code contains the numbers of markers, which depend on those that exist already.
-        markers = () if c.histories is None else c.histories.markers()
-        self._known_markers = len(markers)
-        self._key: list[str] | None = None
-        if is_code_current():
-            names = (each.name for each in fields(Context) if each.name not in _NOT_OPTIONS)
-            options = tuple(getattr(c, name) for name in names)
-            content = Content((c.layout.entries, options, borrowed, markers, inputs))
-            self._key = ["lowered", code_digest(), sys.version, content.text, *_digests(c.model)]
+    result: Any
+    blocks: Blocks
+    definitions: Definitions
+    may_meet: frozenset[ErrorKind]
+    payload_words: int
 
-    def load(self) -> tuple[Module, dict[str, Any]] | None:
-        """Return the module and the tables that `save` was given; None if they are not cached."""
-        if self._key is None or (content := read_entry(self._key)) is None:
-            return None
-        module, tables, markers = pickle.loads(zlib.decompress(content))
-        for number, marker in enumerate(markers, self._known_markers):
-            assert self._histories is not None
-            if self._histories.number(marker) != number:  # another thread has added a marker
-                return None
-        module.relocate(self._address)
-        return module, tables
 
-    def save(self, module: Module, tables: dict[str, Any]) -> None:
-        """Store a finished module, with the tables that describe what its code reports."""
-        if self._key is None or not is_code_current(recheck=True):
+def first_site(key: str) -> int:
+    """Return the number of the first site of a fragment, which is the same in every module."""
+    return (int(key[:10], 16) or 1) << _SITE_BITS
+
+
+class StoredFragments:
+    """The fragments of one module, and those that earlier modules of the same `group` have left."""
+
+    def __init__(self, group: str) -> None:
+        self._key = ["fragments", code_digest(), sys.version, group] if is_code_current() else None
+        content = None if self._key is None else read_entry(self._key)
+        self._stored: dict[str, bytes] = {} if content is None else pickle.loads(content)
+        self._used: dict[str, Fragment] = {}
+        self._sites: dict[int, Sequence[Site]] = {}
+        self._skipped: list[Callable[[], object]] = []
+
+    def find(self, key: str, lower: Callable[[], object]) -> Fragment | None:
+        """Return the fragment with this key, or None. `lower` is kept for the method `site`."""
+        if key not in self._used and key in self._stored:
+            self._used[key] = pickle.loads(zlib.decompress(self._stored[key]))
+            self._skipped.append(lower)
+        return self._used.get(key)
+
+    def add(self, key: str, fragment: Fragment) -> None:
+        """Keep a fragment for the rest of this module, and for `save`."""
+        kept = self._used.setdefault(key, fragment)
+        assert kept.blocks == fragment.blocks, "a key stands for the same code in every process"
+
+    def add_sites(self, first: int, sites: Sequence[Site]) -> None:
+        """Keep the sites that are numbered from `first`."""
+        self._sites[first] = sites
+
+    def site(self, number: int) -> Site:
+        """Return the place of a runtime error. May lower code, and then raise OutOfTime.
+
+        Sites hold closures and source positions, so they are not stored. Few searches need them.
+        """
+        index = number % (1 << _SITE_BITS)
+        while number - index not in self._sites:
+            self._skipped[0]()
+            del self._skipped[0]
+        return self._sites[number - index][index]
+
+    def save(self) -> None:
+        """Write the cache entry if there are new fragments, and drop the oldest unused ones."""
+        if self._key is None or self._used.keys() <= self._stored.keys() or not is_code_current():
             return
-        markers = () if self._histories is None else self._histories.markers()
-        content = pickle.dumps((module, tables, markers[self._known_markers :]))
-        write_entry(self._key, zlib.compress(content, 1))
-
-    def _address(self, name: str) -> int:
-        if name == "POLL":
-            return poll_address()
-        if name in self._addresses:
-            return self._addresses[name]
-        assert self._histories is not None, f"the address `{name}` has no value in this process"
-        return self._histories.addresses[name]
+        unused = [each for each in self._stored.items() if each[0] not in self._used]
+        used = {
+            key: self._stored.get(key) or zlib.compress(pickle.dumps(each), 1)
+            for key, each in self._used.items()
+        }
+        write_entry(self._key, pickle.dumps(dict(unused[-_MOST_UNUSED:]) | used))

@@ -32,7 +32,6 @@ from modelcheck.model.terms import (
     ExtremeOfTwo,
     Fold,
     Forall,
-    Function,
     If,
     Implies,
     In,
@@ -92,12 +91,11 @@ from modelcheck.native.lower.domains import (
 from modelcheck.native.lower.failures import (
     fail_here,
     passed_arguments,
-    passed_value,
     slot_of,
     undefined_if,
 )
 from modelcheck.native.lower.folds import fold
-from modelcheck.native.lower.outlining import call_outlined
+from modelcheck.native.lower.outlining import call_outlined, inlined
 from modelcheck.native.lower.parts import (
     is_present,
     tag_of,
@@ -107,9 +105,6 @@ from modelcheck.native.lower.scope import Scope, Site, Value, Word, with_most
 from modelcheck.native.lower.shared_calls import call_shared
 from modelcheck.native.lower.union_terms import UnionTerm, union_term
 from modelcheck.native.lower.values import are_equal, merge_arms
-
-_INLINE_DEPTH = 200
-
 
 # --- entry points ---
 
@@ -322,21 +317,9 @@ def _call(c: Context, term: Call, scope: Scope) -> Value:
     function = term.function
     names = passed_arguments(c, function, term.arguments, scope)
     if is_shared(function):
-        return call_shared(c, function, names, scope, partial(_body, c, function))
+        return call_shared(c, function, names, scope, partial(inlined, c, function))
     inner = Scope(scope.state, names, scope.fail, scope.after, scope.result)
-    outlined = call_outlined(c, function, inner, partial(_body, c, function))
-    return _body(c, function, inner) if outlined is None else outlined
-
-
-def _body(c: Context, function: Function, scope: Scope) -> Value:
-    """Emit the body of a function in a scope that binds its parameters, and check its result."""
-    c.depth += 1
-    if c.depth > _INLINE_DEPTH:
-        raise Unsupported("such a long chain of `let`s")
-    result = evaluate(c, function.body, scope)
-    c.depth -= 1
-    what, span = f"`{function.name}`", function.body.span
-    return passed_value(c, result, function.result, scope, what, "would return", span)
+    return call_outlined(c, function, inner) or inlined(c, function, inner)
 
 
 # --- connectives, numbers ---

@@ -9,7 +9,7 @@ from hashlib import sha256
 
 from attrs import evolve
 
-from modelcheck.analysis.fingerprint import Content
+from modelcheck.analysis.fingerprint import digest
 from modelcheck.cache import code_digest
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.effort import charged_to
@@ -21,7 +21,6 @@ from modelcheck.native.compression import add_compression, stored_state
 from modelcheck.native.jit import Native, linked_text
 from modelcheck.native.layout import WORD, unpack
 from modelcheck.native.link import text_for_kernel
-from modelcheck.native.lower import lending
 from modelcheck.native.lower.context import Lender
 from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
@@ -60,7 +59,7 @@ class Prepared:
 
 def model_digest(model: Model) -> str:
     """Return the start of `Prepared.digest` that all searches of a model have in common."""
-    inputs = code_digest(), Content(evolve(model, shown=(), shows_private=False)).text
+    inputs = code_digest(), digest(evolve(model, shown=(), shows_private=False))
     return sha256(repr(inputs).encode()).hexdigest()[:24]
 
 
@@ -123,8 +122,7 @@ def prepare_code(
     module, lender = lowered.module, None
     program = TieredCode("search", shape, module, write_again, AT_ONCE)
     if lowered.lends:
-        address, lines = program.first.address(lending.NAME), module.text().count("\n")
-        lender = Lender(program.first, address, shape.words, shape.hit_words, module.polls, lines)
+        lender = Lender(program, program.lent_step, shape.words, shape.hit_words, module.polls)
     return Prepared(lowered, program, time.perf_counter() - began, lender)
 
 

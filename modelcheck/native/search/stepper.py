@@ -302,7 +302,7 @@ class Stepper:
 
     def _failure(self, words: Sequence[int]) -> Failure:
         program = self.program
-        site = program.sites()[words[record.SITE]]
+        site = program.site(words[record.SITE])
         at = record.ARGUMENTS + program.argument_words + program.result_words
         return site.failure(list(record.values_at(site.shown, words, at)))
 

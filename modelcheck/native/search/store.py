@@ -147,11 +147,12 @@ class Store:
     def tier_up(self, *codes: TieredCode) -> TierUp:
         """Return the tier-up of a pass over the stored states that runs `codes`.
 
-        A pass calls the search's code for symmetry reduction and compression. That is often most of
-        its time, so the search's code is optimised first.
+        A pass calls the search's code for steps, symmetry reduction and compression. That is most
+        of its time, so the search's code is optimised first.
         """
         self.use_latest_code()
-        called = [self.program] if self.shape.symmetry or self.shape.compressed else []
+        is_called = self.program.lent_step.value or self.shape.symmetry or self.shape.compressed
+        called = [self.program] if is_called else []
         return TierUp(self.budget, [*called, *codes], self.use_latest_code)
 
     # --- what is there ---

@@ -17,7 +17,8 @@ from unittest import mock
 from attrs import frozen
 
 from modelcheck.native.ir import Function, Operand
-from modelcheck.native.lower import bits, program
+from modelcheck.native.lower import bits, program, shared_calls
+from modelcheck.native.lower.context import Compiled, Context
 from modelcheck.native.lower.program import Program
 from tests.differential.mutation import Mutant
 
@@ -58,26 +59,25 @@ class Place:
     room: int | str
 
 
-def _room(function: Any, name: str) -> int | str | None:
-    """The bytes behind an operand of a function of the lowering."""
-    if "@choice." in function._heading:
-        return 1 << 62  # the caller asks first how many there are
-    rooms: dict[str, int | str] = function.module.rooms
-    if name == "%s" and "@accept(" in function._heading:
-        return rooms["%out"]  # it solves the equations in place
-    return rooms.get(name)
-
-
 class Checks:
     """What the methods of `Function` do besides."""
 
-    def __init__(self) -> None:
+    def __init__(self, rooms: dict[str, int | str]) -> None:
         names = ("alloca", "word", "byte", "line", "load_pointer")
         self.old = {name: getattr(Function, name) for name in names}
+        self.rooms = rooms
+
+    def room(self, f: Function, name: str) -> int | str | None:
+        """The bytes behind an operand, or behind a cell of the function that `f` is pasted into."""
+        if "@choice." in f.heading:
+            return 1 << 62  # the caller asks first how many there are
+        if name == "%s" and "@accept(" in f.heading:
+            return self.rooms["%out"]  # it solves the equations in place
+        return 8 if re.fullmatch(r"%(rests|limit)\.\d+", name) else self.rooms.get(name)
 
     def place(self, f: Any, pointer: str) -> Place | None:
         places: dict[str, Place] = f.__dict__.setdefault("places", {})
-        room = _room(f, pointer)
+        room = self.room(f, pointer)
         return places.get(pointer) or (None if room is None else Place(0, room))
 
     def alloca(self, f: Any, words: int = 1, hint: str = "cell") -> str:
@@ -97,19 +97,19 @@ class Checks:
         """Where the next successor goes."""
         assert cell == "%at", cell
         pointer: str = self.old["load_pointer"](f, cell, hint)
-        f.__dict__.setdefault("places", {})[pointer] = Place(0, f.module.rooms["%out"])
+        f.__dict__.setdefault("places", {})[pointer] = Place(0, self.rooms["%out"])
         return pointer
 
     def line(self, f: Any, text: str) -> None:
         # Without a name it is thrown away.
-        if f.reachable and f._heading:
+        if f.reachable and f.heading:
             self.judge(f, text)
         self.old["line"](f, text)
 
     def write_bits(self, f: Any, base: str, offset: Operand, bits: int) -> None:
         """A write of so many bits from a bit on."""
         place = self.place(f, base)
-        if f.reachable and f._heading and bits > 0:
+        if f.reachable and f.heading and bits > 0:
             assert place is not None, base
             last = f.add(f.mul(place.at, 8), f.add(offset, bits - 1))
             self.within(f, f.add(f.lshr(last, 3), 1), place.room)
@@ -135,10 +135,20 @@ class Checks:
         assert "store" not in text and "llvm.mem" not in text, text
 
 
+def _shared(old: Callable[..., Compiled], c: Context, *more: Any) -> Compiled:
+    """The functions of a shared `let`, whose rooms are known only when they are finished."""
+    compiled = old(c, *more)
+    for name, (text, words) in c.module.definitions.items():
+        sized = text.replace("i64 OUTCOME", f"i64 {8 * compiled.outcome_words}")
+        sized = sized.replace("i64 MEMO", f"i64 {8 * c.shared.memo_words}")
+        c.module.definitions[name] = sized, words
+    return compiled
+
+
 def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
     """The code of a model, in which the rooms of operands are known."""
     layout, module = lowering.layout, lowering.module
-    module.rooms = {
+    rooms: dict[str, int | str] = {
         "%at": 8,
         "%out": 8 * layout.words,
         "%hits": lowering.events.count,
@@ -148,7 +158,7 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
         "%outcome": "OUTCOME",
         "%memo": "MEMO",
     }
-    checks = Checks()
+    checks = Checks(rooms)
     methods: dict[str, Any] = {
         "alloca": lambda f, words=1, hint="cell": checks.alloca(f, words, hint),
         "word": lambda f, base, index: checks.behind(f, "word", 8, base, index),
@@ -165,6 +175,7 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
 
     with (
         mock.patch.multiple(Function, **methods),
+        mock.patch.object(shared_calls, "_compile", partial(_shared, shared_calls._compile)),
         Mutant(bits, "write_bits", lambda _: write_bits, "").applied(),
     ):
         program = old(lowering, *more)
@@ -173,16 +184,9 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
     def settle(check: re.Match[str]) -> str:
         return "" if int(check[1]) <= size else check[0]
 
-    def with_shared_sizes(text: str) -> str:
-        for each in lowering.shared.compiled.values():
-            if text.startswith(f"define internal void {each.name}.body("):
-                text = text.replace("i64 OUTCOME", f"i64 {8 * each.outcome_words}")
-        return text.replace("i64 MEMO", f"i64 {8 * lowering.shared.memo_words}")
-
-    module._functions = [
-        _CONSTANT_IN_RECORD.sub(settle, each).replace("i64 RECORD", f"i64 {size}")
-        for each in map(with_shared_sizes, module._functions)
-    ]
+    for name, (text, words) in module.definitions.items():
+        settled = _CONSTANT_IN_RECORD.sub(settle, text).replace("i64 RECORD", f"i64 {size}")
+        module.definitions[name] = settled, words
     return program
 
 

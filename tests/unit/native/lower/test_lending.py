@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import math
+import time
 from collections.abc import Iterator
+from typing import Any
 from unittest.mock import Mock, patch
 
 import pytest
@@ -11,8 +14,8 @@ from attrs import evolve
 from modelcheck import api
 from modelcheck.model.model import Check
 from modelcheck.native import engine
-from modelcheck.native.lower import steps
-from modelcheck.native.search.prepare import prepare
+from modelcheck.native.lower import lending, steps
+from modelcheck.native.search.prepare import Prepared, prepare
 from modelcheck.results.outcome import Verdict
 from modelcheck.source import Source
 from tests.outcomes import NEVER, compare
@@ -86,6 +89,23 @@ def test_the_steps_are_compiled_once_unless_the_pending_bit_needs_another_word(
 
 
 def test_borrowed_steps_agree_with_the_reference_engine() -> None:
+    compare(lamps(), NEVER, threads=(1,))
+
+
+@pytest.mark.nightly
+def test_passes_get_the_optimised_steps_of_the_search(monkeypatch: pytest.MonkeyPatch) -> None:
+    def optimised(*given: Any) -> Prepared:
+        prepared = prepare(*given)
+        code, lender = prepared.program, prepared.lender
+        code.spent = math.inf
+        while not code.is_final:
+            code.advance(1 << 30)
+            time.sleep(0.01)
+        assert lender and lender.cell.value == code.native.address(lending.NAME)
+        assert lender.cell.value != code.first.address(lending.NAME)
+        return prepared
+
+    monkeypatch.setattr(engine, "prepare", optimised)
     compare(lamps(), NEVER, threads=(1,))
 
 

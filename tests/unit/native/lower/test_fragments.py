@@ -1,23 +1,24 @@
-"""Lowered code comes from the cache exactly if lowering would give the same code."""
+"""Which fragments of IR are reused. `tests/fuzz/test_edits.py` compares them with new ones."""
 
 from __future__ import annotations
 
-import re
+import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 from attrs import evolve
 
 from modelcheck import api, cache
-from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Check, Invariant, Model, Refinement
 from modelcheck.model.terms import Compare, Name, Number
 from modelcheck.model.types import Range
 from modelcheck.native import background_compile, jit
 from modelcheck.native.histories import Marker, histories_of
-from modelcheck.native.lower import program, stored
-from modelcheck.native.lower.claims import Predicate, lower_claims
+from modelcheck.native.lower import fragments, program, steps, stored
+from modelcheck.native.lower.claims import Predicate, lower_claims, lower_walks
+from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.mapping import lower_mapped
 from modelcheck.native.lower.pending import SearchAddresses, lower_pending
 from modelcheck.native.lower.program import Program, lower
@@ -65,12 +66,19 @@ def folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[Path]:
 
 @pytest.fixture
 def lowerings(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """The name of the model, each time that one is lowered."""
-    names, step_function = list[str](), program.step_function
-    monkeypatch.setattr(
-        program, "step_function", lambda c: (names.append(c.model.name), step_function(c))
-    )
+    """The name of an action or a property, each time that one is lowered."""
+    names, write, require = list[str](), steps._Writer.write, program.report_unless
+    monkeypatch.setattr(steps._Writer, "write", lambda w: (names.append(w.action.name), write(w)))
+
+    def report_unless(c: Context, number: int, *more: Any) -> None:
+        names.append(c.model.properties[number].name)
+        require(c, number, *more)
+
+    monkeypatch.setattr(program, "report_unless", report_unless)
     return names
+
+
+ALL = ["go", "crash", "Low"]
 
 
 def check_of(text: str = TEXT) -> Check:
@@ -90,29 +98,46 @@ def assert_fresh(make: Callable[[], Program]) -> None:
         assert code(first) == code(second) == code(make())
 
 
-def test_comments_and_layout_are_not_part_of_the_key(lowerings: list[str]) -> None:
+@pytest.mark.parametrize(
+    ("old", "new", "expected"),
+    [
+        ("fault ", "# new\n\n## It crashes.\nfault  ", []),
+        ("s.x < 2", "s.x < 1", ["go"]),
+        ("s.x < 3", "s.x < 1", ["Low"]),
+        ("s.x >= 2", "s.x >= 1", []),
+        ("crash = 1", "crash = 3", ["crash"]),
+        ("x: 0..3", "x: 0..4", ALL),
+    ],
+)
+def test_an_edit_is_lowered_and_nothing_else(
+    old: str, new: str, expected: list[str], lowerings: list[str]
+) -> None:
     lower(check_of().model, 0)
-    lower(check_of("# new\n\n" + TEXT.replace("fault ", "## It crashes.\nfault  ")).model, 0)
-    assert lowerings == ["P"]
+    lower(check_of(TEXT.replace(old, new)).model, 0)
+    lower(check_of().model, 0)
+    assert lowerings == ALL + expected
 
 
-@pytest.mark.slow
-def test_no_mutant_of_a_model_gets_the_code_of_another() -> None:
-    swaps = {"<": "<=", "<=": "<", ">=": "==", "and": "or", "+=": "-=", "true": "false"}
-    swaps |= {"false": "true", "fault": "action", "invariant": "reachable", "0": "1", "1": "2"}
-    swaps |= {"2": "3", "3": "2"}
-    codes = {code(lower(check_of().model, 0))[0]}
-    for word in re.finditer(r"[<>+]=?|\w+", TEXT):
-        if word[0] in swaps:
-            try:
-                model = check_of(TEXT[: word.start()] + swaps[word[0]] + TEXT[word.end() :]).model
-            except SpecError:
-                continue
-            ours = code(lower(model, 0))
-            with uncached():
-                assert ours == code(lower(model, 0)), word
-            codes.add(ours[0])
-    assert len(codes) > 15
+def test_a_fragment_cannot_read_what_is_not_in_its_key() -> None:
+    c = program.context_of(check_of().model, 0)
+    with pytest.raises(AssertionError, match="closure"):
+        fragments.define(c, lambda _: c.model)
+    seen = fragments.define(c, _model_of)
+    assert not any(each.body for each in seen.actions) and not seen.property("Low").parts
+    assert seen.stops is None and seen.constraint is None and not seen.settings
+
+
+def _model_of(c: Context) -> Any:
+    return c.model
+
+
+def test_an_entry_drops_its_oldest_fragments(
+    lowerings: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(stored, "_MOST_UNUSED", 1)
+    for bound in (1, 2, 3, 2, 1):
+        lower(check_of(TEXT.replace("s.x < 2", f"s.x < {bound}")).model, 0)
+    assert lowerings == [*ALL, "go", "go", "go"]
 
 
 def _variants(model: Model) -> Iterator[Callable[[], Program]]:
@@ -124,6 +149,7 @@ def _variants(model: Model) -> Iterator[Callable[[], Program]]:
     yield lambda: lower(model, 2)
     yield lambda: lower(model, 0, symmetry)
     yield lambda: lower(model, 0, detailed=True)
+    yield lambda: lower_walks(model, (), 0)
     for value, fair in ((0, False), (1, False), (1, True)):
         claims = [Predicate(goal, {"k": (kind, value)})]
         yield lambda claims=claims, fair=fair: lower_claims(model, claims, 0, fair=fair)
@@ -144,21 +170,13 @@ def test_every_option_is_part_of_the_key() -> None:
     assert len({str(code(make())) for make in variants}) == len(variants)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("option", ["level", "detailed", "symmetry", "fair"])
-def test_a_key_without_an_option_is_noticed(option: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(stored, "_NOT_OPTIONS", stored._NOT_OPTIONS | {option})
-    with pytest.raises(AssertionError):
-        test_every_option_is_part_of_the_key()
-
-
 def test_other_source_code_has_other_entries(
     lowerings: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     lower(model := check_of().model, 0)
     monkeypatch.setattr(stored, "code_digest", lambda: "edited")
     lower(model, 0)
-    assert len(lowerings) == 2
+    assert lowerings == 2 * ALL
 
 
 def test_the_digest_covers_the_generator_and_the_kernel() -> None:
@@ -175,13 +193,13 @@ def test_a_process_that_is_older_than_the_source_uses_no_entry(
         monkeypatch.setattr(cache, "_STARTED_NS", started)
         cache._is_code_unchanged.cache_clear()
         lower(check_of().model, 0)
-        assert len(lowerings) == expected
+        assert lowerings == expected * ALL
     monkeypatch.setattr(cache, "_STARTED_NS", changed)
-    assert cache.is_code_current(recheck=True)
+    cache._is_code_unchanged.cache_clear()
+    assert cache.is_code_current()
     monkeypatch.setattr(cache, "_STARTED_NS", changed - 1)  # as if a file had changed since
-    for _ in range(2):
-        lower(check_of().model, 2)
-    assert len(lowerings) == 5
+    monkeypatch.setitem(sys.modules, "imported_late", cache)
+    assert not cache.is_code_current()
     cache._is_code_unchanged.cache_clear()
 
 
@@ -199,13 +217,13 @@ def test_another_processor_compiles_the_cached_ir_again(
         monkeypatch.setattr(jit, "_processor", lambda processor=processor: (processor, features))
         background_compile.compile_ir.cache_clear()
         assert api.check(check_of(TEXT.replace("s.x >= 2", "true"))).as_expected
-        assert (len(lowerings), sum("@step" in each for each in compiled)) == (1, expected)
+        assert (lowerings, sum("@step" in each for each in compiled)) == (ALL, expected)
     background_compile.compile_ir.cache_clear()
 
 
 @pytest.mark.parametrize("harm", ["cut", "bit", "swap"])
 def test_a_harmed_entry_is_lowered_again(harm: str, folder: Path, lowerings: list[str]) -> None:
-    model, other = check_of().model, check_of(TEXT.replace("x < 3", "x < 1")).model
+    model, other = check_of().model, check_of(TEXT.replace("x: 0..3", "x: 0..4")).model
     before = set(folder.iterdir())
     right = code(lower(model, 0))
     (entry,) = set(folder.iterdir()) - before
@@ -214,7 +232,16 @@ def test_a_harmed_entry_is_lowered_again(harm: str, folder: Path, lowerings: lis
     flipped = data[:-9] + bytes([data[-9] ^ 1]) + data[-8:]
     entry.write_bytes({"cut": data[:-1], "bit": flipped, "swap": another.read_bytes()}[harm])
     assert code(lower(model, 0)) == code(lower(model, 0)) == right
-    assert len(lowerings) == 3
+    assert lowerings == 3 * ALL
+
+
+def test_a_runtime_error_in_a_cached_step_property_is_described() -> None:
+    """Its function is a fragment inside that of the action."""
+    text = TEXT.replace("check c", "step Halves\n  [0, 1][s.x'] >= 0\ncheck c")
+    for before in ("", "\n"):
+        failure = api.check(check_of(before + text))["undefined"].failure
+        assert failure is not None and failure.span is not None
+        assert failure.span.line == 20 + len(before)
 
 
 def test_a_runtime_error_in_cached_code_points_into_the_current_text() -> None:
@@ -226,7 +253,7 @@ def test_a_runtime_error_in_cached_code_points_into_the_current_text() -> None:
 
 
 @pytest.mark.slow
-def test_cached_code_has_the_markers_of_its_history(lowerings: list[str]) -> None:
+def test_code_has_the_markers_of_its_own_history() -> None:
     def model() -> Model:
         file = api.load(corpus.QUORUM_REGISTER)
         return file[next(iter(file))].model
@@ -234,7 +261,6 @@ def test_cached_code_has_the_markers_of_its_history(lowerings: list[str]) -> Non
     first, second, other = model(), model(), model()
     assert first.history and second.history and other.history
     assert lower(first, 0).module.text() == lower(second, 0).module.text()
-    assert len(lowerings) == 1
     assert histories_of(second.history).markers() == histories_of(first.history).markers() != ()
     unused = Marker("abandon", (Range(0, 5),))
     histories_of(other.history).number(unused)  # all markers now get other numbers
@@ -245,11 +271,11 @@ def test_cached_code_has_the_markers_of_its_history(lowerings: list[str]) -> Non
 @pytest.mark.parametrize(
     "name", nightly_after(2, [corpus.TWO_PHASE, corpus.QUORUM_REGISTER, corpus.FENCED_LEADER])
 )
-def test_a_second_search_lowers_nothing_and_finds_the_same(name: str, lowerings: list[str]) -> None:
+def test_a_second_search_finds_the_same(name: str, lowerings: list[str]) -> None:
     """With histories, refinement and violated liveness, whose code has addresses."""
     for check in api.load(name):
         first = api.check(api.load(name)[check], threads=1)
         lowerings.clear()
         second = api.check(api.load(name)[check], threads=1)
-        assert not lowerings and first.as_expected
+        assert first.as_expected and (first.check.model.history or not lowerings)
         assert not list(differences(second, first))
