@@ -10,6 +10,7 @@ from benchmarks import ROOT
 from benchmarks.cases import WRITTEN, Case, Table, script
 from benchmarks.search.instances import MODELS, PEERS, known
 from benchmarks.search.tools import all_checks, check, failing_check, peers, spin, write_peer_files
+from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
 
@@ -164,6 +165,14 @@ TABLES = (
             first_run("liveness_waits_for_the_optimiser"),
             first_run("protocols", *every_eleventh_protocol()),
             first_run("long_search", MODELS / "twophase.model", "n9", "--symmetry", "off"),
+        ),
+    ),
+    Table(
+        "watch",
+        ("first s", "plain s", "watch s", "of first", "of plain"),
+        tuple(
+            Case(name, (script("benchmarks.search.watch", name),), is_quick=name == "lock")
+            for name in EDITS
         ),
     ),
     Table(

@@ -13,6 +13,7 @@ from benchmarks.__main__ import SUBJECTS, main, run_table, selected
 from benchmarks.measure import Settings
 from benchmarks.proofs.files import BY_PDR, FILES, WITH_LEMMAS
 from benchmarks.real_code.find_bug import SEARCHES
+from benchmarks.search.watch import EDITS
 from tests.system.examples.availability import require, require_releases
 
 PAGES = sorted((ROOT / "benchmarks").rglob("README.md"))
@@ -39,12 +40,19 @@ def test_the_table_of_proofs_has_a_row_for_each_protocol() -> None:
     assert (len(WITH_LEMMAS), len(BY_PDR)) == (24, 9)
 
 
+def test_every_starter_has_an_edit_for_the_watch_benchmark() -> None:
+    starters = {e.stem: e.read_text("utf-8") for e in ROOT.glob("modelcheck/starters/*.model")}
+    assert starters.keys() == EDITS.keys()
+    assert all(starters[name].count(old) == 1 for name, (old, _) in EDITS.items())
+
+
 @pytest.mark.nightly
 @pytest.mark.parametrize(
     "name",
     [
         "search/partitions",
         "search/deciding",
+        "search/watch",
         "proofs/missing_lemma",
         "proofs/inferred",
         "proofs/shipped",
