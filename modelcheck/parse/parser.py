@@ -203,7 +203,7 @@ def _end(piece: Piece, line: Any) -> int:
     return piece.lines[number].first.start - 1 if number < len(piece.lines) else piece.end
 
 
-_CLASSES: Final = {
+_CLASSES: Final[dict[str, tuple[str, ...]]] = {
     "LOWER": (situation.LOWER,),
     "UPPER": (situation.UPPER,),
     "INT": (situation.NUMBER,),
@@ -212,40 +212,21 @@ _CLASSES: Final = {
     "_INDENT": (situation.INDENT,),
     "_DEDENT": (situation.DEDENT,),
     "$END": (),
-    "COMPARE": tuple(sorted(situation.COMPARISONS)),
-    "UPDATE": tuple(sorted(situation.UPDATES)),
-    "BASIC": ("int", "bool"),
-    "MODIFIER": ("volatile", "durable", "ghost", "proof"),
-    "PRIVATE": ("private",),
-    "ALL": ("all",),
-    "OTHERWISE": ("otherwise",),
-    "ONLY": ("only",),
-    "RULE": ("rule",),
-    "LIMIT": ("limit",),
-    "BREAK": ("break",),
-    "CONTINUE": ("continue",),
-    "GOTO": ("goto",),
-    "EXTREME": ("max", "min"),
-    "LOCAL": ("let",),
-    "FOLD": ("fold",),
-    "REACH": ("reach",),
-    "MAPS": ("map",),
-    "BLANK": ("_",),
-    "PLUS": ("+",),
-    "MINUS": ("-",),
 }
-"""Terminals that are not one keyword or symbol, in words of the language."""
+"""Terminals that stand for a class of tokens, in words of the language."""
 
 
 @functools.cache
 def _texts() -> dict[str, tuple[str, ...]]:
-    keyword = re.compile(r"([a-z-]+)\(\?!")
-    texts: dict[str, tuple[str, ...]] = dict(_CLASSES)
+    """Return the keywords or symbols that each terminal matches, or the name of its class."""
+    texts: dict[str, tuple[str, ...]] = {}
     for terminal in grammar().terminals:
-        if terminal.name not in texts:
-            match = keyword.match(terminal.pattern.value)
-            texts[terminal.name] = (match[1] if match else terminal.pattern.value,)
-    return texts
+        text = terminal.pattern.value
+        texts[terminal.name] = (text,)
+        if isinstance(terminal.pattern, PatternRE):  # alternatives, and perhaps a lookahead
+            alternatives = text.partition("(?")[0].strip("()").replace("\\", "")
+            texts[terminal.name] = tuple(alternatives.split("|"))
+    return texts | _CLASSES
 
 
 def keywords() -> frozenset[str]:

@@ -1,4 +1,4 @@
-"""Structural errors that the grammar accepts, detected while the syntax tree is built.
+"""Structural errors that the grammar accepts, detected in the syntax tree of a declaration.
 
 The grammar could reject each of these, but the message is clearer if the statement has been parsed
 first.
@@ -12,15 +12,76 @@ from typing import Literal
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
-from modelcheck.parse.words import CONTROL, LARGEST_LITERAL, STATEMENTS
+from modelcheck.parse.words import CONTROL, STATEMENTS
 from modelcheck.source import Span, one_line
 
 
+def validate_structure(declaration: t.Node, collector: Collector) -> None:
+    """Report the structural errors of one top-level declaration."""
+    structure = _Structure(collector)
+    for node in t.nodes(declaration):
+        structure.visit(node)
+        if isinstance(node, t.Jump) and not isinstance(declaration, t.Process | t.Procedure):
+            structure.misplaced_jump(node)
+
+
 @frozen
-class Structure:
+class _Structure:
     """Validates the structure of declarations, and reports errors to `collector`."""
 
     collector: Collector
+
+    def visit(self, node: t.Node) -> None:
+        """Report the errors of one node, other than those inside its children."""
+        match node:
+            case t.Action():
+                self.action(node)
+            case t.Operation():
+                self.guards(node.body)
+            case t.Effect():
+                self.place_name(node.name, "effect")
+                self.no_guards(node.body, "an effect")
+            case t.OnLose():
+                self.no_guards(node.body, "`on lose`")
+            case t.For():
+                self.no_guards(node.body, "a `for` block")
+            case t.IfStatement():
+                for _, block in node.branches:
+                    self.no_guards(block, "an `if` block")
+                self.no_guards(node.otherwise or (), "an `else` block")
+            case t.Group("single" | "channel"):
+                self.place_name(node.name, "group")
+            case t.Process():
+                self.process(node)
+            case t.Procedure():
+                self.procedure_name(node.name)
+            case t.Either():
+                self.either(node)
+        if isinstance(node, t.Process | t.Procedure | t.Branch | t.Loop | t.ForLoop | t.Either):
+            self.no_guards_between_actions(node)
+
+    def action(self, action: t.Action) -> None:
+        """Report misplaced guards, a budget for an action, and fairness for a fault."""
+        self.guards(action.body)
+        name, bound, fairness = action.name, action.at_most, action.fairness
+        if bound is not None and not action.fault:
+            self.collector.error(
+                "bound-on-action",
+                f"`at most` is not allowed on the action `{name.name}`",
+                bound.span,
+                notes=["`at most` limits how often a fault happens; it does not apply to actions"],
+                help=[
+                    "declare a `fault` instead, or add a counter variable and test it in a guard"
+                ],
+            )
+        if fairness is not None and action.fault:
+            self.collector.error(
+                "fair-fault",
+                f"the fault `{name.name}` cannot be fair",
+                fairness.span,
+                notes=["a fault may happen, but is never guaranteed to"],
+                help=["remove `fair`, or declare an `action` if the protocol relies on this step"],
+            )
 
     def guards(self, body: Iterable[t.Statement]) -> None:
         """Report a guard that follows an update, and a `when` that follows a `limit`."""
@@ -89,10 +150,11 @@ class Structure:
                 help=[f"choose another name, such as `{name.name}s` or `the_{name.name}`"],
             )
 
-    def process_member(self, member: t.Binder) -> None:
-        """Report the parameter of a process unless it ranges over a whole named type."""
-        match member:
-            case t.Binder(_, t.InTerm(t.Upper()), None):
+    def process(self, process: t.Process) -> None:
+        """Report a reserved name, a parameter that is not a whole named type, and `fair per`."""
+        self.place_name(process.name, "group")
+        match member := process.member:
+            case None | t.Binder(_, t.InTerm(t.Upper()), None):
                 pass
             case _:
                 self.collector.error(
@@ -105,16 +167,14 @@ class Structure:
                         "put a `when` line directly below it"
                     ],
                 )
-
-    def per_on_process(self, fairness: t.Fairness) -> None:
-        """Report `fair per x process`: a process is always fair for each of its members."""
-        self.collector.error(
-            "unknown-per",
-            "`per` cannot be used on a process",
-            fairness.span,
-            notes=["`fair process` makes one assumption for each member"],
-            help=["remove `per`, or declare the fairness on the actions"],
-        )
+        if (fairness := process.fairness) is not None and fairness.per is not None:
+            self.collector.error(
+                "unknown-per",
+                "`per` cannot be used on a process",
+                fairness.span,
+                notes=["`fair process` makes one assumption for each member"],
+                help=["remove `per`, or declare the fairness on the actions"],
+            )
 
     def procedure_name(self, name: t.Identifier) -> None:
         """Report a procedure whose call would be parsed as another statement."""
@@ -127,95 +187,49 @@ class Structure:
                 help=["choose another name"],
             )
 
-    def no_jumps(self, declaration: t.Node) -> None:
-        """Report each jump in a declaration that is neither a process nor a procedure."""
-        for jump in (each for each in t.nodes(declaration) if isinstance(each, t.Jump)):
-            advice = "to skip some updates, put them under an `if`"
-            if isinstance(jump, t.Return):
-                advice = (
-                    "write `return value by caller` to end a caller's operation, or `returns "
-                    "value` for the result of an `operation`"
-                )
-            self.collector.error(
-                "invalid-jump",
-                f"`{jump.span.text.split()[0]}` outside a process or procedure",
-                one_line(jump.span),
-                help=[advice],
+    def misplaced_jump(self, jump: t.Jump) -> None:
+        """Report a jump in a declaration that is neither a process nor a procedure."""
+        advice = "to skip some updates, put them under an `if`"
+        if isinstance(jump, t.Return):
+            advice = (
+                "write `return value by caller` to end a caller's operation, or `returns "
+                "value` for the result of an `operation`"
             )
-
-    def guard_between_actions(self, guard: t.When) -> None:
-        """Report a `when` of a process that is neither in an action nor below the header."""
         self.collector.error(
-            "outside-action",
-            "`when` is not allowed between the actions of a process",
-            _word(guard),
-            notes=["only a `when` directly below the `process` line applies to all actions"],
-            help=["move the guard into the action that has to wait for it"],
+            "invalid-jump",
+            f"`{jump.span.text.split()[0]}` outside a process or procedure",
+            one_line(jump.span),
+            help=[advice],
         )
 
-    def branch_without_action(self, first: t.Node) -> None:
-        """Report a branch of `either` whose first statement is not an action or fault."""
-        self.collector.error(
-            "invalid-either",
-            "a branch of `either` must begin with an action or a fault",
-            one_line(first.span),
-            notes=["a process chooses a branch by taking its first action"],
-            help=["begin the branch with an action, which may have an empty body: `action skip`"],
-        )
+    def no_guards_between_actions(self, node: t.Node) -> None:
+        """Report each `when` in the blocks of a node, except those below a `process` header."""
+        for guard in node.body if isinstance(node, t.Process) else t.children(node):
+            if isinstance(guard, t.When):
+                self.collector.error(
+                    "outside-action",
+                    "`when` is not allowed between the actions of a process",
+                    _word(guard),
+                    notes=[
+                        "only a `when` directly below the `process` line applies to all actions"
+                    ],
+                    help=["move the guard into the action that has to wait for it"],
+                )
 
-    def bound_on_action(self, name: t.Identifier, bound: t.Term) -> None:
-        """Report `at most` on an action: only a fault can have a budget."""
-        self.collector.error(
-            "bound-on-action",
-            f"`at most` is not allowed on the action `{name.name}`",
-            bound.span,
-            notes=["`at most` limits how often a fault happens; it does not apply to actions"],
-            help=["declare a `fault` instead, or add a counter variable and test it in a guard"],
-        )
-
-    def fair_fault(self, name: t.Identifier, fairness: t.Fairness) -> None:
-        """Report a fault that is declared fair: a fault never has to happen."""
-        self.collector.error(
-            "fair-fault",
-            f"the fault `{name.name}` cannot be fair",
-            fairness.span,
-            notes=["a fault may happen, but is never guaranteed to"],
-            help=["remove `fair`, or declare an `action` if the protocol relies on this step"],
-        )
-
-    def second_faults(self, first: Span, second: Span) -> None:
-        """Report a second `faults` line in a check."""
-        self.collector.error(
-            "duplicate-faults-line",
-            "a check can have only one `faults` line",
-            second,
-            labels=[Label(first, "first `faults` line")],
-            help=["put all budgets on one line, separated by commas"],
-        )
-
-    def missing_expect(self, name: t.Identifier) -> None:
-        """Report a check that has no `expect` line."""
-        self.collector.error(
-            "missing-expect",
-            f"the check `{name.name}` has no `expect` line",
-            name.span,
-            notes=["a check passes if its results match its `expect` line"],
-            help=["end the check with `expect holds`, or with a list such as `expect P fails`"],
-        )
-
-    def number(self, digits: str, span: Span) -> int:
-        """Return the value of an integer literal; report it and return 0 if it exceeds 64 bits."""
-        digits = digits.lstrip("0") or "0"
-        # Test the length first, because int() raises an error on thousands of digits.
-        if len(digits) <= 19 and int(digits) <= LARGEST_LITERAL:
-            return int(digits)
-        self.collector.error(
-            "int-too-large",
-            "integer literal does not fit in 64 bits",
-            span,
-            notes=[f"the largest number is {LARGEST_LITERAL - 1}"],
-        )
-        return 0
+    def either(self, either: t.Either) -> None:
+        """Report each branch of `either` whose first statement is not an action or fault."""
+        for first, *_ in either.branches:
+            if isinstance(first, t.Action | t.When):
+                continue
+            self.collector.error(
+                "invalid-either",
+                "a branch of `either` must begin with an action or a fault",
+                one_line(first.span),
+                notes=["a process chooses a branch by taking its first action"],
+                help=[
+                    "begin the branch with an action, which may have an empty body: `action skip`"
+                ],
+            )
 
 
 def _word(statement: t.When) -> Span:

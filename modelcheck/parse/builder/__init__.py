@@ -9,7 +9,6 @@ its doc comment afterwards.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import cache
 from typing import Any, Final, TypeAlias
 
@@ -21,8 +20,8 @@ from modelcheck.parse.builder.base import present
 from modelcheck.parse.builder.behaviour import Protocol
 from modelcheck.parse.builder.claims import ClaimMaker
 from modelcheck.parse.builder.messages import Lines
-from modelcheck.parse.builder.plain_rules import LIST_RULES, NODE_RULES, REPEATED_FROM
-from modelcheck.parse.builder.processes import ProcessMaker
+from modelcheck.parse.builder.plain_rules import LIST_RULES, NODE_RULES, Plain
+from modelcheck.parse.structure import validate_structure
 from modelcheck.parse.words import words
 from modelcheck.source import Span
 
@@ -34,7 +33,7 @@ _KEYWORDS: Final = words("BREAK CONTINUE FOLD GOTO LIMIT LOCAL MAPS OTHERWISE RE
 """The tokens that are left out. Lark keeps these keywords only because a pattern defines them."""
 
 
-class Builder(ClaimMaker, ProcessMaker):
+class Builder(ClaimMaker):
     """Builds the syntax nodes of one source file, and reports errors that the grammar accepts."""
 
     def build(self, root: Tree[Token], start: int) -> Item:
@@ -62,8 +61,7 @@ class Builder(ClaimMaker, ProcessMaker):
                 made = evolve(made, doc=self.docs.get(span.start))
             built[id(tree)] = made
         item: Item = built[id(root)]
-        if not isinstance(item, t.Process | t.Procedure):
-            self.structure.no_jumps(item)
+        validate_structure(item, self.collector)
         return item
 
     def _apply(self, rule: str, span: Any, children: list[Any]) -> Any:
@@ -71,25 +69,34 @@ class Builder(ClaimMaker, ProcessMaker):
         if rule in LIST_RULES:
             return present(tuple(children))
         if rule not in NODE_RULES:
-            return _METHODS[rule](self, span, *children)
-        parts: list[Any] = [str(each) if isinstance(each, Token) else each for each in children]
-        if (first := REPEATED_FROM.get(rule)) is not None:
-            parts[first:] = [present(tuple(parts[first:]))]
-        if parts and isinstance(lines := parts[-1], Lines):
-            return NODE_RULES[rule](*parts[:-1], lines.body, messages=lines.messages, span=span)
-        node: Any = NODE_RULES[rule](*parts, span=span)
-        absent = {name: () for name in _lists(node.__class__) if getattr(node, name) is None}
-        return evolve(node, **absent) if absent else node
+            return getattr(self, rule)(span, *children)
+        kind, names, fixed, types = _node_rule(rule)
+        if names and names[-1].startswith("*"):
+            first = len(names) - 1
+            children[first:] = [present(tuple(children[first:]))]
+        values = dict(fixed)
+        for name, child in zip((each.lstrip("*") for each in names), children, strict=False):
+            if isinstance(child, Lines):
+                values |= child._asdict()
+            elif name != "_":
+                values[name] = self._converted(child, types[name])
+        return kind(**values, span=span)
+
+    def _converted(self, child: Any, annotation: str) -> Any:
+        """Convert a child to the type of its field. An optional keyword fills a Boolean."""
+        if annotation == "bool":
+            return child is not None and child != "false"
+        if isinstance(child, Token):
+            return self._number(child) if child.type == "INT" else str(child)
+        if annotation == "str":
+            return child.name
+        return () if child is None and annotation.endswith(", ...]") else child
 
 
 @cache
-def _lists(kind: Any) -> list[str]:
-    """Return the names of a node class's fields that are tuples and cannot be None."""
-    return [each.name for each in fields(kind) if each.type.endswith(", ...]")]
-
-
-_METHODS: Final[dict[str, Callable[..., Any]]] = {
-    name: getattr(Builder, name)
-    for name in dir(Builder)
-    if not name.startswith("_") and callable(getattr(Builder, name))
-}
+def _node_rule(rule: str) -> tuple[Any, list[str], dict[str, Any], dict[str, str]]:
+    """Return a rule's class, the fields of its children, its fixed fields, and all annotations."""
+    entry = NODE_RULES[rule]
+    plain = entry if isinstance(entry, Plain) else Plain(entry)
+    names = plain.children or [each.name for each in fields(plain.kind) if not each.kw_only]
+    return plain.kind, names, plain.fixed, {e.name: str(e.type) for e in fields(plain.kind)}

@@ -9,7 +9,7 @@ from lark import Token
 
 from modelcheck.diagnostics import Collector
 from modelcheck.parse import tree as t
-from modelcheck.parse.structure import Structure
+from modelcheck.parse.words import LARGEST_LITERAL
 from modelcheck.source import Source, Span
 
 Names: TypeAlias = tuple[t.Identifier, ...]
@@ -31,7 +31,7 @@ class Maker:
         self.source = source
         self.docs = docs
         self.start = 0  # the offset of the current piece; Lark's positions are relative to it
-        self.structure = Structure(collector)
+        self.collector = collector
 
     def _leaf(self, token: Token | None) -> Token | t.Identifier | None:
         if token is not None and token.type in ("LOWER", "UPPER"):
@@ -42,8 +42,19 @@ class Maker:
         assert token.start_pos is not None and token.end_pos is not None
         return Span(self.source, self.start + token.start_pos, self.start + token.end_pos)
 
-    def _number(self, digits: Token) -> int:
-        return self.structure.number(str(digits), self._span(digits))
+    def _number(self, token: Token) -> int:
+        """Return the value of an integer literal; report it and return 0 if it exceeds 64 bits."""
+        digits = token.lstrip("0") or "0"
+        # Test the length first, because int() raises an error on thousands of digits.
+        if len(digits) <= 19 and int(digits) <= LARGEST_LITERAL:
+            return int(digits)
+        self.collector.error(
+            "int-too-large",
+            "integer literal does not fit in 64 bits",
+            self._span(token),
+            notes=[f"the largest number is {LARGEST_LITERAL - 1}"],
+        )
+        return 0
 
 
 def present(items: tuple[Any, ...]) -> tuple[Any, ...]:

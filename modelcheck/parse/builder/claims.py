@@ -8,9 +8,10 @@ from typing import Any
 from attrs import evolve
 from lark import Token
 
+from modelcheck.diagnostics import Label
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
-from modelcheck.parse.builder.base import Block, Names, Parameters
+from modelcheck.parse.builder.base import Parameters
 from modelcheck.parse.builder.behaviour import BehaviourMaker
 from modelcheck.parse.builder.messages import MessageMaker
 from modelcheck.source import Span
@@ -32,18 +33,6 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
     """Builder methods for the grammar rules of objects, templates, properties, checks, proofs."""
 
     # --- objects, templates ------------------------------------------------------
-
-    def operation(
-        self,
-        span: Span,
-        name: t.Identifier,
-        parameters: Parameters,
-        result: t.TypeRef | None,
-        body: Block,
-    ) -> t.Operation:
-        """Build the node for an operation of an object or a module, and report misplaced guards."""
-        self.structure.guards(body)
-        return t.Operation(name, parameters, result, body, span=span)
 
     def private_member(
         self, span: Span, word: Token, member: t.Effect | t.Operation
@@ -95,27 +84,6 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
 
     # --- properties --------------------------------------------------------------
 
-    def requires(self, span: Span, condition: t.Term, message: t.Message) -> t.Requires:
-        """Build the node for a `requires` line of a module."""
-        return t.Requires(condition, messages=(message,), span=span)
-
-    def refines(
-        self,
-        span: Span,
-        protocol: t.Identifier,
-        bindings: tuple[t.Binding, ...] | None,
-        mappings: tuple[t.Mapping, ...] | None,
-        liveness: bool | None,
-        condition: t.Term | None,
-    ) -> t.Refines:
-        """Build the node for a `refines` declaration."""
-        parts = mappings or (), liveness is not None, bindings or (), condition
-        return t.Refines(protocol, *parts, span=span)
-
-    def upper_mapping(self, span: Span, name: t.Identifier, value: t.Term) -> t.Mapping:
-        """Build the node for a refinement mapping's entry for a sort or parameter."""
-        return t.Mapping(name, None, value, span=span)
-
     def its_liveness(self, span: Span) -> bool:
         """Return true, to mark that a `refines` declaration ends in `and its liveness`."""
         return True
@@ -129,11 +97,23 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
         entries = _entries(lines)
         faults = [each for each in entries if isinstance(each, Faults)]
         for first, second in pairwise(faults):
-            self.structure.second_faults(first.span, second.span)
+            self.collector.error(
+                "duplicate-faults-line",
+                "a check can have only one `faults` line",
+                second.span,
+                labels=[Label(first.span, "first `faults` line")],
+                help=["put all budgets on one line, separated by commas"],
+            )
         expectations = tuple(each for each in entries if isinstance(each, t.Expectation))
         scenarios = tuple(each for each in entries if isinstance(each, t.Scenario))
         if not expectations and not scenarios:
-            self.structure.missing_expect(name)
+            self.collector.error(
+                "missing-expect",
+                f"the check `{name.name}` has no `expect` line",
+                name.span,
+                notes=["a check passes if its results match its `expect` line"],
+                help=["end the check with `expect holds`, or with a list such as `expect P fails`"],
+            )
         return t.Check(
             name,
             like,
@@ -149,10 +129,6 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
         """Build the node for a `scenario`, with one entry for each step of a line of steps."""
         return t.Scenario(_entries(lines), span=span)
 
-    def any_argument(self, span: Span, blank: Token) -> t.AnyArgument:
-        """Build the node for `_` as an argument of a scenario's step."""
-        return t.AnyArgument(span=span)
-
     def rules(self, span: Span, word: Token, *names: t.Identifier) -> tuple[t.Setting, ...]:
         """Convert a `with` or `without` line into one setting for each named rule or property."""
         value = t.Name(str(word), span=self._span(word))
@@ -161,14 +137,6 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
     def faults(self, span: Span, only: Token | None = None, *budgets: t.Budget) -> Faults:
         """Collect the fault budgets on the `faults` line of a check."""
         return Faults(span, tuple(evolve(each, only=bool(only)) for each in budgets))
-
-    def expect_property(
-        self, span: Span, path: Names, verdict: Token, steps: Token | None = None
-    ) -> t.ExpectProperty:
-        """Build the node for a property's expected verdict, such as `P fails in 3 steps`."""
-        number = None if steps is None else self._number(steps)
-        word: Any = str(verdict)
-        return t.ExpectProperty(path, word, number, span=span)
 
     def expect_count(self, span: Span, kind: Token, count: Token) -> t.ExpectCount:
         """Build the node for an expected count, such as `distinct 288`."""

@@ -55,7 +55,7 @@ class MessageMaker(Maker):
             return tuple(self._pieces(Span(self.source, span.start + 1, span.end - 1)))
         except SpecError as error:
             for each in error.diagnostics:
-                self.structure.collector.report(each)
+                self.collector.report(each)
             return ()
 
     def _pieces(self, inside: Span) -> Iterator[t.TextPiece]:
@@ -81,7 +81,7 @@ class MessageMaker(Maker):
         yield t.Words(rest.text, span=rest)
 
     def _reject(self, headline: str, brace: int) -> None:
-        self.structure.collector.error(
+        self.collector.error(
             "invalid-message",
             headline,
             Span(self.source, brace, brace + 1),

@@ -2,14 +2,30 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from functools import partial
-from typing import Final
+from typing import Any, Final
 
 from modelcheck.parse import tree as t
+from modelcheck.parse.builder.behaviour import Protocol
 
-NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
+
+class Plain:
+    """A grammar rule whose children are the fields of one node.
+
+    children  the field that each child fills; by default, all fields in their order. `_` ignores a
+              child, and `*name` takes all the remaining ones
+    fixed     the values of the fields that no child fills
+    """
+
+    def __init__(self, kind: type[t.Node], children: str = "", /, **fixed: Any) -> None:
+        self.kind = kind
+        self.children = children.split()
+        self.fixed = fixed
+
+
+NODE_RULES: Final[dict[str, Plain | type[t.Node]]] = {
     # types, binders, expressions and patterns
+    "named_type": t.NamedType,
+    "basic_type": t.BasicType,
     "set_type": t.SetType,
     "bag_type": t.BagType,
     "seq_type": t.SeqType,
@@ -19,6 +35,13 @@ NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
     "in_term": t.InTerm,
     "in_range": t.InRange,
     "in_subsets": t.InSubsets,
+    "name": t.Name,
+    "upper": t.Upper,
+    "int_literal": t.IntLiteral,
+    "bool_literal": t.BoolLiteral,
+    "negative": Plain(t.Negative, "_ operand"),
+    "binary": Plain(t.Binary, "left operator right"),
+    "compare": Plain(t.Compare, "left operator right"),
     "implies": t.Implies,
     "or_": t.Or,
     "and_": t.And,
@@ -32,11 +55,12 @@ NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
     "seq_comprehension": t.SeqComprehension,
     "each": t.Each,
     "is_": t.Is,
-    "is_not": partial(t.Is, negated=True),
+    "is_not": Plain(t.Is, negated=True),
+    "at_one": Plain(t.At, "subject *actions"),
     "at_any": t.At,
     "in_": t.In,
-    "not_in": partial(t.In, negated=True),
-    "with_": t.With,
+    "not_in": Plain(t.In, negated=True),
+    "with_": Plain(t.With, "subject *fields"),
     "subset": t.Subset,
     "get": t.Get,
     "next_": t.Next,
@@ -49,17 +73,24 @@ NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
     "none_literal": t.NoneLiteral,
     "comprehension": t.Comprehension,
     "parenthesized": t.Parenthesized,
+    "named_term": Plain(t.Parenthesized, "rule inner"),
+    "rule_test": Plain(t.RuleTest, "rule"),
+    "bind_pattern": t.BindPattern,
+    "int_pattern": t.IntPattern,
+    "bool_pattern": t.BoolPattern,
     "form_pattern": t.FormPattern,
     "some_pattern": t.SomePattern,
     "none_pattern": t.NonePattern,
-    "seq_pattern": partial(t.SeqPattern, more=False),
-    "head_pattern": partial(t.SeqPattern, more=True),
+    "seq_pattern": Plain(t.SeqPattern, "*items", more=False),
+    "head_pattern": Plain(t.SeqPattern, "*items", more=True),
     # declarations of names, state and actions; statements
+    "protocol": Protocol,
+    "rule_axis": Plain(t.RuleAxis, "_ *names"),
     "sort": t.Sort,
     "alias": t.Alias,
-    "union": t.Union,
-    "ordered_enum": partial(t.Union, ordered=True),
-    "fresh_type": partial(t.Union, forms=(), fresh=True),
+    "union": Plain(t.Union, "name *forms"),
+    "ordered_enum": Plain(t.Union, "name *forms", ordered=True),
+    "fresh_type": Plain(t.Union, forms=(), fresh=True),
     "bare_form": t.Form,
     "form_with_fields": t.Form,
     "field": t.FieldDeclaration,
@@ -69,18 +100,39 @@ NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
     "type_parameter": t.TypeParameter,
     "function_parameter": t.FunctionParameter,
     "init": t.Init,
-    "state": t.State,
-    "fair_group": t.FairGroup,
+    "state": Plain(t.State, "*groups"),
+    "each_group": Plain(t.Group, "member name variables", kind="each"),
+    "single_group": Plain(t.Group, "name variables", kind="single"),
+    "channel_group": Plain(t.Group, "name variables", kind="channel"),
+    "variable": Plain(t.Variable, "private modifier name type"),
+    "variable_with_initial": Plain(t.Variable, "private modifier name type initial"),
+    "variable_with_choice": Plain(t.Variable, "private modifier name type choice"),
+    "named_variable": Plain(t.Variable, "rule private modifier name type initial"),
+    "action": Plain(t.Action, "fairness name binders at_most body", fault=False),
+    "fault": Plain(t.Action, "fairness name binders at_most body", fault=True),
+    "effect": t.Effect,
+    "operation": t.Operation,
+    "fairness": t.Fairness,
+    "fair_group": Plain(t.FairGroup, "fairness *actions"),
     "when": t.When,
-    "limit": partial(t.When, limit=True),
+    "limit": Plain(t.When, limit=True),
     "update": t.Update,
+    "local_let": Plain(t.LocalLet, "name type value"),
+    "let_line": Plain(t.LocalLet, "name type value"),
+    "for_": t.For,
+    "lose": Plain(t.Lose, "everything owner"),
     "effect_call": t.EffectCall,
     "call_marker": t.CallMarker,
-    "return_nothing": partial(t.ReturnMarker, None),
+    "return_nothing": Plain(t.ReturnMarker, "caller", value=None),
     "return_value": t.ReturnMarker,
     "abandon": t.Abandon,
     "returns": t.Returns,
     # processes
+    "procedure": t.Procedure,
+    "loop": Plain(t.Loop, "name body", condition=None),
+    "while_": t.Loop,
+    "for_loop": t.ForLoop,
+    "either": Plain(t.Either, "*branches"),
     "return_": t.Return,
     "break_": t.Break,
     "continue_": t.Continue,
@@ -89,14 +141,15 @@ NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
     # templates, properties and checks
     "upper_binding": t.TypeBinding,
     "value_binding": t.ValueBinding,
+    "requires": Plain(t.Requires, "condition *messages"),
     "show": t.Show,
-    "setting_list": t.SettingList,
-    "object": t.Object,
+    "setting_list": Plain(t.SettingList, "*settings"),
+    "object": Plain(t.Object, "name parameters variables *operations"),
     "use": t.Use,
     "linearizable": t.Linearizable,
     "sequentially_consistent": t.SequentiallyConsistent,
     "invariant": t.Invariant,
-    "lemma": partial(t.Invariant, lemma=True),
+    "lemma": Plain(t.Invariant, lemma=True),
     "step": t.Step,
     "reachable": t.Reachable,
     "always_possible": t.AlwaysPossible,
@@ -106,41 +159,28 @@ NODE_RULES: Final[dict[str, Callable[..., t.Node]]] = {
     "event": t.Event,
     "forall_temporal": t.ForallTemporal,
     "leads_to": t.LeadsTo,
-    "always_eventually": partial(t.Modal, "always eventually"),
-    "eventually_always": partial(t.Modal, "eventually always"),
-    "eventually": partial(t.Modal, "eventually"),
+    "always_eventually": Plain(t.Modal, "body", operator="always eventually"),
+    "eventually_always": Plain(t.Modal, "body", operator="eventually always"),
+    "eventually": Plain(t.Modal, "body", operator="eventually"),
     "stops": t.StopsWhen,
     "constraint": t.Constraint,
+    "refines": Plain(t.Refines, "protocol bindings mappings liveness condition"),
+    "upper_mapping": Plain(t.Mapping, "name value", field=None),
     "lower_mapping": t.Mapping,
     "setting": t.Setting,
     "budget": t.Budget,
-    "unbounded": partial(t.Budget, bound=None),
+    "unbounded": Plain(t.Budget, bound=None),
     "restriction": t.Restriction,
+    "expect_property": t.ExpectProperty,
     "expect_error": t.ExpectError,
     "expect_holds": t.ExpectHolds,
+    "any_argument": Plain(t.AnyArgument, "_"),
     "scenario_step": t.ScenarioStep,
     "then": t.Then,
     "cannot": t.Cannot,
-    "proof": t.Proof,
+    "proof": Plain(t.Proof, "name generalised settings *goals"),
 }
-"""Rules whose children are, in order, the fields of a node.
-
-A token stands for its text, and an absent list for (), unless its field can be None.
-"""
-
-REPEATED_FROM: Final = {
-    "fair_group": 1,
-    "head_pattern": 0,
-    "object": 3,
-    "ordered_enum": 1,
-    "proof": 3,
-    "seq_pattern": 0,
-    "setting_list": 0,
-    "state": 0,
-    "union": 1,
-    "with_": 1,
-}
-"""The node rules that end in a repetition: the children from this index on are one field."""
+"""The rules that build one node. A bare class stands for `Plain` with its defaults."""
 
 LIST_RULES: Final = frozenset(
     {

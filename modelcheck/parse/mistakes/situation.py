@@ -91,12 +91,6 @@ class Situation:
         return self.declaration in BODIES and not self.in_header
 
     @property
-    def next_line(self) -> Line | None:
-        """The logical line after the error, or None at the end of the declaration."""
-        number = self.piece.lines.index(self.line) + 1
-        return self.piece.lines[number] if number < len(self.piece.lines) else None
-
-    @property
     def wants_term(self) -> bool:
         """True if the parser would have accepted the start of an expression."""
         return {"(", NUMBER, "none"} <= self.accepted
