@@ -4,15 +4,14 @@ Ties between shortest paths are broken by the fewest context switches, then the 
 the least initial state, then step by step the earliest action in the file with the least arguments.
 The choice depends only on the graph, not on the order in which edges were found.
 
-Going backwards level by level, every state on a shortest path gets the cost of the remaining path
-for each process that may act next. The trace is then built forwards, taking the least of the
-cheapest steps.
+The paths are extended level by level, in the order of the last two criteria. Of those that reach a
+state by a step of the same process, only the first of the cheapest is kept.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import TypeAlias
+from typing import NamedTuple
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
@@ -20,12 +19,6 @@ from modelcheck.model.stopping import polling
 from modelcheck.reference.targets import Target, Targets
 from modelcheck.results.graph import NOT_TAKEN, Edge, Graph
 from modelcheck.results.trace import Process, Step, Trace
-
-Cost: TypeAlias = tuple[int, int]
-"""The cost of a path: its numbers of context switches and of faults."""
-
-Costs: TypeAlias = dict[Process | None, Cost]
-"""The remaining cost from a state, by the process that acts next; None at the path's end."""
 
 
 @frozen(eq=False)
@@ -40,19 +33,49 @@ class Path:
     target: Target
 
 
+class _Way(NamedTuple):
+    """A path as a linked list, from its last state backwards.
+
+    cost    its numbers of context switches and of faults
+    target  the target that its last edge is, if any
+    """
+
+    state: int
+    cost: tuple[int, int] = (0, 0)
+    last: tuple[_Way, Edge] | None = None
+    target: Target | None = None
+
+    def then(self, edge: Edge, target: Target | None) -> _Way:
+        """Return the path with one more step."""
+        switches, faults = self.cost
+        is_switch = self.last is not None and self.last[1].actor != edge.actor
+        return _Way(edge.target, (switches + is_switch, faults + edge.fault), (self, edge), target)
+
+
 def shortest_path(graph: Graph, targets: Targets) -> Path:
     """Return the canonical shortest path from an initial state to one of the targets."""
-    steps = targets.steps
-    assert steps is not None and targets.nearest, "there is a target"
-    ends: dict[int, Target] = {}
-    last_steps: dict[int, list[tuple[Edge, Target]]] = {}
-    for target in targets.nearest:
-        if target.step is None:
-            ends.setdefault(target.state, target)
-        else:
-            last_steps.setdefault(target.state, []).append((target.step, target))
-    costs = _costs(graph, graph.levels(steps), ends, last_steps)
-    return _walk(graph, costs, ends, last_steps, steps)
+    assert targets.steps is not None and targets.nearest, "there is a target"
+    onward = _steps_towards(graph, targets)
+    starts = (state for state in onward if graph.depths[state] == 0)
+    ways = [_Way(state) for state in sorted(starts, key=lambda s: (graph.states[s], s))]
+    for _ in range(targets.steps):
+        best: dict[tuple[int, Process], _Way] = {}
+        for way in polling(ways):
+            for edge, target in onward[way.state]:
+                longer, key = way.then(edge, target), (edge.target, edge.actor)
+                if key not in best or longer.cost < best[key].cost:
+                    best.pop(key, None)  # so that the dictionary stays in the order of the paths
+                    best[key] = longer
+        ways = list(best.values())
+    way = min(ways, key=lambda each: each.cost)
+    end = way.target or next(e for e in targets.nearest if e.state == way.state)
+    edges: list[Edge] = []
+    while way.last is not None:
+        way, edge = way.last
+        edges.append(edge)
+    edges.reverse()
+    reached = (each.target for each in edges if each.target != NOT_TAKEN)
+    return Path((way.state, *reached), tuple(edges), end)
 
 
 def path_to_nearest(graph: Graph, states: Iterable[int]) -> Path | None:
@@ -63,88 +86,22 @@ def path_to_nearest(graph: Graph, states: Iterable[int]) -> Path | None:
     return shortest_path(graph, targets) if targets else None
 
 
-_Steps: TypeAlias = dict[int, list[tuple[Edge, Target]]]
+def _steps_towards(graph: Graph, targets: Targets) -> dict[int, list[tuple[Edge, Target | None]]]:
+    """Map each state on a shortest path to a target to the steps that continue such a path.
 
-
-def _costs(
-    graph: Graph, levels: Sequence[range], ends: dict[int, Target], last_steps: _Steps
-) -> dict[int, Costs]:
-    """Compute the remaining costs of every state on a shortest path to a target."""
-    costs: dict[int, Costs] = {state: {None: (0, 0)} for state in ends}
-    for state, final in last_steps.items():
-        for edge, _ in final:
-            _offer(costs, state, edge, (0, 0))
-    for depth in range(len(levels) - 2, -1, -1):
-        for state in polling(levels[depth]):
-            for edge in graph.edges[state]:
-                if graph.depths[edge.target] == depth + 1 and edge.target in costs:
-                    _offer(costs, state, edge, _rest(costs[edge.target], edge.actor))
-    return costs
-
-
-def _offer(costs: dict[int, Costs], state: int, edge: Edge, rest: Cost) -> None:
-    cost = (rest[0], rest[1] + edge.fault)
-    here = costs.setdefault(state, {})
-    known = here.get(edge.actor)
-    if known is None or cost < known:
-        here[edge.actor] = cost
-
-
-def _rest(costs: Costs, acted: Process | None) -> Cost:
-    """Return the least remaining cost after a step by `acted`; None means no previous step."""
-    return min(
-        (changes + (acted is not None and process is not None and process != acted), faults)
-        for process, (changes, faults) in costs.items()
-    )
-
-
-def _walk(
-    graph: Graph,
-    costs: dict[int, Costs],
-    ends: dict[int, Target],
-    last_steps: _Steps,
-    steps: int,
-) -> Path:
-    starts = [state for state in costs if graph.depths[state] == 0]
-    state = min(starts, key=lambda s: (_rest(costs[s], None), graph.states[s], s))
-    states, edges = [state], list[Edge]()
-    acted: Process | None = None
-    while state not in ends:
-        edge, target = _next_step(graph, costs, last_steps, state, acted, steps - len(edges))
-        edges.append(edge)
-        if edge.target != NOT_TAKEN:
-            states.append(edge.target)
-        if target is not None:
-            return Path(tuple(states), tuple(edges), target)
-        state, acted = edge.target, edge.actor
-    return Path(tuple(states), tuple(edges), ends[state])
-
-
-def _next_step(
-    graph: Graph,
-    costs: dict[int, Costs],
-    last_steps: _Steps,
-    state: int,
-    acted: Process | None,
-    left: int,
-) -> tuple[Edge, Target | None]:
-    """The least of the cheapest steps from a state, and the target if it is one."""
-    wanted = _rest(costs[state], acted)
-    depth = graph.depths[state]
-    candidates: list[tuple[Edge, Target | None]] = []
-    if left == 1:
-        candidates += [c for c in last_steps.get(state, []) if _price(c[0], acted) == wanted]
-    for edge in graph.edges[state]:
-        if edge.target in costs and graph.depths[edge.target] == depth + 1:
-            changes, faults = _rest(costs[edge.target], edge.actor)
-            change, fault = _price(edge, acted)
-            if (changes + change, faults + fault) == wanted:
-                candidates.append((edge, None))
-    return min(candidates, key=lambda c: (c[0].action, c[0].arguments, c[0].target))
-
-
-def _price(edge: Edge, acted: Process | None) -> Cost:
-    return (int(acted is not None and edge.actor != acted), edge.fault)
+    The steps are in the canonical order. One that is a target itself comes with that target.
+    """
+    onward: dict[int, list[tuple[Edge, Target | None]]] = {e.state: [] for e in targets.nearest}
+    for target in targets.nearest:
+        if target.step is not None:
+            onward[target.state].append((target.step, target))
+    for state in polling(range(max(onward), -1, -1)):  # deeper states have higher numbers
+        for edge in graph.edges[state]:
+            if edge.target in onward and graph.depths[edge.target] == graph.depths[state] + 1:
+                onward.setdefault(state, []).append((edge, None))
+    for steps in onward.values():
+        steps.sort(key=lambda each: (each[0].action, each[0].arguments, each[0].target))
+    return onward
 
 
 def trace_of(graph: Graph, path: Path, actions: Sequence[Action], loop: int | None = None) -> Trace:

@@ -6,7 +6,6 @@ of the search is a range of numbers and a state's depth follows from its number.
 
 from __future__ import annotations
 
-from bisect import bisect_left, bisect_right
 from typing import NamedTuple
 
 from attrs import Factory
@@ -63,8 +62,3 @@ class Graph:
         self.edges.append([])
         self.inside.append(inside)
         return len(self.states) - 1
-
-    def levels(self, last: int) -> list[range]:
-        """Return the range of state numbers at each depth from 0 to `last`."""
-        depths = range(min(last, max(self.depths, default=0)) + 1)
-        return [range(bisect_left(self.depths, n), bisect_right(self.depths, n)) for n in depths]
