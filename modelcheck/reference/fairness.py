@@ -8,7 +8,7 @@ often enabled (strong fairness).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model, fair_number
@@ -116,52 +116,33 @@ def strong_components(
 ) -> list[list[int]]:
     """The strongly connected components of the graph on these states, each ascending.
 
-    Tarjan 1972, iterative. A state without edges is one too: stuttering makes it a loop.
+    Gabow 2000, iterative. A state without edges is one too: stuttering makes it a loop.
     Each component comes after all those that it can reach.
     """
-    inside = set(states)
-    order: dict[int, int] = {}
-    lowest: dict[int, int] = {}
-    stack: list[int] = []
-    on_stack: set[int] = set()
+    unseen = set(states)
+    stack: list[int] = []  # the states that were seen, and are in no component yet
+    position: dict[int, int] = {}  # of these states in the stack
+    starts: list[int] = []  # the positions at which a component may begin
     components = []
-    for root in states:
-        if root in order:
-            continue
-        calls = [(root, 0)]
-        while calls:
-            poll()
-            state, position = calls.pop()
-            if position == 0:
-                order[state] = lowest[state] = len(order)
-                stack.append(state)
-                on_stack.add(state)
-            targets = targets_of(state)
-            if position > 0:  # back from the target of the edge before
-                child = targets[position - 1]
-                if child in on_stack:
-                    lowest[state] = min(lowest[state], lowest[child])
-            while position < len(targets):
-                target = targets[position]
-                position += 1
-                if target not in inside:
-                    continue
-                if target not in order:
-                    calls += [(state, position), (target, 0)]
-                    break
-                if target in on_stack:
-                    lowest[state] = min(lowest[state], order[target])
-            else:
-                if lowest[state] == order[state]:
-                    components.append(_pop_component(state, stack, on_stack))
+    calls: list[tuple[int | None, Iterator[int]]] = [(None, iter(states))]
+    while calls:
+        poll()
+        state, targets = calls[-1]
+        for target in targets:
+            if target in unseen:
+                unseen.remove(target)
+                position[target] = len(stack)
+                starts.append(len(stack))
+                stack.append(target)
+                calls.append((target, iter(targets_of(target))))
+                break
+            while target in position and starts[-1] > position[target]:  # the edge closes a cycle
+                starts.pop()
+        else:
+            calls.pop()
+            if state is not None and starts[-1] == position[state]:
+                components.append(sorted(stack[starts[-1] :]))
+                del stack[starts.pop() :]
+                for each in components[-1]:
+                    del position[each]
     return components
-
-
-def _pop_component(root: int, stack: list[int], on_stack: set[int]) -> list[int]:
-    component = []
-    while True:
-        state = stack.pop()
-        on_stack.discard(state)
-        component.append(state)
-        if state == root:
-            return sorted(component)
