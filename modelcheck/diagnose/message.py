@@ -88,7 +88,7 @@ def message_along(model: Model, name: str, trace: Trace) -> str | None:
 
 def applies_to(prop: StepProperty, step: Step) -> bool:
     """Return true if a step property is checked for a step."""
-    is_listed = prop.events is None or any(e.action == step.action.name for e in prop.events)
+    is_listed = bool(prop.events_of(step.action.name))
     return is_listed and (bool(step.result) or not prop.reads_result)
 
 

@@ -175,10 +175,8 @@ class Evaluators:
             case Not():
                 operand = of(term.operand)
                 return lambda frame: not operand(frame)
-            case And():
-                return _and([of(each) for each in term.operands])
-            case Or():
-                return _or([of(each) for each in term.operands])
+            case And() | Or():
+                return _connective([of(each) for each in term.operands], isinstance(term, Or))
             case Implies():
                 left, right = of(term.left), of(term.right)
                 return lambda frame: not left(frame) or right(frame)
@@ -306,24 +304,16 @@ def _replace(term: Replace, of: Of) -> Evaluator:
 # --- connectives, numbers ----------------------------------------------------------
 
 
-def _and(operands: list[Evaluator]) -> Evaluator:
-    def conjunction(frame: Frame) -> bool:
-        for operand in operands:  # noqa: SIM110  (a generator here would cost a frame per depth)
-            if not operand(frame):
-                return False
-        return True
+def _connective(operands: list[Evaluator], deciding: bool) -> Evaluator:
+    """Build `or` if one true operand decides the result, and `and` if one false operand does."""
 
-    return conjunction
+    def connective(frame: Frame) -> bool:
+        for operand in operands:
+            if operand(frame) == deciding:
+                return deciding
+        return not deciding
 
-
-def _or(operands: list[Evaluator]) -> Evaluator:
-    def disjunction(frame: Frame) -> bool:
-        for operand in operands:  # noqa: SIM110
-            if operand(frame):
-                return True
-        return False
-
-    return disjunction
+    return connective
 
 
 _COMPARISONS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}

@@ -179,6 +179,10 @@ class StepProperty(Formula):
     parts: tuple[Term, ...] = field(repr=False)
     reads_result: bool = False
 
+    def events_of(self, action: str) -> list[Event | None]:
+        """Return the patterns that select the steps of an action; `[None]` if all steps count."""
+        return [None] if self.events is None else [e for e in self.events if e.action == action]
+
 
 @frozen
 class Reachable(Formula):

@@ -124,8 +124,7 @@ def first_false_line(
     if isinstance(each, StepProperty):
         assert last is not None
         edge: Any = last  # it has the arguments and the result that a frame asks for
-        events = (None,) if each.events is None else each.events
-        own = (event for event in events if event is None or event.action == last.action.name)
+        own = each.events_of(last.action.name)
         frames = [step_frame(states[-2], edge, states[-1], event) for event in own]
     for index, part in enumerate(each.parts):
         try:

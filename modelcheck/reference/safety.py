@@ -108,7 +108,12 @@ class Safety:
         for each in semantics.model.properties:
             self._prepare(each, semantics)
         self._steps_of = {
-            action.name: self._step_properties_of(action.name) for action in semantics.model.actions
+            action.name: [
+                (each, event, holds, targets)
+                for each, holds, targets in self._of_steps
+                for event in each.events_of(action.name)
+            ]
+            for action in semantics.model.actions
         }
 
     def _prepare(self, each: Property, semantics: Semantics) -> None:
@@ -126,17 +131,6 @@ class Safety:
                 self._of_states.append((each.name, _has_order(each, semantics), targets, False))
             case _:
                 pass  # checked later, on the whole graph
-
-    def _step_properties_of(
-        self, action: str
-    ) -> list[tuple[StepProperty, Event | None, Evaluator, Targets]]:
-        """Return the step properties that apply to an action, each with its matching event."""
-        return [
-            (each, event, holds, targets)
-            for each, holds, targets in self._of_steps
-            for event in ((None,) if each.events is None else each.events)
-            if event is None or event.action == action
-        ]
 
     def is_found(self, name: str) -> bool:
         """Return true if a violation or witness was seen for the named property or error."""

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Container, Iterator, Sequence
+from functools import cache
 from itertools import islice, product
 from typing import Any, NamedTuple
 
@@ -84,7 +85,7 @@ class Semantics:
         history = model.history
         self.tracker = None if history is None else tracker_of(history)
         self.statements = Statements(self.evaluators, self.tracker)
-        self._processes: dict[tuple[str, Value | None], Process] = {}
+        self.process = cache(Process)  # the edges of a graph share these objects
         self._actions = [_Steps(action, self) for action in model.actions]
         self._by_name = {steps.action.name: steps for steps in self._actions}
         self._initial = [
@@ -277,13 +278,6 @@ class Semantics:
         return state
 
     # --- names ---
-
-    def process(self, owner: str, member: Value | None = None) -> Process:
-        """Return the interned `Process` for an owner and, in a group, one of its members."""
-        key = (owner, member)
-        if key not in self._processes:
-            self._processes[key] = Process(owner, member)
-        return self._processes[key]
 
     def evaluate(self, term: Term, state: State, names: dict[str, Value] | None = None) -> Value:
         """Evaluate an expression in one state, with the given bound names. Raises Failed."""

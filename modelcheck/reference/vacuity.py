@@ -13,7 +13,7 @@ from typing import TypeAlias
 
 from modelcheck.analysis.antecedent import Line, lines_of
 from modelcheck.interpreter.frame import Failed, Frame
-from modelcheck.model.model import Event, Property, StepProperty
+from modelcheck.model.model import Property, StepProperty
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.reference.safety import step_frame
@@ -63,10 +63,7 @@ def _states(run: Exploration) -> Iterator[Frame]:
 
 def _steps(run: Exploration, each: StepProperty) -> Iterator[Frame]:
     """Yield a frame for each step that the step property applies to."""
-    events: dict[int, list[Event | None]] = {}
-    for number, action in enumerate(run.semantics.model.actions):
-        named = [e for e in each.events or () if e.action == action.name]
-        events[number] = [None] if each.events is None else [*named]
+    events = [each.events_of(action.name) for action in run.semantics.model.actions]
     graph = run.graph
     for source, edges in enumerate(graph.edges):
         for edge in edges:

@@ -159,8 +159,8 @@ def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Fra
     graph, actions = case.run.graph, case.run.semantics.model.actions
     if isinstance(each, Invariant):
         return Frame(graph.states[path.states[-1]], {})
-    edge, name = path.edges[-1], actions[path.edges[-1].action].name
-    event = next((e for e in each.events or () if e.action == name), None)
+    edge = path.edges[-1]
+    event = each.events_of(actions[edge.action].name)[0]
     return step_frame(graph.states[path.states[-2]], edge, graph.states[edge.target], event)
 
 
