@@ -17,7 +17,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import Named, properties_of
 from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
 from modelcheck.resolve.settings import settings_of
-from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.duplicates import is_new, twice
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.source import Span
 
@@ -32,17 +32,11 @@ class CheckTable:
     properties: dict[str, tuple[Named, Span]] = field(factory=dict)
 
     def __attrs_post_init__(self) -> None:
+        seen: dict[str, Span] = {}
         for each in self.module.declarations:
             if isinstance(each, tree.Check):
-                first = self.checks.setdefault(each.name.name, each)
-                if first is not each:
-                    twice(
-                        "duplicate-check",
-                        each.name.name,
-                        each.name.span,
-                        first.name.span,
-                        self.collector,
-                    )
+                is_new("duplicate-check", each.name, seen, self.collector)
+                self.checks.setdefault(each.name.name, each)
             for name, declared in properties_of(each, self.module):
                 span = declared.name.span
                 if isinstance(each, tree.Use):
@@ -67,7 +61,7 @@ class CheckTable:
             self.validate_settings(check.settings)
             seen: dict[str, Span] = {}
             for budget in check.faults or ():
-                self._reject_second(budget.fault, seen)
+                is_new("set-twice", budget.fault, seen, self.collector)
                 self.validate_fault_name(budget.fault, self.collector)
             for each in check.expectations:
                 if isinstance(each, tree.ExpectProperty):
@@ -127,13 +121,8 @@ class CheckTable:
         """Report settings whose name cannot be set, or is set twice."""
         seen: dict[str, Span] = {}
         for each in settings:
-            self._reject_second(each.name, seen)
+            is_new("set-twice", each.name, seen, self.collector)
             self.validate_setting(each, self.collector)
-
-    def _reject_second(self, name: tree.Identifier, seen: dict[str, Span]) -> None:
-        if name.name in seen:
-            twice("set-twice", name.name, name.span, seen[name.name], self.collector)
-        seen[name.name] = name.span
 
     def validate_setting(self, setting: tree.Setting, collector: Collector) -> bool:
         """Return true if a setting names something that it can set; otherwise report an error."""

@@ -11,7 +11,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
 from modelcheck.resolve.declarations.parts import Named, properties_of
-from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.duplicates import is_new
 from modelcheck.source import Span
 
 _KINDS: dict[type, str] = {
@@ -43,21 +43,16 @@ class ProofTable:
     is_default: bool = False
 
     def __attrs_post_init__(self) -> None:
+        seen: dict[str, Span] = {}
         for each in self.checks.module.declarations:
             match each:
                 case tree.Proof():
-                    self._add(each)
+                    is_new("duplicate-proof", each.name, seen, self.collector)
+                    self.proofs.setdefault(each.name.name, each)
                 case tree.Axiom():
                     self.axioms.setdefault(each.name.name, each)
                 case _:
                     self.named.update(properties_of(each, self.checks.module))
-
-    def _add(self, proof: tree.Proof) -> None:
-        first = self.proofs.setdefault(proof.name.name, proof)
-        if first is not proof:
-            twice(
-                "duplicate-proof", proof.name.name, proof.name.span, first.name.span, self.collector
-            )
 
     # --- validation -----------------------------------------------------------------
 

@@ -32,7 +32,7 @@ from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import function_alone
 from modelcheck.resolve.expressions.constructors import number_of
 from modelcheck.resolve.expressions.terms import Elaborator
-from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.duplicates import is_new, twice
 from modelcheck.resolve.symbols.intervals import constant
 from modelcheck.resolve.symbols.names import (
     BoundType,
@@ -139,18 +139,11 @@ class Properties:
         """Elaborate an event after `on` (None after an error) and the names that it binds."""
         action = event.action.name
         written = event.names or ()
-        names: dict[str, Bound] = {}
+        seen: dict[str, Span] = {}
         for each in written:
-            if each.name in names:
-                twice(
-                    "repeated-binding",
-                    each.name,
-                    each.span,
-                    names[each.name].span,
-                    self.terms.collector,
-                )
-            elif each.name != "_":
-                names[each.name] = Bound(NOTHING, each.span)
+            if each.name != "_":
+                is_new("repeated-binding", each, seen, self.terms.collector)
+        names = {name: Bound(NOTHING, span) for name, span in seen.items()}
         if action not in self.arguments:
             self.terms.error(
                 "unknown-action",

@@ -45,7 +45,7 @@ from modelcheck.resolve.expressions.fresh import reject_restored_value
 from modelcheck.resolve.expressions.mismatch import help_for_initial_entry
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.builtins import number_of_values
-from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.duplicates import is_new
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Scope, Site
@@ -79,15 +79,8 @@ class StateBlock:
             if owner.span and owner.key is None
         }
         for group in state.groups:
-            name = group.name
-            if name.name in seen:
-                twice(
-                    "duplicate-group", name.name, name.span, seen[name.name], self.terms.collector
-                )
-                continue
-            seen[name.name] = name.span
-            owner = self.owner(group)
-            self.variables(group.variables, owner, group.member)
+            if is_new("duplicate-group", group.name, seen, self.terms.collector):
+                self.variables(group.variables, self.owner(group), group.member)
 
     def owner(self, group: tree.Group) -> Owner:
         """Declare the owner of a group. All `each` groups with one name share their owner."""
@@ -137,16 +130,8 @@ class StateBlock:
         }
         for each in variables:
             name = each.name
-            if name.name in seen:
-                twice(
-                    "duplicate-variable",
-                    name.name,
-                    name.span,
-                    seen[name.name],
-                    self.terms.collector,
-                )
+            if not is_new("duplicate-variable", name, seen, self.terms.collector):
                 continue
-            seen[name.name] = name.span
             if each.private and not instance:
                 reject_private_outside_module(each, self.terms.collector)
             type_ = self.terms.types.of(each.type, self.module)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.diagnostics import Collector, Label
+from modelcheck.parse.tree import Identifier
 from modelcheck.source import Span
 
 _VERBS = {"set-twice": "set", "repeated-binding": "bound", "mapped-twice": "mapped"}
@@ -32,3 +33,12 @@ def twice(id: str, name: str, span: Span, first: Span, collector: Collector) -> 
         labels=(Label(first, f"first {verb} here"),),
         help=(_ADVICE.get(id, "rename one of them"),),
     )
+
+
+def is_new(id: str, name: Identifier, seen: dict[str, Span], collector: Collector) -> bool:
+    """Enter a name into `seen` and return true; if it is there already, report it with `twice`."""
+    if name.name in seen:
+        twice(id, name.name, name.span, seen[name.name], collector)
+        return False
+    seen[name.name] = name.span
+    return True

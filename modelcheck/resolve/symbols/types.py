@@ -42,7 +42,7 @@ from modelcheck.model.types import (
 )
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.parse import tree
-from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.duplicates import is_new
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import (
     BoundType,
@@ -381,10 +381,8 @@ class TypeTable:
         fields: list[Field] = []
         for each in form.fields:
             name = each.name.name
-            if name in seen:
-                twice("duplicate-field", name, each.name.span, seen[name], self.collector)
+            if not is_new("duplicate-field", each.name, seen, self.collector):
                 continue
-            seen[name] = each.name.span
             fields.append(
                 Field(name, self.sized(self.of(each.type, entity.module), form.name.name, name))
             )

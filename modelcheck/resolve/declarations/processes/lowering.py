@@ -23,7 +23,7 @@ from modelcheck.resolve.expressions.calls import reject_parameter_kind
 from modelcheck.resolve.expressions.constructors import number_of
 from modelcheck.resolve.expressions.context import bare
 from modelcheck.resolve.symbols.builtins import BUILTINS
-from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.duplicates import is_new, twice
 from modelcheck.resolve.symbols.names import Declarer, EffectEntity, Module
 from modelcheck.source import Span, one_line
 
@@ -86,10 +86,7 @@ def _validate_names(
                 reject_parameter_kind(each, collector)
     actions: dict[str, Span] = {}
     for action in (e.name for e in statements_in(declaration.body) if isinstance(e, tree.Action)):
-        if actions.setdefault(action.name, action.span) is not action.span:
-            earlier = actions[action.name]
-            twice("duplicate-action", action.name, action.span, earlier, collector)
-        elif action.name == END:
+        if is_new("duplicate-action", action, actions, collector) and action.name == END:
             collector.error(
                 "keyword-as-name",
                 f"an action of a process cannot be named `{END}`",
