@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Collector, Label, SpecError
+from modelcheck.diagnostics import Collector, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.capacities import SIZES, Inferred
 from modelcheck.model.model import Invariant, Model, StepProperty
@@ -26,9 +26,9 @@ from modelcheck.resolve.instance import enlarge_for_constant
 from modelcheck.resolve.instantiate import Closing
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.mixed_faults import lifted_rules
-from modelcheck.resolve.proof_table import ProofTable
+from modelcheck.resolve.proof_table import ProofTable, reject_goal_as_lemma
 from modelcheck.resolve.settings import settings_of
-from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, SortEntity
+from modelcheck.resolve.symbols.names import LetEntity, Module, SortEntity
 
 _MOST_CHOICES = 1 << 16
 """The most choices of a temporal `forall` that are enumerated to validate an instance."""
@@ -133,6 +133,8 @@ class _Proving:
             for term in dict.fromkeys(self.closing.values.values())
             if isinstance(term, Parameter) and not isinstance(term.type, Bool)
         )
+        truths = [e for e, value in self.closing.values.items() if isinstance(value.type, Bool)]
+        called = {each.span for each in walk(model) if isinstance(each, Function)}
         proof = Proof(
             self.declared.name.name,
             general,
@@ -142,9 +144,9 @@ class _Proving:
             arguments,
             tuple(each.position for each in self.closing.fixed),
             tuple(n for n in general if isinstance(self.module.upper.get(n), SortEntity)),
-            tuple(n for n in general if self._is_truth(n)),
+            tuple(n for n in general if self.module.upper.get(n) in truths),
             numbers,
-            lets=self._lets(model),
+            lets=tuple(self._functions(lambda _, let: let.span in called)),
             names=self._names(),
             defaults=self._defaults(),
             size_conditions=(
@@ -158,19 +160,25 @@ class _Proving:
         # Last, so that what the proof assumes does not depend on a `let` that it does not use.
         return proof if self.finite else evolve(proof, lets=(*proof.lets, *self._hints(proof)))
 
+    def _functions(self, wanted: Callable[[str, LetEntity], bool]) -> Iterator[Function]:
+        """Yield some `let`s for their declared parameter types, until one of them has an error.
+
+        What a proof cannot express is no hint for lemma inference, and no error either.
+        """
+        for name, entity in self.module.lower.items():
+            if isinstance(entity, LetEntity) and wanted(name, entity):
+                made = function_alone(self.closing.terms, entity)
+                if self.closing.collector.errors:
+                    return
+                if made is not None:
+                    yield evolve(made, name=name)
+
     def _hints(self, proof: Proof) -> Iterator[Function]:
         """Yield the file's own `let`s that the model does not use, as hints for lemma inference."""
         used = {each.name for each in proof.lets}
         available = {*proof.general, *(each.name for each in proof.model.variables)}
-        for name, entity in self.module.lower.items():
-            if isinstance(entity, LetEntity) and entity.module is self.module and name not in used:
-                made = function_alone(self.closing.terms, entity)
-                if (
-                    self.closing.collector.errors
-                ):  # what a proof cannot express is no hint, and no error
-                    return
-                if made is not None and dependencies(made.body) <= available:
-                    yield evolve(made, name=name)
+        others = self._functions(lambda name, let: let.module is self.module and name not in used)
+        return (each for each in others if dependencies(each.body) <= available)
 
     def _module_lemmas(self, model: Model) -> tuple[Argument, ...]:
         lemmas = {each.name: each for each in model.properties if isinstance(each, Invariant)}
@@ -197,23 +205,6 @@ class _Proving:
         )
         return frozenset((*module.lower_names(), *module.upper_names(), *claims))
 
-    def _lets(self, model: Model) -> tuple[Function, ...]:
-        """Return the `let`s that the model uses, elaborated for their declared parameter types."""
-        used = {each.span for each in walk(model) if isinstance(each, Function)}
-        found: list[Function] = []
-        for name, entity in self.module.lower.items():
-            if isinstance(entity, LetEntity) and entity.span in used:
-                made = function_alone(self.closing.terms, entity)
-                if made is not None and not self.closing.collector.errors:
-                    found.append(evolve(made, name=name))
-        return tuple(found)
-
-    def _is_truth(self, name: str) -> bool:
-        entity = self.module.upper.get(name)
-        if not isinstance(entity, ParameterEntity):
-            return False
-        return isinstance(self.closing.terms.types.of(entity.type, entity.module), Bool)
-
     def _model(self, protocol: Protocol) -> Model:
         written = settings_of(self.closing.settings.values())
         model = protocol.model(Settings(self.closing.sizes) | written)
@@ -239,23 +230,10 @@ class _Proving:
             if not same:
                 lemmas.append(lemma)
             elif not self.table.is_default:  # which uses every lemma of the file, unasked
-                self._reject_lemma(lemma, same[0], used)
+                headline = f"the lemma `{lemma.name}` is the same as the goal `{same[0].name}`"
+                advice = "remove it from `using`, or change it to state an additional fact"
+                reject_goal_as_lemma(headline, used, same[0].span, advice, self.closing.collector)
         ranked = tuple(rankings(protocol, goal))
         return Argument(
             tuple(goals), tuple(lemmas), goal.method, goal.k or 1, ranked, span=goal.span
-        )
-
-    def _reject_lemma(self, lemma: Invariant, goal: Invariant, used: tree.Identifier) -> None:
-        """Report a lemma that is identical to a goal, and therefore adds nothing to the proof."""
-        assert goal.span is not None
-        self.closing.collector.error(
-            "lemma-is-goal",
-            f"the lemma `{lemma.name}` is the same as the goal `{goal.name}`",
-            used.span,
-            labels=(Label(goal.span, "the goal"),),
-            notes=(
-                "an induction already assumes its goals before each step, so the lemma adds "
-                "nothing",
-            ),
-            help=("remove it from `using`, or change it to state an additional fact",),
         )

@@ -130,17 +130,9 @@ class ProofTable:
 
     def _used(self, used: tree.Identifier, goals: dict[str, Span]) -> None:
         if used.name in goals:
-            self.collector.error(
-                "lemma-is-goal",
-                f"`{used.name}` is both a goal and a lemma of this proof",
-                used.span,
-                labels=(Label(goals[used.name], "the goal"),),
-                notes=(
-                    "an induction already assumes its goals before each step, so the lemma adds "
-                    "nothing",
-                ),
-                help=("remove it from `using`",),
-            )
+            headline = f"`{used.name}` is both a goal and a lemma of this proof"
+            advice = "remove it from `using`"
+            reject_goal_as_lemma(headline, used, goals[used.name], advice, self.collector)
             return
         declared = None if used.name in self.axioms else self._find(used.name, used.span)
         if declared is None or isinstance(declared, tree.Invariant):
@@ -234,3 +226,19 @@ class ProofTable:
         for goal in goals:
             yield from (".".join(part.name for part in path) for path in goal.names)
             yield from (each.name for each in self.lemmas(goal))
+
+
+def reject_goal_as_lemma(
+    headline: str, used: tree.Identifier, goal: Span | None, advice: str, collector: Collector
+) -> None:
+    """Report a name after `using` that is one of the goals, or says the same."""
+    collector.error(
+        "lemma-is-goal",
+        headline,
+        used.span,
+        labels=(Label(goal, "the goal"),) if goal else (),
+        notes=(
+            "an induction already assumes its goals before each step, so the lemma adds nothing",
+        ),
+        help=(advice,),
+    )
