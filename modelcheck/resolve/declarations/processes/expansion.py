@@ -21,7 +21,7 @@ from attrs import Factory, evolve, field
 from modelcheck.analysis.equations import any_value, of_all, read_of
 from modelcheck.analysis.members import types_in
 from modelcheck.analysis.possible_errors import errors_of
-from modelcheck.diagnostics import Collector, Label
+from modelcheck.diagnostics import Label
 from modelcheck.lazy_attrs import define
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
@@ -90,7 +90,7 @@ def declare_processes(module: Module, statements: Statements) -> dict[str, Expan
             continue
         entity = _entity(lowered, graph, _owner(declared, module, terms))
         module.processes.append(entity)
-        expansions[entity.name] = Expansion(LocalTypes(entity, graph, module, statements))
+        expansions[entity.name] = Expansion(entity, graph, module, statements)
     # An action may test where any process is, so all types are inferred before any is used.
     with terms.provisionally(), statements.provisionally():
         for each in expansions.values():
@@ -146,13 +146,12 @@ def _owner(declared: tree.Process, module: Module, terms: Elaborator) -> Owner:
 
 
 @define(eq=False)
-class Expansion:
+class Expansion(LocalTypes):
     """The expansion of one process. Its methods are called in the order in which they appear.
 
     initial_equation  the `init` line that computes the first state, if that is not a constant
     """
 
-    locals: LocalTypes
     initial_equation: core.Term | None = None
     _member: tuple[core.Binder, ...] = ()
     _outer: Scope = field(init=False)
@@ -161,55 +160,41 @@ class Expansion:
     _functions: dict[Node, core.Function] = Factory(dict)
     _steps: list[tuple[Step, Exits]] = Factory(list)
 
-    @property
-    def entity(self) -> ProcessEntity:
-        """The symbol table entry of the process."""
-        return self.locals.entity
-
-    @property
-    def _terms(self) -> Elaborator:
-        return self.locals.terms
-
-    @property
-    def _collector(self) -> Collector:
-        return self.locals.terms.collector
-
     def _is_removed(self, node: tree.Node) -> bool:
-        return self._terms.leaves_out(node, self.locals.module)
+        return self.terms.leaves_out(node, self.module)
 
     def infer_locals(self) -> None:
         """Infer the types of the locals, and where each is live."""
         member = self.entity.declaration.member
-        module = self.locals.module
-        scope = Scope(module, Site("a guard"))
-        self._member, self._outer = bind(self._terms, (member,) if member else (), scope)
-        self.locals.infer(self._outer)
-        visible = {node: here.scope.names for node, here in self.locals.at_node.items()}
-        observed = [(n, local) for name, n, local in module.observed if name == self.entity.name]
-        graph = self.locals.graph
-        self._live = live_locals(graph, visible, observed, self.locals.member, self._is_removed)
+        scope = Scope(self.module, Site("a guard"))
+        self._member, self._outer = bind(self.terms, (member,) if member else (), scope)
+        self.infer(self._outer)
+        visible = {node: here.scope.names for node, here in self.at_node.items()}
+        observed = [
+            (n, local) for name, n, local in self.module.observed if name == self.entity.name
+        ]
+        self._live = live_locals(self.graph, visible, observed, self.member, self._is_removed)
         self.entity.visible = [
-            {n: places_of(bound) for n, bound in visible[point].items() if n != self.locals.member}
-            for point in graph.points
+            {n: places_of(bound) for n, bound in visible[point].items() if n != self.member}
+            for point in self.graph.points
         ]
 
     def _decisive_locals(self) -> Mapping[Node, set[str]]:
         """Return the live locals of each node that can affect the protocol."""
-        module = self.locals.module
         observed = [
             (point, local)
-            for (name, point, local), reads in module.observed.items()
-            if name == self.entity.name and reads & module.decisive_reads
+            for (name, point, local), reads in self.module.observed.items()
+            if name == self.entity.name and reads & self.module.decisive_reads
         ]
         # The reads are found once for the file, so they must cover every choice of named rules.
         return live_locals(
-            self.locals.graph,
+            self.graph,
             self._live,
             observed,
-            self.locals.member,
+            self.member,
             self._is_removed,
-            module.decisive_reads,
-            may_skip=not self._terms.closed,
+            self.module.decisive_reads,
+            may_skip=not self.terms.closed,
         )
 
     # --- the variable ---------------------------------------------------------------
@@ -217,46 +202,44 @@ class Expansion:
     def declare_variable(self) -> None:
         """Declare the variable that holds the state of the process, with its initial value."""
         entity = self.entity
-        module = self.locals.module
-        graph = self.locals.graph
         span = entity.declaration.name.span
-        self._type = Union(entity.name, tuple(map(self._variant, graph.points)))
-        parameters = self._parameters(graph.start.target, self._live[graph.start.target])
-        first = self._follow(graph.start)
+        self._type = Union(entity.name, tuple(map(self._variant, self.graph.points)))
+        parameters = self._parameters(self.graph.start.target, self._live[self.graph.start.target])
+        first = self._follow(self.graph.start)
         entity.start = core.Function(entity.name, parameters, self._type, first, span=span)
         # In a proof, a parameter that is a set or a map is read from the state.
-        is_constant = not parameters and not (self._terms.general and read_in(first))
+        is_constant = not parameters and not (self.terms.general and read_in(first))
         name = SINGLE if entity.owner.key is None else entity.name
         self._reject_variable_named(name)
         entity.variable = variable = Variable(
             name,
             entity.owner,
             self._type,
-            len(module.variables),
+            len(self.module.variables),
             is_constant,
             ghost_locals=self._ghost_locals(),
             span=span,
         )
-        module.variables.append(variable)
-        read = read_of(variable, self.locals.member)
+        self.module.variables.append(variable)
+        read = read_of(variable, self.member)
         value = entity.first_state(read.index)
         if is_constant:
-            module.initial.append(Initial(value))
-            if not self._collector.errors and self._terms.closed and not self._terms.general:
-                evaluate(value, self._collector, span)
+            self.module.initial.append(Initial(value))
+            if not self.terms.collector.errors and self.terms.closed and not self.terms.general:
+                evaluate(value, self.terms.collector, span)
         else:
-            module.initial.append(Initial(choice=any_value(self._type)))
+            self.module.initial.append(Initial(choice=any_value(self._type)))
             equation = core.Equal(read, value, span=span)
-            self.initial_equation = of_all(variable, self.locals.member or "", equation)
+            self.initial_equation = of_all(variable, self.member or "", equation)
 
     def _ghost_locals(self) -> tuple[tuple[int, ...], ...]:
         """Return, for each control point, the fields that cannot affect the protocol."""
-        if not self._terms.closed:
+        if not self.terms.closed:
             return ()  # the decisive reads are known only after the file has been type-checked
         decisive = self._decisive_locals()
         ghosts = tuple(
             tuple(n for n, each in enumerate(form.fields) if each.name not in decisive[point])
-            for point, form in zip(self.locals.graph.points, self._type.forms, strict=True)
+            for point, form in zip(self.graph.points, self._type.forms, strict=True)
         )
         return ghosts if any(ghosts) else ()
 
@@ -268,12 +251,12 @@ class Expansion:
 
     def _stored(self, point: Point) -> set[str]:
         """Return the locals that are stored at a control point."""
-        if not self._terms.closed:
+        if not self.terms.closed:
             # Which locals are read from outside is known only after the file has been type-checked.
             return set(self.entity.visible[point.number])
         if point.is_skipped:
             # The process never waits here, but `h at action implies h.k` must still have a type.
-            observed = self.locals.module.observed
+            observed = self.module.observed
             return {
                 local
                 for name, n, local in observed
@@ -283,14 +266,14 @@ class Expansion:
 
     def _parameters(self, node: Node, names: set[str]) -> tuple[tuple[str, Type], ...]:
         """Return some of a node's locals with their types, in the order in which they are bound."""
-        visible = self.locals.at_node[node].scope.names
+        visible = self.at_node[node].scope.names
         return tuple((name, bound.type) for name, bound in visible.items() if name in names)
 
     def _reject_variable_named(self, name: str) -> None:
         owner = self.entity.owner
-        for other in self.locals.module.variables:
+        for other in self.module.variables:
             if (other.owner, other.short_name) == (owner, name) and other.span is not None:
-                self._collector.error(
+                self.terms.collector.error(
                     "duplicate-variable",
                     f"duplicate variable `{name}` in `{owner.name}`",
                     self.entity.declaration.name.span,
@@ -307,7 +290,7 @@ class Expansion:
         leaving  the locals at the start of the edge; by default, those that were inferred for it
         """
         node = edge.target
-        leaving = leaving or self.locals.on_edge[edge]
+        leaving = leaving or self.on_edge[edge]
         span = self.entity.declaration.name.span
         if isinstance(node, Point) and not node.is_skipped:
             fields = self._type.forms[node.number].fields
@@ -330,7 +313,7 @@ class Expansion:
                 assert node.skip is not None
                 return self._follow(node.skip)
             case Test():
-                condition = self.locals.conditions[node]
+                condition = self.conditions[node]
                 then = wrap(condition.lets, self._follow(node.then))
                 span = node.condition.span
                 if isinstance(node, ForEntry) and node.must_enter:
@@ -341,8 +324,8 @@ class Expansion:
                 return core.If(condition.term, then, otherwise, type=self._type, span=span)
             case Define():
                 name = node.let.name.name
-                bound = self.locals.on_edge[node.next].scope.names[name]
-                let = (bound.alias or name, self.locals.values[node])
+                bound = self.on_edge[node.next].scope.names[name]
+                let = (bound.alias or name, self.values[node])
                 return wrap((let,), self._follow(node.next))
             case Rename() | LoopHead():
                 return self._follow(node.next)
@@ -356,24 +339,26 @@ class Expansion:
         if bound is None:
             # A loop needs the local in its next round, but has bound it to a ghost's value.
             why = leaving.scope.unavailable[name]
-            reject_unavailable(self._terms, name, why, why.span)
-            return self._terms.wrong(why.span)
+            reject_unavailable(self.terms, name, why, why.span)
+            return self.terms.wrong(why.span)
         at = places_of(bound)[-1]
         value = core.Name(bound.alias or name, type=bound.type, span=at)
         if not is_live:
             return value
-        inferred = self.locals.on_edge[edge].scope.names[name].type
+        inferred = self.on_edge[edge].scope.names[name].type
         # The inferred type is too small if the value comes from a local of a process.
         is_inferred = agree(inferred, bound.type) and covers(inferred, bound.type)
         is_stored = isinstance(edge.target, Point)
         if not is_inferred or (is_stored and _is_incomplete(type_)):
             self._reject_untyped(name, self.entity.locals[name] if is_inferred else at)
-            return self._terms.wrong(at)
-        return self._terms.fit(value, type_, at)
+            return self.terms.wrong(at)
+        return self.terms.fit(value, type_, at)
 
     def _reject_untyped(self, name: str, span: Span) -> None:
-        if not self._collector.errors:  # otherwise the type may be unknown because of that error
-            self._collector.error(
+        if (
+            not self.terms.collector.errors
+        ):  # otherwise the type may be unknown because of that error
+            self.terms.collector.error(
                 "local-needs-type",
                 f"cannot infer the type of the local `{name}`",
                 span,
@@ -385,14 +370,15 @@ class Expansion:
 
     def actions(self) -> Iterator[Expanded]:
         """Yield the actions of the process, in the order of the text."""
-        graph = self.locals.graph
         steps = {
-            e.name.name: (e, point, exits) for point in graph.points for e, exits in point.steps
+            e.name.name: (e, point, exits)
+            for point in self.graph.points
+            for e, exits in point.steps
         }
         guards = self._guards()
         member = self.entity.declaration.member
         for action, point, exits in (steps[e.name.name] for e in self.entity.declaration.actions):
-            step = self.locals.step(action, self.locals.at_node[point], updates=True)
+            step = self.step(action, self.at_node[point], updates=True)
             self._validate(step)
             self._steps.append((step, exits))
             declared = evolve(action, binders=(member, *action.binders)) if member else action
@@ -423,7 +409,7 @@ class Expansion:
         """Elaborate the guards that apply to every step. The names that they bind are their own."""
         guards: list[stmt.Statement] = []
         for each in self.entity.declaration.guards:
-            guard = self.locals.statements.body((each,), self._outer, BodyWrites())[:1]
+            guard = self.statements.body((each,), self._outer, BodyWrites())[:1]
             self._reject_names_of_locals(guard, each.span)
             guards += guard
         return guards
@@ -438,17 +424,17 @@ class Expansion:
         for part in walk(guard, called=False):
             for name in set(bound_names(part)) & self.entity.locals.keys():
                 also = self.entity.locals[name]
-                self._terms.reject_shadowing(name, part.span or span, self._outer, also=also)
+                self.terms.reject_shadowing(name, part.span or span, self._outer, also=also)
 
     def _validate(self, step: Step) -> None:
-        validate_order(step.body, step.binders, self.locals.module, self._terms, None)
-        if self._terms.closed:
+        validate_order(step.body, step.binders, self.module, self.terms, None)
+        if self.terms.closed:
             return
         for part in walk(step.body):
             if not isinstance(part, stmt.Lose) or part.module:
                 continue
             if part.owner == self.entity.owner and part.span:
-                self._collector.error(
+                self.terms.collector.error(
                     "lose-in-process",
                     f"an action of `{self.entity.name}` cannot apply `lose` to its own group",
                     one_line(part.span),
@@ -470,7 +456,7 @@ class Expansion:
         """Add the member, the control guard, the stored locals and the move to an action."""
         assert self.entity.variable is not None
         span = action.name.span
-        state = evolve(read_of(self.entity.variable, self.locals.member), span=span)
+        state = evolve(read_of(self.entity.variable, self.member), span=span)
         is_here = core.IsForm(state, point.number, span=span)
         stored = tuple(
             (step.before[each.name], core.Get(state, each.name, type=each.type, span=span))
