@@ -9,7 +9,7 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.model import Invariant, Property, Refinement
 from modelcheck.model.variables import Variable
-from modelcheck.model.visit import children
+from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.symbols.names import (
@@ -171,11 +171,11 @@ def _taken_over(abstract: object, declared: tree.Refines) -> Iterator[str]:
 
 def _read(protocol: Protocol) -> set[Variable]:
     """Return the variables that are read anywhere other than in their own update."""
-    found: set[Variable] = set()
-    seen: set[int] = set()
+    # Only the mapping of a refinement reads this protocol's state.
+    properties = (e.mapping if isinstance(e, Refinement) else e for e in protocol.properties)
     everything = (
         *protocol.actions,
-        *protocol.properties,
+        *properties,
         *protocol.messages,
         *protocol.axioms,
         *protocol.alone,
@@ -184,25 +184,12 @@ def _read(protocol: Protocol) -> set[Variable]:
         protocol.stops,
         protocol.constraint,
     )
-    stack: list[tuple[object, Variable | None]] = [(everything, None)]
-    while stack:
-        part, updated = stack.pop()
-        match part:
-            case None | str() | int():  # half of all parts, so they come first
-                pass
-            case core.Read(variable, index):
-                if variable != updated:
-                    found.add(variable)
-                stack.append((index, updated))
-            case stmt.Assign(place, value) | stmt.Change(place, _, value):
-                stack += [(place, None), (value, place.variable)]
-            case Refinement():
-                # Only the mapping reads this protocol's state; the rest reads the abstract state.
-                stack.append((part.mapping, None))
-            case core.Function() | stmt.Effect():
-                if id(part) not in seen:
-                    seen.add(id(part))
-                    stack.append((part.body, None))
-            case _:
-                stack += [(each, updated) for each in children(part)]
-    return found
+    nodes = list(walk(everything))
+    in_own_update = {
+        id(each)
+        for update in nodes
+        if isinstance(update, stmt.Assign | stmt.Change)
+        for each in walk(update.value, called=False)
+        if isinstance(each, core.Read) and each.variable == update.place.variable
+    }
+    return {e.variable for e in nodes if isinstance(e, core.Read) and id(e) not in in_own_update}
