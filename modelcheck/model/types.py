@@ -155,10 +155,12 @@ class Option:
     item: Type
 
 
-@frozen(cache_hash=True)
-class Set:
-    """The type of finite sets. `bound`, if given, is the maximum number of elements.
+@frozen
+class _Collection:
+    """What sets, bags and sequences have in common: an element type and a capacity.
 
+    bound       the maximum number of elements. A set needs none; a bag or sequence lacks it only in
+                the type of an expression and in a proof
     open_bound  in a proof, the capacity as an expression over the generalised parameters
     inferred    the variable or field for which the search chose `bound`; None if the file writes it
     """
@@ -170,29 +172,18 @@ class Set:
 
 
 @frozen(cache_hash=True)
-class Bag:
-    """The type of multisets with at most `bound` occurrences in total.
-
-    `bound` may be None in the type of an expression and in a proof. See `Set` for the other fields.
-    """
-
-    element: Type
-    bound: int | None = None
-    open_bound: Bound | None = field(default=None, kw_only=True)
-    inferred: Inferred | None = field(default=None, eq=False, repr=False, kw_only=True)
+class Set(_Collection):
+    """The type of finite sets."""
 
 
 @frozen(cache_hash=True)
-class Seq:
-    """The type of sequences of at most `bound` elements.
+class Bag(_Collection):
+    """The type of multisets, in which every occurrence counts towards `bound`."""
 
-    `bound` may be None in the type of an expression and in a proof. See `Set` for the other fields.
-    """
 
-    element: Type
-    bound: int | None = None
-    open_bound: Bound | None = field(default=None, kw_only=True)
-    inferred: Inferred | None = field(default=None, eq=False, repr=False, kw_only=True)
+@frozen(cache_hash=True)
+class Seq(_Collection):
+    """The type of sequences."""
 
 
 @frozen(cache_hash=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from attrs import Factory
 
 from modelcheck.diagnostics import did_you_mean, listing
-from modelcheck.lazy_attrs import define, frozen
+from modelcheck.lazy_attrs import define
 from modelcheck.model.model import (
     Claim,
     Linearizable,
@@ -30,20 +30,12 @@ from modelcheck.resolve.symbols.scope import Scope, Site
 ARGUMENT = Site("an argument of an object", state=False)
 
 
-@frozen
-class _Instance:
-    """A sequential object with its parameters bound, and the symbol table of its operations."""
-
-    entity: ObjectEntity
-    module: Module
-
-
 @define(eq=False)
 class Objects:
     """Elaborates sequential objects and the consistency claims that refer to them."""
 
     terms: Elaborator
-    _instances: dict[tree.Claim, _Instance | None] = Factory(dict)
+    _instances: dict[tree.Claim, tuple[ObjectEntity, Module]] = Factory(dict)
 
     def bind(self, claim: tree.Claim, module: Module) -> Claim | None:
         """Build the property for a `linearizable` or `sequentially consistent` declaration.
@@ -53,7 +45,7 @@ class Objects:
         instance = self._instance(claim, module)
         if instance is None:
             return None
-        made = self._body(instance.entity, instance.module)
+        made = self._body(*instance)
         kind = Linearizable if isinstance(claim, tree.Linearizable) else SequentiallyConsistent
         return kind(claim.name.name, made, doc=claim.doc, span=claim.name.span)
 
@@ -62,21 +54,19 @@ class Objects:
         instance = self._instance(claim, module)
         if instance is None:
             return {}
-        inside = instance.module
+        entity, inside = instance
         return {
             each.name.name: (
                 parameter_types(self.terms, each.parameters, inside),
                 None if each.result is None else self.terms.types.of(each.result, inside),
             )
-            for each in instance.entity.declaration.operations
+            for each in entity.declaration.operations
         }
 
-    def _instance(self, claim: tree.Claim, module: Module) -> _Instance | None:
-        if claim not in self._instances:
-            self._instances[claim] = self._bound(claim, module)
-        return self._instances[claim]
-
-    def _bound(self, claim: tree.Claim, module: Module) -> _Instance | None:
+    def _instance(self, claim: tree.Claim, module: Module) -> tuple[ObjectEntity, Module] | None:
+        """Return a claim's object, and the symbol table that has its arguments."""
+        if claim in self._instances:
+            return self._instances[claim]
         entity = module.find_upper(claim.object.name)
         if not isinstance(entity, ObjectEntity):
             objects = module.names_of(ObjectEntity)
@@ -105,7 +95,7 @@ class Objects:
             self.terms,
             ARGUMENT,
         )
-        return _Instance(entity, instance)
+        return self._instances.setdefault(claim, (entity, instance))
 
     def alone(self, entity: ObjectEntity) -> None:
         """Type-check a sequential object with opaque parameters, so unused ones are checked too."""

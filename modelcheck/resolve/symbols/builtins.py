@@ -28,7 +28,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import cardinality, is_finite
-from modelcheck.resolve.symbols.intervals import HIGHEST, is_number, larger, smaller
+from modelcheck.resolve.symbols.intervals import HIGHEST, extreme, is_number
 from modelcheck.resolve.symbols.ordered_enums import (
     is_ordered_enum,
     position_of,
@@ -162,7 +162,7 @@ def _extreme(which: Literal["min", "max"], span: Span, *of: core.Term) -> core.T
         return variant_at(_extreme(which, span, positions_in(of[0], enum)), enum, span)
     if len(of) == 1:
         return core.Extreme(which, *of, type=element_type(of[0].type), span=span)
-    bounds = (smaller if which == "min" else larger)(of[0].type, of[1].type)
+    bounds = extreme(which, of[0].type, of[1].type)
     return core.ExtremeOfTwo(which, *of, type=bounds, span=span)
 
 

@@ -84,17 +84,11 @@ def _corners(operation: Callable[[int, int], int], left: Range, right: Range) ->
     return Range(min(corners), max(corners))
 
 
-def smaller(left: Type, right: Type) -> Int | Range:
-    """Return the range of `min(a, b)`, given the ranges of `a` and `b`."""
+def extreme(which: str, left: Type, right: Type) -> Int | Range:
+    """Return the range of `min(a, b)` or `max(a, b)`, given the ranges of `a` and `b`."""
     if isinstance(left, Range) and isinstance(right, Range):
-        return Range(min(left.low, right.low), min(left.high, right.high))
-    return INT
-
-
-def larger(left: Type, right: Type) -> Int | Range:
-    """Return the range of `max(a, b)`, given the ranges of `a` and `b`."""
-    if isinstance(left, Range) and isinstance(right, Range):
-        return Range(max(left.low, right.low), max(left.high, right.high))
+        pick = min if which == "min" else max
+        return Range(pick(left.low, right.low), pick(left.high, right.high))
     return INT
 
 
