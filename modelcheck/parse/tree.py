@@ -130,23 +130,13 @@ class InSubsets(Node):
 
 
 @frozen
-class InBool(Node):
-    """The binder domain `bool`."""
+class InType(Node):
+    """A binder's domain that is `bool`, `map K to V`, or `int`, which the resolver rejects."""
+
+    type: BasicType | MapType
 
 
-@frozen
-class InInt(Node):
-    """The binder domain `int`, which is parsed only to be rejected with an explanation."""
-
-
-@frozen
-class InMaps(Node):
-    """A binder's domain that consists of all maps of a type: `map K to V`."""
-
-    type: MapType
-
-
-Domain: TypeAlias = InMaps | InTerm | InRange | InSubsets | InBool | InInt
+Domain: TypeAlias = InTerm | InRange | InSubsets | InType
 
 
 @frozen

@@ -2,9 +2,9 @@
 
 The builder works from the leaves up, without recursion, so that no nesting can exhaust
 Python's stack. Each rule (or alias) of grammar.lark is either listed in `plain_rules.py` or has a
-method of its name, which gets the span and the children: trees already built, `Identifier`s for
-names, Lark's tokens for the rest, and None where something optional is absent. A declaration gets
-its doc comment afterwards.
+method of its name, which gets the span and the children: trees already built, nodes for names
+and basic types, Lark's tokens for the rest, and None where something optional is absent. A
+declaration gets its doc comment afterwards.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from modelcheck.parse.builder.base import present
 from modelcheck.parse.builder.behaviour import Protocol
 from modelcheck.parse.builder.claims import ClaimMaker
 from modelcheck.parse.builder.messages import Lines
-from modelcheck.parse.builder.plain_rules import LIST_RULES, NODE_RULES, Plain
+from modelcheck.parse.builder.plain_rules import CHILD_RULES, LIST_RULES, NODE_RULES, Plain
 from modelcheck.parse.structure import validate_structure
 from modelcheck.parse.words import words
 from modelcheck.source import Span
@@ -31,6 +31,9 @@ Item: TypeAlias = t.AnyDeclaration | Protocol
 
 _KEYWORDS: Final = words("BREAK CONTINUE FOLD GOTO LIMIT LOCAL MAPS OTHERWISE REACH RULE")
 """The tokens that are left out. Lark keeps these keywords only because a pattern defines them."""
+
+_FROM_NAMES: Final[dict[str, Any]] = {"Name": t.Name, "NamedType | None": t.NamedType}
+"""The classes to which an `Identifier` is converted, by the annotation of its field."""
 
 
 class Builder(ClaimMaker):
@@ -66,6 +69,8 @@ class Builder(ClaimMaker):
 
     def _apply(self, rule: str, span: Any, children: list[Any]) -> Any:
         """The value of one grammar rule. `span` is None only for a rule that matched no text."""
+        if rule in CHILD_RULES:
+            return children[0]
         if rule in LIST_RULES:
             return present(tuple(children))
         if rule not in NODE_RULES:
@@ -88,8 +93,10 @@ class Builder(ClaimMaker):
             return child is not None and child != "false"
         if isinstance(child, Token):
             return self._number(child) if child.type == "INT" else str(child)
-        if annotation == "str":
-            return child.name
+        if annotation == "str" or annotation.startswith("Literal"):
+            return child and child.name
+        if child is not None and annotation in _FROM_NAMES:
+            return _FROM_NAMES[annotation](child.name, span=child.span)
         return () if child is None and annotation.endswith(", ...]") else child
 
 

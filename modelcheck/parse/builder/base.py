@@ -8,34 +8,30 @@ from typing import Any, TypeAlias
 from lark import Token
 
 from modelcheck.diagnostics import Collector
+from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree as t
 from modelcheck.parse.words import LARGEST_LITERAL
 from modelcheck.source import Source, Span
 
 Names: TypeAlias = tuple[t.Identifier, ...]
 Parameters: TypeAlias = tuple[t.HeadParameter, ...]
-Block: TypeAlias = tuple[t.Statement, ...]
 
 
+@define(eq=False)
 class Maker:
     """The base class of the syntax tree builders, with the source and its doc comments."""
 
-    def __init__(
-        self,
-        source: Source,
-        docs: dict[int, str],
-        collector: Collector,
-        parse: Callable[[Source], t.File],
-    ) -> None:
-        self.parse = parse  # for the placeholders of messages
-        self.source = source
-        self.docs = docs
-        self.start = 0  # the offset of the current piece; Lark's positions are relative to it
-        self.collector = collector
+    source: Source
+    docs: dict[int, str]
+    collector: Collector
+    parse: Callable[[Source], t.File]  # for the placeholders of messages
+    start: int = 0  # the offset of the current piece; Lark's positions are relative to it
 
-    def _leaf(self, token: Token | None) -> Token | t.Identifier | None:
-        if token is not None and token.type in ("LOWER", "UPPER"):
+    def _leaf(self, token: Token | None) -> Token | t.Node | None:
+        if token is not None and token.type in ("LOWER", "UPPER", "BLANK"):
             return t.Identifier(str(token), span=self._span(token))
+        if token is not None and token.type == "BASIC":
+            return t.BasicType("int" if token == "int" else "bool", span=self._span(token))
         return token
 
     def _span(self, token: Token) -> Span:

@@ -10,7 +10,7 @@ from lark import Token
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree as t
-from modelcheck.parse.builder.base import Block, Maker, Names
+from modelcheck.parse.builder.base import Maker, Names
 from modelcheck.source import Span
 
 
@@ -55,20 +55,9 @@ class BehaviourMaker(Maker):
 
     # --- actions and processes ---------------------------------------------------
 
-    def choices(self, span: Span, binders: tuple[t.Binder, ...]) -> tuple[t.Binder, ...]:
-        """Return the binders in an action's parameter list unchanged."""
-        return binders
-
     def if_statement(self, span: Span, condition: t.Term, block: Any, *rest: Any) -> t.IfStatement:
         """Build the node for an `if` statement; `rest` is its `elif`s, then its `else` block."""
         return t.IfStatement(((condition, block), *rest[:-1]), rest[-1], span=span)
-
-    def on_lose(
-        self, span: Span, member: t.Identifier, type: t.Identifier | None, body: Block
-    ) -> t.OnLose:
-        """Build the node for a module's `on lose` block."""
-        named = t.NamedType(type.name, span=type.span) if type else None
-        return t.OnLose(member, named, body, span=span)
 
     def part_effect(self, span: Span, *parts: Any) -> t.EffectCall:
         """Build the node for a statement that calls a module's effect: `module.effect(x)`."""
@@ -88,17 +77,9 @@ class BehaviourMaker(Maker):
 
     # --- binders, expressions and patterns ---------------------------------------
 
-    def in_maps(self, span: Span, key: t.ElementType, value: t.TypeRef) -> t.InMaps:
+    def in_maps(self, span: Span, key: t.ElementType, value: t.TypeRef) -> t.InType:
         """Build the node for the binder domain `map K to V`."""
-        return t.InMaps(t.MapType(key, value, span=span), span=span)
-
-    def in_basic(self, span: Span, name: Token) -> t.InBool | t.InInt:
-        """Build the node for the binder domain `int` or `bool`."""
-        return t.InInt(span=span) if name == "int" else t.InBool(span=span)
-
-    def else_term(self, span: Span, value: t.Term) -> t.Term:
-        """Return the last branch of a conditional expression; its span does not include `else`."""
-        return value
+        return t.InType(t.MapType(key, value, span=span), span=span)
 
     def part_call(
         self, span: Span, part: t.Term, name: t.Identifier, arguments: tuple[t.Term, ...] | None

@@ -58,29 +58,9 @@ class ClaimMaker(BehaviourMaker, MessageMaker):
         """Build the node for a `summary` line."""
         return t.Summary(quoted[1:-1], span=span)
 
-    def setting_values(
-        self, span: Span, name: t.Identifier, values: t.Term | None
-    ) -> t.SettingValues:
-        """Build the node for one entry of a `setting` line."""
-        return t.SettingValues(t.Name(name.name, span=name.span), values, span=span)
-
-    def basic_binding(self, span: Span, name: t.Identifier, value: Token) -> t.TypeBinding:
-        """Build the node for a type argument that is `int` or `bool`, such as `Value = bool`."""
-        return t.TypeBinding(name, self._basic_type(value), span=span)
-
-    def with_default(
-        self, span: Span, parameter: t.HeadParameter, value: t.Term | Token
-    ) -> t.HeadParameter:
+    def with_default(self, span: Span, parameter: t.HeadParameter, value: Any) -> t.HeadParameter:
         """Give a parameter its default: an expression, or the type `int` or `bool`."""
-        default = self._basic_type(value) if isinstance(value, Token) else value
-        return evolve(parameter, default=default, span=span)
-
-    def _basic_type(self, word: Token) -> t.BasicType:
-        return t.BasicType("int" if word == "int" else "bool", span=self._span(word))
-
-    def name_or_blank(self, span: Span, name: t.Identifier | Token) -> t.Identifier:
-        """Return the identifier for a name or for the wildcard `_`."""
-        return t.Identifier("_", span=span) if isinstance(name, Token) else name
+        return evolve(parameter, default=value, span=span)
 
     # --- properties --------------------------------------------------------------
 

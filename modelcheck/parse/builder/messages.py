@@ -37,10 +37,6 @@ class MessageMaker(Maker):
                 body.append(line)
         return Lines(tuple(body), tuple(messages))
 
-    def message(self, span: Span, text: t.Text) -> t.Message:
-        """Build the node for an `otherwise` line; `property_body` sets its position."""
-        return t.Message(0, text, span=span)
-
     def joined_text(self, span: Span, left: t.Text, sign: Token, right: t.Text) -> t.Text:
         """Concatenate two texts."""
         return left + right

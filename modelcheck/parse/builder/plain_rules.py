@@ -32,6 +32,7 @@ NODE_RULES: Final[dict[str, Plain | type[t.Node]]] = {
     "map_type": t.MapType,
     "range_type": t.RangeType,
     "binder": t.Binder,
+    "in_basic": t.InType,
     "in_term": t.InTerm,
     "in_range": t.InRange,
     "in_subsets": t.InSubsets,
@@ -121,6 +122,7 @@ NODE_RULES: Final[dict[str, Plain | type[t.Node]]] = {
     "let_line": Plain(t.LocalLet, "name type value"),
     "for_": t.For,
     "lose": Plain(t.Lose, "everything owner"),
+    "on_lose": t.OnLose,
     "effect_call": t.EffectCall,
     "call_marker": t.CallMarker,
     "return_nothing": Plain(t.ReturnMarker, "caller", value=None),
@@ -140,9 +142,11 @@ NODE_RULES: Final[dict[str, Plain | type[t.Node]]] = {
     "procedure_call": t.ProcedureCall,
     # templates, properties and checks
     "upper_binding": t.TypeBinding,
+    "basic_binding": t.TypeBinding,
     "value_binding": t.ValueBinding,
     "requires": Plain(t.Requires, "condition *messages"),
     "show": t.Show,
+    "setting_values": t.SettingValues,
     "setting_list": Plain(t.SettingList, "*settings"),
     "object": Plain(t.Object, "name parameters variables *operations"),
     "use": t.Use,
@@ -156,6 +160,7 @@ NODE_RULES: Final[dict[str, Plain | type[t.Node]]] = {
     "liveness": t.Liveness,
     "axiom": t.Axiom,
     "assumption": t.Assumption,
+    "message": Plain(t.Message, "text", after=0),
     "event": t.Event,
     "forall_temporal": t.ForallTemporal,
     "leads_to": t.LeadsTo,
@@ -181,6 +186,9 @@ NODE_RULES: Final[dict[str, Plain | type[t.Node]]] = {
     "proof": Plain(t.Proof, "name generalised settings *goals"),
 }
 """The rules that build one node. A bare class stands for `Plain` with its defaults."""
+
+CHILD_RULES: Final = frozenset({"choices", "else_term", "name_or_blank"})
+"""Rules that stand for their only child. Its span does not include their keywords."""
 
 LIST_RULES: Final = frozenset(
     {

@@ -12,14 +12,10 @@ from modelcheck.parse.mistakes.situation import (
     COMPARISONS,
     LINE_END,
     LOWER,
-    LOWER_THINGS,
     UPDATES,
     UPPER,
-    UPPER_THINGS,
     Situation,
     indented,
-    lower_case,
-    upper_case,
 )
 from modelcheck.parse.words import DECLARATIONS, INNER, RESERVED, STATEMENTS, words
 
@@ -60,20 +56,14 @@ def names(s: Situation) -> Diagnostic | None:
 
 
 def _case_of_name(s: Situation, names: frozenset[str]) -> Diagnostic | None:
-    if names == {LOWER} and s.word(UPPER):
-        wanted, note, other = "lower", LOWER_THINGS, lower_case(s.found)
-    elif names == {UPPER} and s.word(LOWER) and s.found not in RESERVED:
-        if s.found in DECLARATIONS | STATEMENTS | INNER and s.index == 0:
-            return None
-        wanted, note, other = "upper", UPPER_THINGS, upper_case(s.found)
-    else:
-        return None
-    return s.report(
-        "case-of-name",
-        f"`{s.found}` must start with {'a lower' if wanted == 'lower' else 'an upper'}-case letter",
-        note=note,
-        help=f"write `{other}`",
+    is_keyword = s.found in RESERVED or (
+        s.index == 0 and s.found in DECLARATIONS | STATEMENTS | INNER
     )
+    if (names == {LOWER} and s.word(UPPER)) or (
+        names == {UPPER} and s.word(LOWER) and not is_keyword
+    ):
+        return s.wrong_case(s.token)
+    return None
 
 
 def lower_constructor(s: Situation) -> Diagnostic | None:
@@ -85,13 +75,7 @@ def lower_constructor(s: Situation) -> Diagnostic | None:
         return None
     if ".." not in s.accepted:
         return None
-    return s.report(
-        "case-of-name",
-        f"`{s.before}` must start with an upper-case letter",
-        at=s.line.tokens[s.index - 1],
-        note=UPPER_THINGS,
-        help=f"write `{upper_case(s.before)}`",
-    )
+    return s.wrong_case(s.line.tokens[s.index - 1])
 
 
 def each_basic(s: Situation) -> Diagnostic | None:

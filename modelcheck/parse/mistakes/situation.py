@@ -140,6 +140,18 @@ class Situation:
             (help,) if help else (),
         )
 
+    def wrong_case(self, name: RawToken, note: str = "", more: str = "") -> Diagnostic:
+        """Build the diagnostic for a name whose first letter has the wrong case.
+
+        note, more  what to say before the usual note, and after the usual help
+        """
+        case, things, other = "an upper", UPPER_THINGS, upper_case(name.text)
+        if name.text[0].isupper():
+            case, things, other = "a lower", LOWER_THINGS, lower_case(name.text)
+        headline = f"`{name.text}` must start with {case}-case letter"
+        help = f"write `{other}`{more}"
+        return self.report("case-of-name", headline, at=name, note=note + things, help=help)
+
 
 Rule: TypeAlias = Callable[[Situation], Diagnostic | None]
 """A function that returns the diagnostic for a mistake that it recognises, and otherwise None."""

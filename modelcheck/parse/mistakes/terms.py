@@ -12,10 +12,8 @@ from modelcheck.parse.mistakes.situation import (
     LOWER,
     RELATIONS,
     UPDATES,
-    UPPER_THINGS,
     Situation,
     examples,
-    upper_case,
 )
 from modelcheck.parse.tokens import RawToken
 from modelcheck.parse.words import CLOSERS, OPENERS, PREFIXES, RESERVED, STATEMENTS, STEPS, steps
@@ -136,12 +134,8 @@ def relations(s: Situation) -> Diagnostic | None:
             return _chained(s, earlier)
     if s.before == "is" or (s.before == "not" and "some" in s.accepted):
         if s.word(LOWER) and "some" in s.accepted and s.found not in RESERVED:
-            return s.report(
-                "case-of-name",
-                f"`{s.found}` must start with an upper-case letter",
-                note="`is` must be followed by a variant, `some(x)` or `none`; " + UPPER_THINGS,
-                help=f"write `{upper_case(s.found)}`, or use `==` to compare with a variable",
-            )
+            note = "`is` must be followed by a variant, `some(x)` or `none`; "
+            return s.wrong_case(s.token, note, ", or use `==` to compare with a variable")
         found = f"`{s.found}`" if s.found else LINE_END
         return s.report(
             "not-a-pattern",

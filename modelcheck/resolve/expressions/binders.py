@@ -10,7 +10,6 @@ from attrs import evolve
 from modelcheck.analysis.collection_sizes import most_of_type
 from modelcheck.model import terms as core
 from modelcheck.model.types import (
-    BOOL,
     INT,
     NOTHING,
     Bag,
@@ -103,12 +102,7 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
             )
         case tree.InSubsets():
             return _subsets(e, domain, scope)
-        case tree.InMaps(written):
-            maps = universe(e, e.types.of(written, scope.module), domain.span)
-            return core.Values(maps, span=domain.span), element_type(maps.type)
-        case tree.InBool():
-            return core.Values(universe(e, BOOL, domain.span), span=domain.span), BOOL
-        case tree.InInt():
+        case tree.InType(tree.BasicType("int")):
             e.error(
                 "integers-as-domain",
                 "cannot iterate over all integers",
@@ -116,6 +110,9 @@ def domain_of(e: ElaborationContext, domain: tree.Domain, scope: Scope) -> tuple
                 help=("use a range with two ends: `x in 0..MAX`",),
             )
             return core.Values(e.wrong(domain.span), span=domain.span), NOTHING
+        case tree.InType(written):
+            values = universe(e, e.types.of(written, scope.module), domain.span)
+            return core.Values(values, span=domain.span), element_type(values.type)
         case _:
             assert_never(domain)
 

@@ -29,7 +29,6 @@ _WORDS = {
     tree.MapType: "type: map",
     tree.InRange: "domain: range",
     tree.InSubsets: "domain: subset of",
-    tree.InBool: "domain: bool",
     tree.SomePattern: "pattern: some",
     tree.NonePattern: "pattern: none",
     tree.BoolPattern: "pattern: true or false",
@@ -56,7 +55,6 @@ _WORDS = {
     tree.Fold: "fold",
     tree.Reach: "reach",
     tree.SeqPattern: "pattern: sequence",
-    tree.InMaps: "domain: maps",
     tree.FairGroup: "fair one of",
     tree.RuleAxis: "axis of rules",
     tree.LocalLet: "let in a body",
@@ -238,6 +236,8 @@ def _claim(node: Any) -> Iterator[str]:
 
 def _term(node: Any) -> Iterator[str]:
     match node:
+        case tree.InType(type_):
+            yield "domain: maps" if isinstance(type_, tree.MapType) else "domain: bool"
         case tree.Binary(operator):
             yield operator
         case tree.Compare(operator):
@@ -293,6 +293,7 @@ ALL: tuple[str, ...] = (
     *_CALLS,
     *_RULES.values(),
     "rule: other statement", "rule: volatile", "rule: durable", "with a rule", "without a rule",
+    "domain: bool", "domain: maps",
     "when", "limit", "durable", "proof ghost", "int variable", "type: up to left out",
     "collections inside elements", "shared form", "template as a part",
     "computed initial value", "equation in init", "init of a check", "constraint of a check",

@@ -31,14 +31,13 @@ def test_every_class_of_tree_occurs_in_the_example() -> None:
         for _, item in inspect.getmembers(t, inspect.isclass)
         if issubclass(item, t.Node) and item not in abstract
     }
-    # `int` as a domain is parsed in order to be refused.
     file = tree_of(TEXT)
-    absent = {t.InInt, t.DeferredTemplate}  # an error, and a part of imported libraries only
+    absent = {t.DeferredTemplate}  # a part of imported libraries only
     assert {type(node) for node in t.nodes((file, t.messages(file)))} == classes - absent
 
 
 def test_the_domain_int_is_parsed() -> None:
-    assert isinstance(term("forall i in int: true").binders[0].domain, t.InInt)
+    assert term("forall i in int: true").binders[0].domain.type.name == "int"
 
 
 def test_every_tree_has_a_span_that_begins_and_ends_with_code() -> None:
