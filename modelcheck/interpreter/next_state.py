@@ -54,16 +54,13 @@ class Write(NamedTuple):
     fits: Fits | None
 
 
-class _Target(NamedTuple):
-    """A place resolved in the state before the step: where its value is in Python's tuples."""
+_Target: TypeAlias = tuple[int, ...]
+"""A place resolved in the state before the step: the indexes that lead to its value in a State."""
 
-    position: int
-    slot: int | None
-    path: tuple[int, ...]
 
-    def covers(self, other: _Target) -> bool:
-        """Return true if the other place equals this one or is nested inside it."""
-        return self[:2] == other[:2] and other.path[: len(self.path)] == self.path
+def _covers(outer: _Target, inner: _Target) -> bool:
+    """Return true if the place `inner` equals `outer` or is nested inside it."""
+    return inner[: len(outer)] == outer
 
 
 def write_all(base: State, writes: Sequence[Write]) -> State:
@@ -72,21 +69,21 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
     for write in writes:
         target, _ = _resolve(base, write)
         for other, earlier in groups.items():
-            if other.position == target.position and (target.covers(other) or other.covers(target)):
+            if other[0] == target[0] and (_covers(target, other) or _covers(other, target)):
                 for each in earlier:
                     _combinable(each, other, write, target)
         groups.setdefault(target, []).append(write)
-    after = list(base)
+    after = base
     for target, group in groups.items():
         # An assignment inside another one agrees with it, and the outer one does the work.
-        if not (target.path and any(o.covers(target) for o in groups if o is not target)):
-            _put(after, target, _combined(_get(base, target), group))
+        if not (group[0].path and any(_covers(o, target) for o in groups if o is not target)):
+            after = _replaced(after, target, _combined(_get(base, target), group))
     for group in groups.values():
         if group[0].fits is not None:
             # An assignment around this one may have put another variant there.
             now, type_ = _resolve(after, group[0])
             _check_bounds(type_, _get(after, now), group)
-    return tuple(after)
+    return after
 
 
 # --- places ------------------------------------------------------------------------
@@ -95,15 +92,14 @@ def write_all(base: State, writes: Sequence[Write]) -> State:
 def _resolve(base: Sequence[Any], write: Write) -> tuple[_Target, Type]:
     """Return a write's target and its type; a field's type depends on the current variant."""
     variable = write.place.variable
-    if not write.path:
-        return _Target(variable.position, write.slot, ()), variable.type
-    value = _get(base, _Target(variable.position, write.slot, ()))
-    type_, path = variable.type, []
+    target: _Target = (variable.position,)
+    if write.slot is not None:
+        target += (write.slot,)
+    type_ = variable.type
     for at, step in zip(write.place.path, write.path, strict=True):
-        index, type_ = _enter(type_, value, at, step, write.place.span or write.span)
-        value = value[index]
-        path.append(index)
-    return _Target(variable.position, write.slot, tuple(path)), type_
+        index, type_ = _enter(type_, _get(base, target), at, step, write.place.span or write.span)
+        target += (index,)
+    return target, type_
 
 
 def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -> tuple[int, Type]:
@@ -124,18 +120,10 @@ def _enter(type_: Type, value: Any, at: object, step: Step, span: Span | None) -
     return key - 1, type_.element
 
 
-def _get(state: Sequence[Any], target: _Target) -> Any:
-    value = state[target.position]
-    if target.slot is not None:
-        value = value[target.slot]
-    for index in target.path:
+def _get(value: Any, target: _Target) -> Any:
+    for index in target:
         value = value[index]
     return value
-
-
-def _put(state: list[Any], target: _Target, value: Any) -> None:
-    path = target.path if target.slot is None else (target.slot, *target.path)
-    state[target.position] = _replaced(state[target.position], path, value)
 
 
 def _replaced(whole: Any, path: tuple[int, ...], value: Any) -> Any:
@@ -167,7 +155,7 @@ def _combinable(first: Write, at: _Target, second: Write, where: _Target) -> Non
         if first.operator == second.operator == ":=":
             fine = first.value == second.value
     elif first.operator == second.operator == ":=":
-        outer, inner = (first, second) if at.covers(where) else (second, first)
+        outer, inner = (first, second) if _covers(at, where) else (second, first)
         fine = _agree(outer, inner)
     else:
         fine = False

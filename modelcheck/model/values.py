@@ -28,7 +28,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import lru_cache
-from itertools import combinations, combinations_with_replacement, product
+from itertools import combinations, combinations_with_replacement, product, starmap
 from math import comb
 from typing import Any, Literal, TypeAlias, assert_never
 
@@ -264,14 +264,8 @@ def _all_fit(element: Type, values: tuple[Any, ...]) -> bool:
     return isinstance(element, Bool | Int | Sort)
 
 
-def _first_misfit(
-    parts: Iterable[tuple[Type, Value]],
-) -> Misfit | None:
-    for type_, value in parts:
-        found = misfit(type_, value)
-        if found is not None:
-            return found
-    return None
+def _first_misfit(parts: Iterable[tuple[Type, Value]]) -> Misfit | None:
+    return next(filter(None, starmap(misfit, parts)), None)
 
 
 _MEMBER_NAMES: ContextVar[Mapping[str, Sequence[str]] | None] = ContextVar("names", default=None)
