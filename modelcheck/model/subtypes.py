@@ -211,23 +211,22 @@ def join(left: Type, right: Type) -> Type | None:
             right.item if isinstance(right, Option) else right,
         )
         return None if item is None else Option(item)
-    if not agree(left, right):
-        return None
+    return _joined(left, right) if agree(left, right) else None
+
+
+def _joined(left: Type, right: Type) -> Type:
+    """Do as `join` for two types that agree. Their parts then agree too, so this cannot fail."""
     match left, right:
         case Set(a), Set(b):
-            element = join(a, b)
-            return None if element is None else Set(element)
+            return Set(join(a, b) or a)
         case Bag(a, k), Bag(b, m):
-            element = join(a, b)
-            return None if element is None else Bag(element, _larger(k, m))
+            return Bag(join(a, b) or a, _larger(k, m))
         case Seq(a, k), Seq(b, m):
-            element = join(a, b)
-            return None if element is None else Seq(element, _larger(k, m))
+            return Seq(join(a, b) or a, _larger(k, m))
         case Map(key, a), Map(_, b):
-            value = join(a, b)
-            return None if value is None else Map(key, value)
-        case Union(), Union():
-            return _join_unions(left, right)
+            return Map(key, join(a, b) or a)
+        case Union(name, forms), Union(_, others) if left != right:
+            return Union(name, tuple(map(_joined_form, forms, others)))
         case _:
             return left
 
@@ -236,14 +235,6 @@ def _larger(left: int | None, right: int | None) -> int | None:
     return None if left is None or right is None else max(left, right)
 
 
-def _join_unions(left: Union, right: Union) -> Type:
-    if left == right:
-        return left
-    forms = []
-    for a, b in zip(left.forms, right.forms, strict=True):
-        fields = []
-        for x, y in zip(a.fields, b.fields, strict=True):
-            joined = join(x.type, y.type)
-            fields.append(Field(x.name, x.type if joined is None else joined))
-        forms.append(Form(a.name, tuple(fields)))
-    return Union(left.name, tuple(forms))
+def _joined_form(left: Form, right: Form) -> Form:
+    pairs = zip(left.fields, right.fields, strict=True)
+    return Form(left.name, tuple(Field(a.name, join(a.type, b.type) or a.type) for a, b in pairs))
