@@ -142,7 +142,7 @@ class _Draft:
 
     def proof(self, opened: Sequence[str]) -> Proof:
         """Build the proof that leaves these names open. Raises SpecError."""
-        return elaborate_proof(self._file.module, self.table(opened), self.name, None, self._given)
+        return elaborate_proof(self.table(opened), self.name, None, self._given)
 
 
 # --- goals ---------------------------------------------------------------------------

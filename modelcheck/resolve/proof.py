@@ -28,7 +28,7 @@ def open_proof(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = (
 
     others  settings that override the proof's; the names that they set are no longer left open
     """
-    proof = elaborate_proof(file.module, file.proof_table, name, None, others)
+    proof = elaborate_proof(file.proof_table, name, None, others)
     checked = (tuple(check.settings.excluding_faults().numbers.items()) for check in file.checks)
     return evolve(
         proof, checked=tuple(dict.fromkeys(checked)), uncovered=file.proof_table.uncovered()
@@ -106,23 +106,11 @@ def _setting(name: str, size: int, is_boolean: bool) -> tree.Setting:
     return tree.Setting(tree.Identifier(name, span=span), value, span=span)
 
 
-def proof_instance(
-    file: ResolvedFile, name: str, sizes: Mapping[str, int], others: Sequence[tree.Setting] = ()
-) -> Proof:
-    """Build a finite instance of the proof `name`, with `sizes` for the names it leaves open.
-
-    A Boolean is given as 0 or 1. Parameters that are sets or maps remain variables that no step
-    writes.
-
-    Raises SpecError if the sizes are rejected, or if an axiom is false for them.
-    """
-    return elaborate_proof(file.module, file.proof_table, name, sizes, others)
-
-
 def instances(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()) -> Instances:
     """Return a memoised function from sizes to the finite instance of the proof `name`.
 
-    The function returns None for sizes that are rejected.
+    A Boolean is given as 0 or 1. Parameters that are sets or maps remain variables that no step
+    writes. The function returns None for sizes that are rejected, or for which an axiom is false.
     """
 
     @cache
@@ -132,8 +120,7 @@ def instances(file: ResolvedFile, name: str, others: Sequence[tree.Setting] = ()
     @cache
     def instance(sizes: tuple[tuple[str, int], ...]) -> Proof | None:
         try:
-            table = file.proof_table
-            return elaborate_proof(file.module, table, name, dict(sizes), others, None, unbounded())
+            return elaborate_proof(file.proof_table, name, dict(sizes), others, None, unbounded())
         except SpecError:
             return None
 

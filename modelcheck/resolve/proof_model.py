@@ -35,7 +35,6 @@ _MOST_CHOICES = 1 << 16
 
 
 def elaborate_proof(
-    module: Module,
     table: ProofTable,
     name: str,
     sizes: Mapping[str, int] | None = None,
@@ -53,7 +52,7 @@ def elaborate_proof(
                 that fit the file's constants. The general proof leaves such types unbounded
     unbounded   for an instance, the locals that are an `int` in the general proof, by process
     """
-    declared = _with(table.proofs[name], others)
+    module, declared = table.checks.module, _with(table.proofs[name], others)
     collector = Collector()
     for each in others:
         table.checks.validate_proof_setting(each, collector)
@@ -76,7 +75,7 @@ def elaborate_proof(
 
     def resized(new: dict[Inferred, int]) -> Proof | None:
         try:
-            return elaborate_proof(module, table, name, sizes, others, new, unbounded)
+            return elaborate_proof(table, name, sizes, others, new, unbounded)
         except SpecError:
             return None
 
@@ -84,7 +83,7 @@ def elaborate_proof(
         proof = _Proving(module, table, declared, closing, sizes is not None).proof()
     except SpecError as error:
         if enlarge_for_constant(error.diagnostics[0], used):
-            return elaborate_proof(module, table, name, sizes, others, used, unbounded)
+            return elaborate_proof(table, name, sizes, others, used, unbounded)
         blamed = one_for_each_use(error.diagnostics, module)
         raise SpecError(map(closing.with_settings, blamed)) from None
     if not used:

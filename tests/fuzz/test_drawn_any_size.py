@@ -14,7 +14,8 @@ import z3
 
 from modelcheck.interpreter.frame import Failed
 from modelcheck.reference.semantics import Semantics
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.resolve.proof import open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.solver.formulas.algebra import formula, negated
 from modelcheck.solver.formulas.system import System
 from modelcheck.solver.order import ordered
@@ -90,7 +91,7 @@ def is_decided(seed: int) -> bool | None:
     """Whether the formulas say what the claim is after the step; None if there is no step."""
     text = drawn(FILE, Random(seed))
     file = opened(text).resolved
-    semantics = Semantics(proof_instance(file, "Any", {"MAX": 2, "LENGTH": 3}).model)
+    semantics = Semantics(elaborate_proof(file.proof_table, "Any", {"MAX": 2, "LENGTH": 3}).model)
     ((first, _),) = semantics.initial_states()
     after = next((each.after for each in semantics.successors(first)), None)
     if after is None:

@@ -116,6 +116,7 @@ def _is_operand(
     type_ = term.type
     if is_number(type_) or isinstance(type_, Nothing):
         return True
+    headline = f"cannot apply `{operator}` to {describe(type_)}"
     if isinstance(type_, Sort):
         e.error(
             "arithmetic-on-sort",
@@ -134,19 +135,11 @@ def _is_operand(
             "+": {Set: "`union`", Bag: "`+=` in an update", Seq: "`++`"},
             "-": {Set: "`minus`", Bag: "`-=` in an update", Seq: "`rest(s)` or `prefix(s, k)`"},
         }
-        e.error(
-            "arithmetic-on-collection",
-            f"cannot apply `{operator}` to {describe(type_)}",
-            span,
-            help=(f"use {words[operator][type(type_)]}",),
-        )
+        help_ = f"use {words[operator][type(type_)]}"
+        e.error("arithmetic-on-collection", headline, span, help=(help_,))
     else:
-        e.error(
-            "arithmetic-on-non-number",
-            f"cannot apply `{operator}` to {describe(type_)}",
-            span,
-            help=("to count, write `if ... then 1 else 0`, or `count x in S: ...`",),
-        )
+        help_ = "to count, write `if ... then 1 else 0`, or `count x in S: ...`"
+        e.error("arithmetic-on-non-number", headline, span, help=(help_,))
     return False
 
 
@@ -267,6 +260,7 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
         return True
     if reject_inspection(e.collector, type_, span):
         return False
+    headline = f"cannot apply `{operator}` to {describe(type_)}"
     if isinstance(type_, Sort):
         e.error(
             "order-on-sort",
@@ -279,19 +273,11 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
             help=("if the order matters, declare a range instead of a sort",),
         )
     elif isinstance(type_, Set):
-        e.error(
-            "order-on-sets",
-            f"cannot apply `{operator}` to {describe(type_)}",
-            span,
-            help=("use `s subset t` to compare sets, or compare their `size`",),
-        )
+        help_ = "use `s subset t` to compare sets, or compare their `size`"
+        e.error("order-on-sets", headline, span, help=(help_,))
     elif isinstance(type_, Option):
-        e.error(
-            "order-on-option",
-            f"cannot apply `{operator}` to {describe(type_)}",
-            span,
-            help=("unwrap the value first with `v is some(x)`, and compare `x`",),
-        )
+        help_ = "unwrap the value first with `v is some(x)`, and compare `x`"
+        e.error("order-on-option", headline, span, help=(help_,))
     else:
         help_ = "only numbers, ordered enums, and tuples or records of these, are ordered"
         if is_ordered_enum(type_):
@@ -299,9 +285,7 @@ def is_ordered(e: ElaborationContext, term: core.Term, span: Span, operator: str
         elif isinstance(type_, Union) and type_.is_enum and len(type_.forms) > 1:
             variants = " < ".join(form.name for form in type_.forms)
             help_ = f"to order the enum, declare it with `<`: `type {type_.name} = {variants}`"
-        e.error(
-            "not-ordered", f"cannot apply `{operator}` to {describe(type_)}", span, help=(help_,)
-        )
+        e.error("not-ordered", headline, span, help=(help_,))
     return False
 
 

@@ -21,7 +21,8 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Invariant, Model
 from modelcheck.model.proof import Argument, Proof
 from modelcheck.model.settings import Settings
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.resolve.proof import open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.solver import queries
 from modelcheck.solver.counterexample import sizable
 from modelcheck.solver.encoder import Encoder
@@ -68,7 +69,7 @@ def compare_skipping(file: api.File, name: str) -> Result:
     """In an instance of size 2, where formulas are exact, no shortcut hides a counterexample."""
     result = Result()
     sizes = dict.fromkeys(sizable(open_proof(file.resolved, name)), 2)
-    proof = proof_instance(file.resolved, name, sizes)
+    proof = elaborate_proof(file.resolved.proof_table, name, sizes)
     settings = ProofOptions(None, memory=Memory())
     asked = queries_of(proof, True, settings.memory)
     with patch.object(Encoder, "may_change", lambda *_: True):

@@ -12,7 +12,8 @@ import re
 import pytest
 
 from modelcheck.model.proof import Proof
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.resolve.proof import open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.order import ordered
 from modelcheck.solver.queries import ProofOptions, Query, ask
@@ -148,5 +149,5 @@ def test_what_is_nearly_true_is_not(line: str) -> None:
     file = opened(text_of(line, False)).resolved
     (asked,) = questions(open_proof(file, "Any"))
     assert not is_refuted(asked.assertions) and not is_refuted(ordered(asked.assertions))
-    instance = proof_instance(file, "Any", {"Node": 2, "MAX": 2, "LENGTH": 2})
+    instance = elaborate_proof(file.proof_table, "Any", {"Node": 2, "MAX": 2, "LENGTH": 2})
     assert "sat" in answers(instance)

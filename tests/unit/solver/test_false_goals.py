@@ -7,7 +7,8 @@ from contextlib import suppress
 import pytest
 
 from modelcheck.model.proof import Proof
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.resolve.proof import open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
@@ -181,7 +182,7 @@ def induction(proof: Proof) -> Induction:
 def test_a_goal_that_an_instance_breaks_is_not_proved(body: str) -> None:
     sizes = {"N": 2, "Int": 1} if "sort Int" in body else {"N": 2}
     file = opened(FILE.format(body=body, open=", ".join(sizes))).resolved
-    finite = induction(proof_instance(file, "Any", sizes)).queries()
+    finite = induction(elaborate_proof(file.proof_table, "Any", sizes)).queries()
     assert any(ask(each, ProofOptions()).status == "sat" for each in finite)
     questions = induction(open_proof(file, "Any")).queries()
     with suppress(Unsupported):  # the verdict is `unknown` then

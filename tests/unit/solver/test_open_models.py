@@ -11,7 +11,8 @@ from modelcheck.model.settings import Settings
 from modelcheck.model.terms import Arithmetic, Number, Parameter, Read, Subsets, Universe, Values
 from modelcheck.model.types import BOOL, INT, Int, Map, Range, Seq, Set, Sort, Type
 from modelcheck.reference.semantics import Semantics
-from modelcheck.resolve.proof import instances, open_proof, proof_instance
+from modelcheck.resolve.proof import instances, open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 
 from .tokens import PROOF, TOKENS, opened
 
@@ -153,7 +154,7 @@ def test_a_constant_that_names_no_open_parameter_is_closed_as_in_a_check() -> No
 def test_an_instance_is_closed_and_its_axioms_filter_initial_states() -> None:
     file = opened(QUORUMS)
     sizes = {"Node": 2, "MAX": 3, "FAST": 1}
-    model = proof_instance(file.resolved, "Bounds", sizes).model
+    model = elaborate_proof(file.resolved.proof_table, "Bounds", sizes).model
     assert [each.type for each in model.variables if each.name == "granted"] == [Range(0, 3)]
     assert str(model.settings) == "Node = 2, MAX = 3, FAST = 1, LIMIT = 2"
     assert len(model.init) == 1
@@ -171,7 +172,7 @@ def test_an_instance_that_the_file_refuses_is_none() -> None:
 def test_an_axiom_that_is_false_in_an_instance_is_told() -> None:
     with pytest.raises(modelcheck.SpecError) as refused:
         sizes = {"Node": 2, "MAX": 1, "FAST": 1}
-        proof_instance(opened(QUORUMS).resolved, "Bounds", sizes)
+        elaborate_proof(opened(QUORUMS).resolved.proof_table, "Bounds", sizes)
     assert [each.id for each in refused.value.diagnostics] == ["axiom-false"]
 
 

@@ -19,7 +19,8 @@ from modelcheck.reference.replay import replay
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.report.proofs.counterexamples import run_of
 from modelcheck.report.proofs.problems import proof_problems
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.resolve.proof import open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask
 from modelcheck.solver.rank.prover import Prover
@@ -488,7 +489,7 @@ def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
 
 def test_an_instance_of_a_proof_does_not_go_through_many_choices() -> None:
     file = loaded(box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0"))
-    assert proof_instance(file.resolved, "Any", {"Node": 1, "MAX": 70_000})
+    assert elaborate_proof(file.resolved.proof_table, "Any", {"Node": 1, "MAX": 70_000})
 
 
 @pytest.mark.slow

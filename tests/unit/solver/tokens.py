@@ -6,7 +6,8 @@ from pathlib import Path
 
 from modelcheck.api import File, load_source
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.resolve.proof import open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import (
     Counterexample,
     GoalResult,
@@ -48,7 +49,7 @@ def fencing() -> Proof:
 
 def instance() -> Proof:
     """Its proof for one node and one token."""
-    return proof_instance(tokens().resolved, "Fencing", {"Node": 1, "MAX": 1})
+    return elaborate_proof(tokens().resolved.proof_table, "Fencing", {"Node": 1, "MAX": 1})
 
 
 def stray_token() -> Counterexample:

@@ -11,7 +11,8 @@ from modelcheck import api
 from modelcheck.model.proof import Proof
 from modelcheck.model.values import State
 from modelcheck.proving.lemmas.instance import Instance
-from modelcheck.resolve.proof import open_proof, proof_instance
+from modelcheck.resolve.proof import open_proof
+from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import GoalResult, ProofVerdict
 from modelcheck.solver.counterexample import sizable
 from modelcheck.solver.queries import ProofOptions
@@ -316,7 +317,7 @@ def small(text: str, run: bool = True) -> tuple[Proof, Instance, list[State]]:
     name = file.proofs[-1].name
     proof = open_proof(file.resolved, name)
     sizes = {each: 1 if each in proof.truths else 2 for each in sizable(proof)}
-    instance = Instance(sizes, proof_instance(file.resolved, name, sizes))
+    instance = Instance(sizes, elaborate_proof(file.resolved.proof_table, name, sizes))
     return proof, instance, instance.reachable((), ProofOptions()) if run else []
 
 
