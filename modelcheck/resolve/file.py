@@ -30,7 +30,7 @@ from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.misused_modules import one_for_each_use
 from modelcheck.resolve.proof_table import ProofTable
-from modelcheck.resolve.scenarios import scenarios_of, terms_in
+from modelcheck.resolve.scenarios import scenarios_of
 from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.imports import Importer
 from modelcheck.resolve.symbols.names import (
@@ -201,8 +201,7 @@ def _elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protoco
     protocol.restrict(line for check in checks for line in check.restrictions)
     protocol.find_decisive_reads()
     for check in checks:
-        for scenario in scenarios_of(check, protocol):
-            protocol.alone += terms_in(scenario)
+        protocol.alone += scenarios_of(check, protocol)
     proofs = (each for each in protocol.module.declarations if isinstance(each, tree.Proof))
     for proof in proofs:
         for goal in proof.goals:

@@ -35,15 +35,6 @@ def scenarios_of(check: tree.Check, protocol: Protocol) -> tuple[Scenario, ...]:
     )
 
 
-def terms_in(scenario: Scenario) -> Iterator[core.Term]:
-    """Yield the conditions and arguments of a scenario."""
-    for line in scenario.lines:
-        if isinstance(line, Then):
-            yield line.condition
-        elif isinstance(line, Take | Cannot):
-            yield from (each for each in line.arguments if each is not None)
-
-
 def _line(line: tree.ScenarioStep | tree.Then | tree.Cannot, protocol: Protocol) -> ScenarioLine:
     scope = Scope(protocol.module, SCENARIO)
     members = dict(members_in(line, protocol))

@@ -22,6 +22,7 @@ from modelcheck.model.assumption import Assumption
 from modelcheck.model.message import Message
 from modelcheck.model.model import Action, Claim, Formula, History, Invariant, Model, Property
 from modelcheck.model.proof import Axiom
+from modelcheck.model.scenario import Scenario
 from modelcheck.model.settings import Settings
 from modelcheck.model.types import Nothing, Type
 from modelcheck.model.view import View
@@ -92,7 +93,7 @@ class Protocol:
     safety_only  true to skip lemmas, refinements and the formulas that are about no single run
     changed   arguments that replace those of the file, by the name of their `use`
     computed  an equation for each initial value that is not a constant
-    alone     `let`s, effects and ranking functions, elaborated whether or not they are used
+    alone     `let`s, effects, scenarios and ranking functions, whether or not they are used
     lines     the scope and premise of each liveness line, for its ranking function
     skipped   the names of the properties that `safety_only` has skipped
     """
@@ -118,7 +119,7 @@ class Protocol:
     computed: list[core.Term] = Factory(list)
     stops: core.Term | None = None
     constraint: core.Term | None = None
-    alone: list[core.Function | stmt.Effect | core.Term] = Factory(list)
+    alone: list[core.Function | stmt.Effect | core.Term | Scenario] = Factory(list)
     lines: Lines = Factory(dict)
     skipped: list[str] = Factory(list)
     _views: dict[str, View] = Factory(dict)

@@ -243,7 +243,7 @@ class StateBlock:
             if not self.terms.collector.errors and self.terms.settled(initial):
                 value = evaluate(initial, self.terms.collector, declared.initial.span)
                 if value is not None:
-                    self._validate_initial_value(value, type_, declared, declared.initial.span)
+                    self._validate_values([value], type_, declared, declared.initial.span)
         else:
             self.terms.error(
                 "no-initial-value",
@@ -313,7 +313,10 @@ class StateBlock:
                 written.span,
                 help=("after `in`, give a set of values of the variable's type",),
             )
-        self._validate_choice(choice, type_, declared)
+        if not self.terms.collector.errors and self.terms.settled(choice):
+            evaluator = domain_values(choice, Evaluators().of)
+            listed = _evaluated(evaluator, self.terms.collector, written.span)
+            self._validate_values(listed or (), type_, declared, written.span)
         return choice
 
     def initial(self, term: tree.Term, type_: Type, scope: Scope, depth: int = 0) -> core.Term:
@@ -410,8 +413,7 @@ class StateBlock:
 
         Such an instance has no state at all, so a proof says nothing about it.
         """
-        key = variable.owner.key
-        whole = variable.type if key is None else Map(key, variable.type)
+        whole = variable.whole_type
         if self.terms.closed and is_finite(whole) and cardinality(whole) == 0:
             self.terms.error(
                 "initial-range",
@@ -423,21 +425,11 @@ class StateBlock:
                 ),
             )
 
-    def _validate_choice(self, choice: core.Domain, type_: Type, declared: tree.Variable) -> None:
-        assert declared.choice is not None
-        if self.terms.collector.errors or not self.terms.settled(choice):
-            return
-        of = domain_values(choice, Evaluators().of)
-        for value in sorted(_evaluated(of, self.terms.collector, declared.choice.span) or ()):
-            if not self._validate_initial_value(value, type_, declared, declared.choice.span):
-                return
-
-    def _validate_initial_value(
-        self, value: Value, type_: Type, declared: tree.Variable, span: Span
-    ) -> bool:
-        """Return true if an initial value fits the variable's type; otherwise report an error."""
-        outside = misfit(type_, value)
-        if outside is not None:
+    def _validate_values(
+        self, values: Iterable[Value], type_: Type, declared: tree.Variable, span: Span
+    ) -> None:
+        """Report the least of a variable's initial values that does not fit its type."""
+        if outside := next(filter(None, (misfit(type_, each) for each in sorted(values))), None):
             self.terms.error(
                 "initial-range",
                 f"`{declared.name.name}` is initialised to {shown_misfit(*outside)}",
@@ -446,7 +438,6 @@ class StateBlock:
                 help=("choose an initial value within the type, or widen the type",),
                 subject=outside[1],
             )
-        return outside is None
 
 
 def shared_names(

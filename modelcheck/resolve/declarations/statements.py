@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
 from typing import Final, assert_never
 
 from attrs import Factory, evolve
@@ -70,15 +69,9 @@ class Statements:
     _effects: dict[object, tuple[Operation, BodyWrites]] = Factory(dict)
     _open_effects: list[EffectEntity] = Factory(list)
 
-    @contextmanager
-    def provisionally(self) -> Iterator[None]:
-        """Open a block whose elaborated effects and operations are not reused afterwards."""
-        effects = self._effects
-        self._effects = dict(effects)
-        try:
-            yield
-        finally:
-            self._effects = effects
+    def forget_effects(self) -> None:
+        """Make later calls elaborate their effects and operations again."""
+        self._effects.clear()
 
     def body(
         self, statements: Sequence[tree.Statement], scope: Scope, written: BodyWrites

@@ -92,9 +92,10 @@ def declare_processes(module: Module, statements: Statements) -> dict[str, Expan
         module.processes.append(entity)
         expansions[entity.name] = Expansion(entity, graph, module, statements)
     # An action may test where any process is, so all types are inferred before any is used.
-    with terms.provisionally(), statements.provisionally():
+    with terms.provisionally():
         for each in expansions.values():
             each.infer_locals()
+    statements.forget_effects()
     for each in expansions.values():
         each.declare_variable()
     return expansions

@@ -125,11 +125,13 @@ class _Validator:
         """Report a jump, inside the given loops, that leads nowhere."""
         match jump:
             case tree.Break() | tree.Continue() if not loops:
+                is_process = isinstance(self.declaration, tree.Process)
+                kind, leave = ("process", f"goto {END}") if is_process else ("procedure", "return")
                 self.collector.error(
                     "jump-outside-loop",
                     f"`{jump.span.text.split()[0]}` outside a loop",
                     jump.span,
-                    help=(f"to skip the rest of the {self._kind}, write `{self._leave}`",),
+                    help=(f"to skip the rest of the {kind}, write `{leave}`",),
                 )
             case tree.Break(tree.Identifier() as name) | tree.Continue(tree.Identifier() as name):
                 names = [each.name.name for each in loops if each.name]
@@ -140,14 +142,6 @@ class _Validator:
                 self._goto(action, loops)
             case tree.Return(value):
                 self._return(value, jump.span)
-
-    @property
-    def _kind(self) -> str:
-        return "process" if isinstance(self.declaration, tree.Process) else "procedure"
-
-    @property
-    def _leave(self) -> str:
-        return f"goto {END}" if isinstance(self.declaration, tree.Process) else "return"
 
     def _goto(self, action: tree.Identifier, loops: _Loops) -> None:
         around = self._targets.get(action.name)
