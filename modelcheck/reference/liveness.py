@@ -20,7 +20,7 @@ from modelcheck.model.model import Liveness, Obligation
 from modelcheck.model.terms import Term
 from modelcheck.model.values import Binding, State, Value
 from modelcheck.reference.fairness import fair_components, with_fairness
-from modelcheck.reference.pending import PendingGraph, pending_graph
+from modelcheck.reference.pending import pending_graph
 from modelcheck.reference.possible import can_reach
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import path_to_nearest, trace_of
@@ -29,7 +29,6 @@ from modelcheck.results.lasso import fair_loop
 from modelcheck.results.obligations import Broken, liveness_result
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import Reason, Undecided, Where, in_property
-from modelcheck.results.trace import Trace
 
 
 class NoValue(Exception):
@@ -57,18 +56,6 @@ class _Claim:
     binding: Binding
     premise: Sequence[bool]
     goal: Sequence[bool]
-
-    def product(self, run: Exploration) -> PendingGraph:
-        """Build the product graph that tracks where this claim is pending.
-
-        It is built on demand, since there may be many claims.
-        """
-        return pending_graph(run.graph, self.obligation, self.premise, self.goal)
-
-    def broken(self, verdict: Verdict, steps: int, trace: Trace) -> Broken:
-        """Return a violation of this claim with the given verdict and trace."""
-        assert verdict is Verdict.BLOCKS or verdict is Verdict.LIVELOCKS
-        return Broken(verdict, steps, trace, self.obligation, self.binding)
 
 
 def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> PropertyResult:
@@ -135,12 +122,12 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
     open_ = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
     if len(open_) == len(run.graph.states):
         return None
-    product = claim.product(run)
+    product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
     stuck = (n for n, base in enumerate(product.base) if product.pending[n] and base not in open_)
     if (path := path_to_nearest(product.graph, stuck)) is None:
         return None
     trace = trace_of(product.graph, path, run.semantics.model.actions, loop=len(path.edges))
-    return claim.broken(Verdict.BLOCKS, len(path.edges), trace)
+    return Broken(Verdict.BLOCKS, len(path.edges), trace, claim.obligation, claim.binding)
 
 
 # --- livelocks ---------------------------------------------------------------------
@@ -148,7 +135,7 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
 
 def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
     """Return a violation if a fair run can leave the goal pending for ever."""
-    product = claim.product(run)
+    product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
     fair = with_fairness(product.graph, run.semantics.model)
     must_visit = None
     if claim.obligation.kind == "eventually always":
@@ -175,4 +162,4 @@ def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
     lasso = evolve(stem, states=states, edges=(*stem.edges, *loop))
     trace = trace_of(product.graph, lasso, run.semantics.model.actions, loop=len(stem.edges))
     steps = len(lasso.edges) - bool(loop)  # the last step of a loop returns
-    return claim.broken(Verdict.LIVELOCKS, steps, trace)
+    return Broken(Verdict.LIVELOCKS, steps, trace, claim.obligation, claim.binding)

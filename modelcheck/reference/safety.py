@@ -121,7 +121,7 @@ class Safety:
             case Invariant() | Reachable():
                 wanted = isinstance(each, Reachable)
                 targets = (self.witnessed if wanted else self.violated)[each.name] = Targets()
-                holds = _in_state(each.parts, semantics)
+                holds = all_of(each.parts, semantics, memoized=True)
                 self._of_states.append((each.name, holds, targets, wanted))
             case StepProperty():
                 targets = self.violated[each.name] = Targets()
@@ -217,15 +217,10 @@ def _has_order(each: Claim, semantics: Semantics) -> Evaluator:
     return lambda frame: not tracker.is_violated(frame.state[-1], number)  # type: ignore[arg-type]
 
 
-def _in_state(parts: Sequence[Term], semantics: Semantics) -> Evaluator:
-    """Build a memoizing evaluator for the conjunction of a state property's lines."""
-    evaluators = [semantics.evaluators.of_state(part) for part in parts]
-    return lambda frame: all(holds(frame) for holds in evaluators)
-
-
-def all_of(parts: Sequence[Term], semantics: Semantics) -> Evaluator:
+def all_of(parts: Sequence[Term], semantics: Semantics, *, memoized: bool = False) -> Evaluator:
     """Build an evaluator for the conjunction of a property's lines, evaluated in order."""
-    evaluators = [semantics.evaluators.of(part) for part in parts]
+    of = semantics.evaluators.of_state if memoized else semantics.evaluators.of
+    evaluators = [of(part) for part in parts]
     if len(evaluators) == 1:
         return evaluators[0]
     return lambda frame: all(holds(frame) for holds in evaluators)

@@ -236,7 +236,8 @@ class _Search:
         graph = self.found.graph
         number = self.numbers[state] = graph.add(state, depth)
         try:
-            self._check(number)
+            graph.inside[number] = self.found.safety.see_constraint(graph, number)
+            self.found.safety.see_state(graph, number)
         except OutOfTime:
             graph.inside[number] = False
             self.found.unchecked = 1
@@ -246,10 +247,3 @@ class _Search:
         else:
             self.found.outside += 1
         return number
-
-    def _check(self, number: int) -> None:
-        """Evaluate the constraint and the properties of states in a new state."""
-        graph, safety = self.found.graph, self.found.safety
-        if not safety.see_constraint(graph, number):
-            graph.inside[number] = False
-        safety.see_state(graph, number)
