@@ -6,8 +6,7 @@ first.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Literal
+from collections.abc import Container, Iterable
 
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.lazy_attrs import frozen
@@ -39,7 +38,7 @@ class _Structure:
             case t.Operation():
                 self.guards(node.body)
             case t.Effect():
-                self.place_name(node.name, "effect")
+                self.place_name(node.name, "an effect")
                 self.no_guards(node.body, "an effect")
             case t.OnLose():
                 self.no_guards(node.body, "`on lose`")
@@ -50,11 +49,12 @@ class _Structure:
                     self.no_guards(block, "an `if` block")
                 self.no_guards(node.otherwise or (), "an `else` block")
             case t.Group("single" | "channel"):
-                self.place_name(node.name, "group")
+                self.place_name(node.name, "a group", ["channel"])
             case t.Process():
                 self.process(node)
             case t.Procedure():
-                self.procedure_name(node.name)
+                keywords = CONTROL | {"action", "fault", "fair", "strongly"}
+                self.place_name(node.name, "a procedure", keywords)
             case t.Either():
                 self.either(node)
         if isinstance(node, t.Process | t.Procedure | t.Branch | t.Loop | t.ForLoop | t.Either):
@@ -136,13 +136,12 @@ class _Structure:
                     ],
                 )
 
-    def place_name(self, name: t.Identifier, kind: Literal["group", "effect"]) -> None:
-        """Report a group or effect whose name would be parsed as a statement keyword."""
-        if name.name in STATEMENTS or (kind == "group" and name.name == "channel"):
-            article = "a group" if kind == "group" else "an effect"
+    def place_name(self, name: t.Identifier, what: str, also: Container[str] = ()) -> None:
+        """Report a name that cannot begin a line: that of a statement, or one of `also`."""
+        if name.name in STATEMENTS or name.name in also:
             self.collector.error(
                 "keyword-as-name",
-                f"{article} cannot be named `{name.name}`",
+                f"{what} cannot be named `{name.name}`",
                 name.span,
                 notes=[
                     f"a line that starts with `{name.name}` is parsed as a `{name.name}` statement"
@@ -152,7 +151,7 @@ class _Structure:
 
     def process(self, process: t.Process) -> None:
         """Report a reserved name, a parameter that is not a whole named type, and `fair per`."""
-        self.place_name(process.name, "group")
+        self.place_name(process.name, "a group", ["channel"])
         match member := process.member:
             case None | t.Binder(_, t.InTerm(t.Upper()), None):
                 pass
@@ -174,17 +173,6 @@ class _Structure:
                 fairness.span,
                 notes=["`fair process` makes one assumption for each member"],
                 help=["remove `per`, or declare the fairness on the actions"],
-            )
-
-    def procedure_name(self, name: t.Identifier) -> None:
-        """Report a procedure whose call would be parsed as another statement."""
-        if name.name in STATEMENTS | CONTROL | {"action", "fault", "fair", "strongly"}:
-            self.collector.error(
-                "keyword-as-name",
-                f"a procedure cannot be named `{name.name}`",
-                name.span,
-                notes=[f"a line that starts with `{name.name}` is not parsed as a call"],
-                help=["choose another name"],
             )
 
     def misplaced_jump(self, jump: t.Jump) -> None:
