@@ -7,7 +7,7 @@ from typing import TypeAlias
 
 from attrs import Factory, evolve
 
-from modelcheck.diagnostics import Label, hint, listing, near
+from modelcheck.diagnostics import Label, hint
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
@@ -62,17 +62,11 @@ class Markers:
         name = call.object.name
         types: tuple[Type, ...] = ()
         if name not in self.objects:
-            close = near(name, self.objects)
+            example = f"linearizable {name}: Register(...)"
+            declare = f"declare the object and its specification: `{example}`"
+            advice = hint(name, self.objects, declare)
             self.terms.error(
-                "unknown-object",
-                f"unknown object `{name}`",
-                call.object.span,
-                help=(
-                    f"did you mean {listing(close or self.objects, 'or')}?"
-                    if self.objects
-                    else f"declare the object and its specification: `linearizable {name}: "
-                    "Register(...)`",
-                ),
+                "unknown-object", f"unknown object `{name}`", call.object.span, help=(advice,)
             )
         else:
             self._validate_operation(call, scope.module)

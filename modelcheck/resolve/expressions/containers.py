@@ -182,43 +182,29 @@ def membership(e: ElaborationContext, term: tree.In, scope: Scope) -> core.Term:
     return core.Not(inside, span=term.span) if term.negated else inside
 
 
-def subset(e: ElaborationContext, term: tree.Subset, scope: Scope) -> core.Term:
-    """Elaborate a subset test, `a subset b`."""
-    left, right = e.plain_operands(term.left, term.right, scope)
-    for each, written in ((left, term.left), (right, term.right)):
-        if not isinstance(each.type, Set | Nothing):
-            return e.error(
-                "subset-of-non-set",
-                f"`subset` needs a set, found {describe(each.type)}",
-                written.span,
-                help=("to test a single element, write `x in S`",),
-            )
-    if join(left.type, right.type) is None:
-        return mixed(e, left.type, right.type, term, "subset")
-    return core.Subset(left, right, span=term.span)
-
-
 def combine(
     e: ElaborationContext,
-    operator: Literal["union", "minus", "intersect"],
-    term: tree.Binary,
+    operator: Literal["union", "minus", "intersect", "subset"],
+    term: tree.Binary | tree.Subset,
     scope: Scope,
 ) -> core.Term:
-    """Elaborate the `union`, `minus` or `intersect` of two sets."""
+    """Elaborate the `union`, `minus` or `intersect` of two sets, or the test `a subset b`."""
     left, right = e.plain_operands(term.left, term.right, scope)
     for each, written in ((left, term.left), (right, term.right)):
         if not isinstance(each.type, Set | Nothing):
-            return e.error(
-                "not-a-set",
-                f"`{operator}` needs a set, found {describe(each.type)}",
-                written.span,
-                help=("put a single element in braces: `s union {x}`",),
-            )
-    if isinstance(left.type, Nothing) or isinstance(right.type, Nothing):
-        return e.wrong(term.span)
+            headline = f"`{operator}` needs a set, found {describe(each.type)}"
+            if operator == "subset":
+                advice = "to test a single element, write `x in S`"
+                return e.error("subset-of-non-set", headline, written.span, help=(advice,))
+            advice = "put a single element in braces: `s union {x}`"
+            return e.error("not-a-set", headline, written.span, help=(advice,))
     joined = join(left.type, right.type)
     if joined is None:
         return mixed(e, left.type, right.type, term, operator)
+    if operator == "subset":
+        return core.Subset(left, right, span=term.span)
+    if isinstance(left.type, Nothing) or isinstance(right.type, Nothing):
+        return e.wrong(term.span)
     type_ = joined if operator == "union" else left.type
     # The intersection of two named ranges belongs to neither, so that its type does not depend on
     # the order of the operands.

@@ -24,13 +24,13 @@ from modelcheck.resolve.expressions.binders import bind, quantified
 from modelcheck.resolve.expressions.calls import call
 from modelcheck.resolve.expressions.constructors import upper_word, with_fields
 from modelcheck.resolve.expressions.containers import (
+    combine,
     index_of,
     map_term,
     membership,
     seq_literal,
     set_literal,
     slice_of,
-    subset,
 )
 from modelcheck.resolve.expressions.context import ElaborationContext, bare, is_literal
 from modelcheck.resolve.expressions.desugar import bound_by_both, extreme, seq_comprehension
@@ -175,7 +175,7 @@ class Elaborator(ElaborationContext):
             case tree.In():
                 return membership(self, term, scope)
             case tree.Subset():
-                return subset(self, term, scope)
+                return combine(self, "subset", term, scope)
             case tree.With():
                 return with_fields(self, term, scope)
             case tree.Quantified():

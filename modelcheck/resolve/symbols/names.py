@@ -65,7 +65,6 @@ class FormEntity(_Entity):
     """The symbol table entry of a variant's constructor, with the union type it belongs to."""
 
     type: TypeEntity
-    form: tree.Form | None
     others: tuple[TypeEntity, ...] = ()
     """The other unions of the file that have a variant of this name."""
 
@@ -327,7 +326,7 @@ class Declarer:
             if form.name.name == d.name.name and len(d.forms) == 1:
                 # A record's type and constructor share one name.
                 continue
-            self.upper(FormEntity(form.name.name, form.name.span, entity, form))
+            self.upper(FormEntity(form.name.name, form.name.span, entity))
 
     def group(self, group: tree.Group) -> None:
         """Enter a state group into the symbol table, unless it is an `each` group."""
@@ -344,34 +343,23 @@ class Declarer:
 
     def action(self, d: tree.Action) -> None:
         """Enter an action or fault into the symbol table, and report a duplicate name."""
-        old = self.module.actions.get(d.name.name)
-        if old is not None:
+        if (old := self.module.actions.setdefault(d.name.name, d)) is not d:
             twice("duplicate-action", d.name.name, d.name.span, old.name.span, self.collector)
-            return
-        self.module.actions[d.name.name] = d
 
     def upper(self, entity: UpperEntity) -> None:
         """Enter an upper-case name and report a duplicate; unions may share a variant name."""
-        old = self.module.upper.get(entity.name)
-        match old, entity:
+        match self.module.upper.setdefault(entity.name, entity), entity:
             case FormEntity() as first, FormEntity(type=union) if union not in first.types:
                 self.module.upper[entity.name] = evolve(first, others=(*first.others, union))
-                return
-        if old is not None:
-            twice("duplicate-name", entity.name, entity.span, old.span, self.collector)
-            return
-        self.module.upper[entity.name] = entity
+            case old, _ if old is not entity:
+                twice("duplicate-name", entity.name, entity.span, old.span, self.collector)
 
     def lower(self, entity: LowerEntity) -> None:
         """Enter a lower-case name; report a duplicate or a clash with a built-in function."""
         if entity.name in BUILTINS and not isinstance(entity, GroupEntity):
             self.reject_builtin(entity.name, entity.span)
-            return
-        old = self.module.lower.get(entity.name)
-        if old is not None:
+        elif (old := self.module.lower.setdefault(entity.name, entity)) is not entity:
             twice("duplicate-name", entity.name, entity.span, old.span, self.collector)
-            return
-        self.module.lower[entity.name] = entity
 
     def reject_builtin(self, name: str, span: Span) -> None:
         """Report a declaration that has the name of a built-in function."""
@@ -395,5 +383,5 @@ def declare_single_forms(module: Module) -> None:
                 is_type = isinstance(old, TypeEntity | SortEntity)
                 is_hidden = entity.module is module and module.is_unlisted(name) and not is_type
                 if old is None or is_hidden:
-                    module.upper[name] = FormEntity(name, ref.span, entity, None)
+                    module.upper[name] = FormEntity(name, ref.span, entity)
                     module.unlisted.discard(name)
