@@ -44,7 +44,10 @@ _SAMPLES = 8
 """The number of samples that the solver builds if there are more combinations."""
 
 _MOST_MEMBERS = 8
-_SECONDS = 2.0
+
+_WORK = {"rlimit": 2_000_000}
+"""Z3's work limit for a query, about a second. A time limit would let the load of the machine
+choose the instance that is shown."""
 
 
 def sizes_for_axioms(proof: Proof, wanted: Mapping[str, int]) -> Mapping[str, int]:
@@ -71,7 +74,7 @@ def nearest_sizes(
     First each sort is made as small as it can be, from its wanted size on; then the numbers are
     brought near their wanted values.
     """
-    solver = Incremental(settings.each_within(_SECONDS))
+    solver = Incremental(settings, _WORK)
     numbers = {each.name: value_of(each) for each in proof.numbers}
     inside = (typed(each.type, numbers[each.name]) for each in proof.numbers)
     solver.add(*map(formula, (*assertions, *inside)))
@@ -177,7 +180,7 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     """Sample near-random values of the open sets and maps that occur in initial states."""
     system = System(instance.model)
     state, assertions = _axioms(system, instance)
-    solver = Incremental(ProofOptions(_SECONDS))
+    solver = Incremental(ProofOptions(), _WORK)
     solver.add(*map(formula, (*assertions, system.initial(state)[0])))
     scalars = list(leaves([state[position] for position in instance.fixed]))
     random = Random(0)
@@ -202,11 +205,10 @@ def _wish(scalar: Any, random: Random) -> Any:
 
 
 def lightest(solver: Incremental, weight: Expr) -> z3.ModelRef | None:
-    """Find a solver model that minimises `weight`, as time allows; None if none is found."""
+    """Find a solver model that minimises `weight`, as its limits allow; None if none is found."""
     if solver.check() != z3.sat:
         return None
     solution = solver.model()
-    solver.limit(_SECONDS)
     lowest = 0
     while lowest < (limit := Decoder(solution).number(weight)):
         half = (lowest + limit) // 2

@@ -283,11 +283,13 @@ class Incremental:
     makes them independent of the other terms that this process has created.
     """
 
-    def __init__(self, settings: ProofOptions, simple: bool = False) -> None:
+    def __init__(
+        self, settings: ProofOptions, options: Mapping[str, Any] = {}, *, simple: bool = False
+    ) -> None:
         self._context = _shared(z3.Context())
         make = z3.SimpleSolver if simple else z3.Solver
         self._solver = make(ctx=self._context)
-        self._solver.set("random_seed", settings.seed)
+        self.configure({"random_seed": settings.seed, **options})
         self._copies: dict[int, Any] = {}
         self._originals: dict[int, Any] = {}
         """Assumptions by the address of their copies, and the other way round in `_copies`."""
@@ -299,9 +301,8 @@ class Incremental:
         for name, value in options.items():
             self._solver.set(name, value)
 
-    def limit(self, seconds: float | None, deadline: Deadline | None = None) -> None:
-        """Set the time limit in seconds for each later `check`, and perhaps another deadline."""
-        deadline = deadline or self._settings.deadline
+    def limit(self, seconds: float | None, deadline: Deadline) -> None:
+        """Set the time limit in seconds for each later `check`, and their common deadline."""
         self._settings = evolve(self._settings, seconds=seconds, deadline=deadline)
 
     def add(self, *assertions: Any) -> None:
@@ -357,8 +358,7 @@ class _CoreFinder:
     def core(self, assertions: Sequence[Any], settings: ProofOptions) -> list[int] | None:
         """Return the indices of contradictory assertions, with the last; None if none are found."""
         if self._ready is None:
-            self._ready = Incremental(settings, simple=True), {}
-            self._ready[0].configure(self.strategy.options)
+            self._ready = Incremental(settings, self.strategy.options, simple=True), {}
         # A limit can stop the solver anywhere, so it is used again only after "unsat".
         (solver, known), self._ready = self._ready, None
         *hypotheses, last = assertions

@@ -125,8 +125,8 @@ class Steps:
         encoding = encoding or Encoding(proof.model)
         system = self._system = encoding.system
         before, after = self._before, self._after = encoding.before, encoding.after
-        self._solver = Incremental(settings, simple=True)
-        self._solver.configure(_FINITE | ({} if encoding.is_nonlinear else _LINEAR))
+        options = _FINITE if encoding.is_nonlinear else _FINITE | _LINEAR
+        self._solver = Incremental(settings, options, simple=True)
         self._switches: dict[tuple[int, bool], tuple[Goal, Any]] = {}
         self._formulas = encoding.formulas
         self._renaming = _renaming(before, after)

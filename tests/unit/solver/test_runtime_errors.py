@@ -9,11 +9,13 @@ import json
 import re
 
 import pytest
+import z3
 
 from modelcheck import describe
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.solver import queries
 from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
@@ -276,6 +278,21 @@ def test_an_initial_value_does_not_restrict_the_parameters(variable: str, most: 
     assert "the initial value of `v.x`" in describe(result)
     within = text.replace("MAX >= 1", f"MAX >= 1 and MAX <= {most}")
     assert proved(within).verdict is ProofVerdict.PROVED
+
+
+def test_the_speed_of_the_machine_does_not_choose_the_instance_that_is_shown(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Here every query with a time limit of a few seconds exceeds it."""
+    check = queries.Incremental.check
+
+    def slow(solver: queries.Incremental, *assumptions: object) -> object:
+        seconds = solver._settings.seconds
+        return z3.unknown if seconds is not None and seconds <= 2 else check(solver, *assumptions)
+
+    monkeypatch.setattr(queries.Incremental, "check", slow)
+    rejected = proved(file("x: 0..70 in 0..MAX", "")).runtime_errors.rejected
+    assert rejected is not None and dict(rejected.instance)["MAX"] == "71"
 
 
 @pytest.mark.slow
