@@ -10,7 +10,7 @@ from attrs import evolve
 from modelcheck.checking.engines import search
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.capacities import AMPLE
-from modelcheck.model.limits import Limits
+from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,
@@ -180,7 +180,9 @@ def _searched(
     shared = SearchOptions(threads=settings.threads, symmetry=symmetry, stop_at_failure=False)
     outcome = None
     for engine, limits in (("reference", _FEW), ("native", most)):
-        is_done = outcome is not None and (not outcome.limits or is_enough(outcome))
+        is_done = outcome is not None and (
+            not outcome.limits or INTERRUPTION in outcome.limits or is_enough(outcome)
+        )
         if is_done or limits is None or settings.deadline.has_expired:
             break
         options = evolve(shared, limits=_within(limits, settings), engine=engine)

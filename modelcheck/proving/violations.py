@@ -163,18 +163,21 @@ class Violations:
             return None
         shown = self.proof.shown(sizes)
         label = ", ".join(f"{name} = {size}" for name, size in shown)
+        interruptions: list[KeyboardInterrupt] = []
 
-        def advance(so_far: Snapshot) -> None:
-            self.on_progress(f"searching {label}, {so_far.distinct:,} states")
+        def advance(so_far: Snapshot) -> bool:
+            try:
+                self.on_progress(f"searching {label}, {so_far.distinct:,} states")
+            except KeyboardInterrupt as interruption:  # the search ends with what it has found
+                interruptions.append(interruption)
+            return bool(interruptions)
 
         model = model_to_search(instance, budgets)
         tested, lines = self._by_line(model, only)
         names = [*lines] if only else [*lines, NO_RUNTIME_ERRORS.name]
         symmetry = not instance.sampled
         outcome = search_model(tested, names, self.settings, limits, advance, symmetry=symmetry)
-        if outcome is None:
-            return None
-        if outcome.stats.distinct and not only:
+        if outcome is not None and outcome.stats.distinct and not only:
             pairs = zip(model.actions, instance.model.actions, strict=True)
             has_all_faults = all(one.at_most == other.at_most for one, other in pairs)
             complete = is_exhaustive(outcome) and has_all_faults and not instance.sampled
@@ -182,7 +185,11 @@ class Violations:
             if (outcome.complete or limits is LIMITS) and not instance.sampled:
                 self._finished.append(key)
         false = {name for name, _ in self.found}
-        self.add(_runs(shown, model, outcome, names, lines, false))
+        try:
+            self.add(() if outcome is None else _runs(shown, model, outcome, names, lines, false))
+        finally:
+            if interruptions:
+                raise interruptions[0]
         return outcome
 
     def _by_line(self, model: Model, only: Sequence[str]) -> tuple[Model, _Lines]:

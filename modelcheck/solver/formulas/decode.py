@@ -24,6 +24,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import State, Value, make_bag, make_set
+from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr
 from modelcheck.solver.formulas.symbols import (
     Counts,
@@ -60,7 +61,7 @@ class Decoder:
         if z3.is_true(value) or z3.is_false(value):
             return bool(z3.is_true(value))
         # What is left is a quantifier over a large range, with nothing unknown in it.
-        return bool(z3.Solver(ctx=value.ctx).check(value) == z3.sat)
+        return bool(interruptible.check(z3.Solver(ctx=value.ctx), value) == z3.sat)
 
     def _evaluated(self, term: Any) -> Any:
         if term.ctx is not self.solution.ctx:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ctypes
 import json
+import re
 from collections.abc import Iterator
 from itertools import count
 from pathlib import Path
@@ -22,7 +23,7 @@ from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, Query, ask_all, build_query
 
 from .test_instances import LATE
-from .tokens import PROOF, TOKENS, fencing, tokens
+from .tokens import PROOF, TOKENS, fencing, opened, tokens
 
 KEPT = "\nproof Kept\n  for any Node, MAX\n  FenceNeverFalls by induction using TokenWasGranted\n"
 
@@ -111,6 +112,39 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
         api.prove(tokens(), progress=told)
     standings = [each.verdict for each in raised.value.proof_result.goal_results]
     assert standings == [ProofVerdict.NOT_INDUCTIVE, ProofVerdict.CONDITIONAL]
+
+
+COUNTER = """\
+protocol Counter
+sort Node
+state
+  v
+    x: 0..100 = 0
+action up
+  when v.x < 100
+  v.x += 1
+invariant Goal
+  v.x >= 0
+lemma Small
+  v.x < 3
+proof Any
+  for any Node
+  Goal by induction using Small
+"""
+
+
+def test_an_interrupted_search_keeps_the_violations_that_it_has_found(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def told(text: str) -> None:
+        if re.fullmatch(r"searching .*, \d\d states", text):
+            interrupt()
+
+    monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1.0)
+    with pytest.raises(Interrupted) as raised:
+        api.prove(opened(COUNTER), progress=told)
+    run = raised.value.proof_result.goal_results[0].counterexample
+    assert run is not None and (run.name, run.initial, len(run.trace.steps)) == ("Small", True, 3)
 
 
 def test_without_time_nothing_is_proved() -> None:
