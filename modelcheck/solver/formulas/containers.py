@@ -75,28 +75,15 @@ from modelcheck.solver.formulas.symbols import (
 )
 from modelcheck.solver.formulas.unknowns import anything, typed
 
-_Literal: TypeAlias = Universe | SetOf | BagOf | AsBag | SeqOf | MapOf
-_Operation: TypeAlias = In | Subset | Combine | Size | IsEmpty | Extreme | Majority
-_Part: TypeAlias = At | Slice | End | Rest | Concat | Lookup | Multiplicity
+_OfCollections: TypeAlias = (
+    Universe | SetOf | BagOf | AsBag | SeqOf | MapOf
+    | In | Subset | Combine | Size | IsEmpty | Extreme | Majority
+    | At | Slice | End | Rest | Concat | Lookup | Multiplicity
+)  # fmt: skip
 
 
-def container(term: _Literal | _Operation | _Part, frame: Frame) -> Sym:
+def container(term: _OfCollections, frame: Frame) -> Sym:
     """Encode an expression that builds, queries or takes apart a collection."""
-    match term:
-        case Universe() | SetOf() | BagOf() | AsBag() | SeqOf() | MapOf():
-            return _literal(term, frame)
-        case In() | Subset() | Combine() | Size() | IsEmpty() | Extreme() | Majority():
-            return _operation(term, frame)
-        case At() | Slice() | End() | Rest() | Concat() | Lookup() | Multiplicity():
-            return _part(term, frame)
-        case _:
-            assert_never(term)
-
-
-# --- literals ----------------------------------------------------------------------
-
-
-def _literal(term: _Literal, frame: Frame) -> Sym:
     match term:
         case Universe(of):
             return whole(of)
@@ -115,8 +102,57 @@ def _literal(term: _Literal, frame: Frame) -> Sym:
             return Slots(term.type.element, len(items), tuple(_values(items, frame)))
         case MapOf():
             return _map(term, frame)
+        case In():
+            element = frame.value(term.element)
+            return contains(frame.value(term.collection), element)
+        case Subset():
+            return is_subset(_members(frame.value(term.left)), _members(frame.value(term.right)))
+        case Combine():
+            left, right = frame.value(term.left), frame.value(term.right)
+            element = term.type.element if isinstance(term.type, Set) else NOTHING
+            return combine(term.operator, _members(left), _members(right), element)
+        case Size():
+            return size_of(frame.value(term.collection), frame)
+        case IsEmpty():
+            return is_empty(frame.value(term.collection))
+        case Extreme():
+            return _extreme(term, frame.value(term.collection), frame)
+        case Majority():
+            members = _members(frame.value(term.members))
+            return frame.space.majority(members, term.of, frame.reach.bound)
+        case At():
+            sequence = _with_element_type(frame.value(term.sequence), term.type)
+            index = frame.value(term.index)
+            return element_at(sequence, scalar(index), frame)
+        case Slice():
+            return _slice(term, frame)
+        case End(which, sequence_term):
+            sequence = _with_element_type(frame.value(sequence_term), term.type)
+            frame.reach.fail("undefined", equal(sequence.length, 0))
+            return pick(sequence, 1 if which == "first" else sequence.length)
+        case Rest():
+            sequence = _slots(frame.value(term.sequence))
+            frame.reach.fail("undefined", equal(sequence.length, 0))
+            if isinstance(sequence, Indexed):
+                return _shifted(sequence, 1, minus(sequence.length, 1))
+            return Slots(sequence.element, minus(sequence.length, 1), sequence.slots[1:])
+        case Concat():
+            return concat(_slots(frame.value(term.left)), _slots(frame.value(term.right)))
+        case Lookup():
+            map_type = term.map.type
+            assert isinstance(map_type, Map)
+            entries = frame.value(term.map)
+            key = frame.value(term.key)
+            return entry(entries, map_type.key, key, term.key.type, frame)
+        case Multiplicity():
+            bag = frame.value(term.bag)
+            assert isinstance(bag, Counts)
+            return bag.count(frame.value(term.item))
         case _:
             assert_never(term)
+
+
+# --- literals ----------------------------------------------------------------------
 
 
 def _values(items: Sequence[Any], frame: Frame) -> list[Sym]:
@@ -163,30 +199,6 @@ def _map(term: MapOf, frame: Frame) -> Sym:
 
 
 # --- queries ---------------------------------------------------------------------
-
-
-def _operation(term: _Operation, frame: Frame) -> Sym:
-    match term:
-        case In():
-            element = frame.value(term.element)
-            return contains(frame.value(term.collection), element)
-        case Subset():
-            return is_subset(_members(frame.value(term.left)), _members(frame.value(term.right)))
-        case Combine():
-            left, right = frame.value(term.left), frame.value(term.right)
-            element = term.type.element if isinstance(term.type, Set) else NOTHING
-            return combine(term.operator, _members(left), _members(right), element)
-        case Size():
-            return size_of(frame.value(term.collection), frame)
-        case IsEmpty():
-            return is_empty(frame.value(term.collection))
-        case Extreme():
-            return _extreme(term, frame.value(term.collection), frame)
-        case Majority():
-            members = _members(frame.value(term.members))
-            return frame.space.majority(members, term.of, frame.reach.bound)
-        case _:
-            assert_never(term)
 
 
 def _members(value: Sym) -> Members:
@@ -326,40 +338,6 @@ def _extreme(term: Extreme, collection: Sym, frame: Frame) -> Expr:
 
 
 # --- parts -------------------------------------------------------------------------
-
-
-def _part(term: _Part, frame: Frame) -> Sym:
-    match term:
-        case At():
-            sequence = _with_element_type(frame.value(term.sequence), term.type)
-            index = frame.value(term.index)
-            return element_at(sequence, scalar(index), frame)
-        case Slice():
-            return _slice(term, frame)
-        case End(which, sequence_term):
-            sequence = _with_element_type(frame.value(sequence_term), term.type)
-            frame.reach.fail("undefined", equal(sequence.length, 0))
-            return pick(sequence, 1 if which == "first" else sequence.length)
-        case Rest():
-            sequence = _slots(frame.value(term.sequence))
-            frame.reach.fail("undefined", equal(sequence.length, 0))
-            if isinstance(sequence, Indexed):
-                return _shifted(sequence, 1, minus(sequence.length, 1))
-            return Slots(sequence.element, minus(sequence.length, 1), sequence.slots[1:])
-        case Concat():
-            return concat(_slots(frame.value(term.left)), _slots(frame.value(term.right)))
-        case Lookup():
-            map_type = term.map.type
-            assert isinstance(map_type, Map)
-            entries = frame.value(term.map)
-            key = frame.value(term.key)
-            return entry(entries, map_type.key, key, term.key.type, frame)
-        case Multiplicity():
-            bag = frame.value(term.bag)
-            assert isinstance(bag, Counts)
-            return bag.count(frame.value(term.item))
-        case _:
-            assert_never(term)
 
 
 def _slots(value: Sym) -> Slots | Indexed:

@@ -7,7 +7,7 @@ frame's `PathCondition`.
 
 from __future__ import annotations
 
-from typing import Any, TypeAlias, assert_never
+from typing import Any, assert_never
 
 from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.model.stopping import poll
@@ -15,36 +15,23 @@ from modelcheck.model.terms import (
     Absent,
     And,
     Arithmetic,
-    AsBag,
-    At,
-    BagOf,
     Call,
     Collect,
-    Combine,
     Compare,
-    Concat,
     Count,
-    End,
     Equal,
     Exists,
-    Extreme,
     ExtremeOfTwo,
     Fold,
     Forall,
     Get,
     If,
     Implies,
-    In,
-    IsEmpty,
     IsForm,
     IsPresent,
     Item,
     Let,
-    Lookup,
-    Majority,
     Make,
-    MapOf,
-    Multiplicity,
     Name,
     Next,
     Not,
@@ -54,18 +41,11 @@ from modelcheck.model.terms import (
     Present,
     Read,
     Replace,
-    Rest,
     Result,
-    SeqOf,
-    SetOf,
-    Size,
-    Slice,
-    Subset,
     Sum,
     Term,
     The,
     Truth,
-    Universe,
 )
 from modelcheck.model.types import Union
 from modelcheck.solver.formulas.algebra import (
@@ -101,9 +81,6 @@ from modelcheck.solver.formulas.symbols import (
 )
 from modelcheck.solver.formulas.unknowns import anything
 
-_Union: TypeAlias = Make | Present | IsPresent | Item | IsForm | Get | Replace
-_Relation: TypeAlias = Equal | Compare | Arithmetic | ExtremeOfTwo
-
 
 def evaluate(term: Term, frame: Frame) -> Sym:
     """Evaluate an expression to a symbolic value, recording runtime errors in `frame.reach`.
@@ -136,24 +113,42 @@ def evaluate(term: Term, frame: Frame) -> Sym:
             return frame.value(term.body)
         case Call():
             return _call(term, frame)
-        case Make() | Present() | IsPresent() | Item() | IsForm() | Get() | Replace():
-            return _union(term, frame)
+        case Make():
+            return _make(term, frame)
+        case Present():
+            return present(frame.value(term.item))
+        case IsPresent():
+            return _tagged(term.option, frame).is_form(1)
+        case Item():
+            option = _tagged(term.option, frame)
+            frame.reach.fail("undefined", option.is_form(0))
+            fields = option.forms[1]
+            return anything(term.type) if fields is None else fields[0]
+        case IsForm():
+            return _tagged(term.subject, frame).is_form(term.form)
+        case Get():
+            return _get(term, frame)
+        case Replace():
+            return _replace(term, frame)
         case Not() | And() | Or() | Implies() | If():
             return _connective(term, frame)
-        case Equal() | Compare() | Arithmetic() | ExtremeOfTwo():
-            return _relation(term, frame)
-        case (
-            Universe() | SetOf() | BagOf() | AsBag() | SeqOf() | MapOf() | In() | Subset()
-            | Combine() | Size() | IsEmpty() | Extreme() | Majority() | At() | Slice() | End()
-            | Rest() | Concat() | Lookup() | Multiplicity()
-        ):  # fmt: skip
-            return container(term, frame)
+        case Equal(left, right):
+            return same(frame.value(left), frame.value(right))
+        case Compare():
+            lefts = [scalar(frame.value(each)) for each in term.left]
+            rights = [scalar(frame.value(each)) for each in term.right]
+            return _compare(term.operator, lefts, rights)
+        case Arithmetic():
+            return _arithmetic(term, frame)
+        case ExtremeOfTwo(which, left, right):
+            a, b = scalar(frame.value(left)), scalar(frame.value(right))
+            return choose(at_most(a, b) if which == "min" else at_most(b, a), a, b)
         case Collect() | Forall() | Exists() | Count() | Sum() | The():
             return quantified(term, frame)
         case Fold():
             return fold(term, frame)
         case _:
-            assert_never(term)
+            return container(term, frame)
 
 
 def _read(term: Read, frame: Frame) -> Sym:
@@ -185,29 +180,6 @@ def _call(term: Call, frame: Frame) -> Sym:
 
 
 # --- unions, options ---------------------------------------------------------------
-
-
-def _union(term: _Union, frame: Frame) -> Sym:
-    match term:
-        case Make():
-            return _make(term, frame)
-        case Present():
-            return present(frame.value(term.item))
-        case IsPresent():
-            return _tagged(term.option, frame).is_form(1)
-        case Item():
-            option = _tagged(term.option, frame)
-            frame.reach.fail("undefined", option.is_form(0))
-            fields = option.forms[1]
-            return anything(term.type) if fields is None else fields[0]
-        case IsForm():
-            return _tagged(term.subject, frame).is_form(term.form)
-        case Get():
-            return _get(term, frame)
-        case Replace():
-            return _replace(term, frame)
-        case _:
-            assert_never(term)
 
 
 def _tagged(term: Term, frame: Frame) -> Tagged:
@@ -294,23 +266,6 @@ def _connective(term: Not | And | Or | Implies | If, frame: Frame) -> Sym:
             with reach.under(negated(decided)):
                 second = frame.value(otherwise)
             return merge(decided, first, second)
-        case _:
-            assert_never(term)
-
-
-def _relation(term: _Relation, frame: Frame) -> Sym:
-    match term:
-        case Equal(left, right):
-            return same(frame.value(left), frame.value(right))
-        case Compare():
-            lefts = [scalar(frame.value(each)) for each in term.left]
-            rights = [scalar(frame.value(each)) for each in term.right]
-            return _compare(term.operator, lefts, rights)
-        case Arithmetic():
-            return _arithmetic(term, frame)
-        case ExtremeOfTwo(which, left, right):
-            a, b = scalar(frame.value(left)), scalar(frame.value(right))
-            return choose(at_most(a, b) if which == "min" else at_most(b, a), a, b)
         case _:
             assert_never(term)
 
