@@ -25,12 +25,11 @@ from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.scalars import open_sort, size_of_sort, value_of
 from modelcheck.solver.formulas.symbols import (
-    Counts,
     Entries,
-    Members,
     Slots,
     Sym,
     Tagged,
+    Unordered,
     Unsupported,
 )
 from modelcheck.solver.formulas.system import System
@@ -237,10 +236,10 @@ def leaves(state: Sequence[Sym]) -> Iterator[Any]:
                 yield from leaves([tag])
                 for fields in forms:
                     yield from leaves(fields or ())
-            case Members(items=items, is_listed=True) | Counts(items=items, is_listed=True):
+            case Unordered(items=items, is_listed=True):
                 for item in items or ():
                     yield from leaves(item)
-            case Members() | Counts() | Entries():
+            case Unordered() | Entries():
                 yield from leaves(list(sym.table.values()))
             case Slots(_, length, slots):
                 yield from leaves([length, *slots])

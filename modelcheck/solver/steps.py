@@ -30,12 +30,12 @@ from modelcheck.solver.formulas.listing import listing_for
 from modelcheck.solver.formulas.ranges import ranges_in
 from modelcheck.solver.formulas.storing import stored
 from modelcheck.solver.formulas.symbols import (
-    Counts,
     Entries,
     Members,
     Slots,
     Sym,
     Tagged,
+    Unordered,
     is_small,
 )
 from modelcheck.solver.formulas.system import System, Transition, runtime_error
@@ -251,9 +251,9 @@ def _is_tabulated(value: Sym) -> bool:
     match value:
         case Tagged(_, forms):
             return all(_is_tabulated(each) for fields in forms for each in fields or ())
-        case Members(items=items, is_listed=True) | Counts(items=items, is_listed=True):
+        case Unordered(items=items, is_listed=True):
             return all(_is_tabulated(each) for _, each in items or ())
-        case Members() | Counts():
+        case Unordered():
             return is_small(value.element)
         case Entries():
             return is_small(value.key) and all(map(_is_tabulated, value.table.values()))
@@ -268,7 +268,7 @@ def _members(values: Iterable[Sym]) -> Iterator[Any]:
     for each in values:
         if isinstance(each, Entries):
             yield from _members(each.table.values())
-        elif isinstance(each, Members | Counts) and each.is_listed:
+        elif isinstance(each, Unordered) and each.is_listed:
             yield from (used for used, _ in each.items or ())
         elif isinstance(each, Members) and isinstance(each.element, Union):
             yield from each.table.values()

@@ -31,13 +31,13 @@ from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.path_condition import INFERRED_BOUND
 from modelcheck.solver.formulas.scalars import in_bounds, within_capacity
 from modelcheck.solver.formulas.symbols import (
-    Counts,
     Entries,
     Indexed,
     Members,
     Slots,
     Sym,
     Tagged,
+    Unordered,
     field_types,
     is_small,
     lift,
@@ -78,7 +78,7 @@ def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             assert isinstance(sym, Tagged)
             _check_variants(type_, sym, source, frame)
         case Set(element) | Bag(element):
-            assert isinstance(sym, Members | Counts) and isinstance(source, Set | Bag)
+            assert isinstance(sym, Unordered) and isinstance(source, Set | Bag)
             check_element_bounds(element, sym, source.element, frame)
             if not covers(evolve(type_, element=source.element), source):
                 check_size(type_, sym, frame)
@@ -106,12 +106,12 @@ def _check_parts(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
             assert_never(type_)
 
 
-def check_element_bounds(element: Type, sym: Members | Counts, source: Type, frame: Frame) -> None:
+def check_element_bounds(element: Type, sym: Unordered, source: Type, frame: Frame) -> None:
     """Record the runtime error of an element of a set or bag that does not fit `element`."""
     if covers(element, source):
         return
     reach = frame.reach
-    members = sym if isinstance(sym, Members) else _as_set(sym)
+    members = _as_set(sym)
     if is_small(members.element) and not members.is_listed:
         for value, bit in members.table.items():
             if bit is False or (is_finite(element) and misfit(element, value) is None):
@@ -128,14 +128,14 @@ def check_element_bounds(element: Type, sym: Members | Counts, source: Type, fra
                 check_bounds(element, shape.value, source, frame)
 
 
-def check_table_bounds(element: Type, sym: Members | Counts, frame: Frame) -> None:
+def check_table_bounds(element: Type, sym: Unordered, frame: Frame) -> None:
     """Record the runtime error of an entry in the table of a set or bag that is no `element`.
 
     Adding to a table keeps the added values, even those outside its type.
     """
     if sym.known is None:
         return
-    members = sym if isinstance(sym, Members) else _as_set(sym)
+    members = _as_set(sym)
     for value, is_member in members.table.items():
         if (wrong := misfit(element, value)) is not None:
             kind, exceeded, _ = wrong
@@ -143,7 +143,7 @@ def check_table_bounds(element: Type, sym: Members | Counts, frame: Frame) -> No
             _exceed(kind, exceeded, is_member, frame)
 
 
-def check_size(type_: Set | Bag, sym: Members | Counts, frame: Frame) -> None:
+def check_size(type_: Set | Bag, sym: Unordered, frame: Frame) -> None:
     """Record the runtime error of a set or bag that exceeds the capacity of `type_`.
 
     Counting among many values is costly, so only a strict evaluation does it.
@@ -151,8 +151,7 @@ def check_size(type_: Set | Bag, sym: Members | Counts, frame: Frame) -> None:
     if not has_capacity(type_):
         return
     if is_small(type_.element) and not is_small(sym.element) and not sym.is_listed:
-        few = type_.element
-        sym = Members(few, sym.has) if isinstance(sym, Members) else Counts(few, sym.count)
+        sym = type(sym)(type_.element, sym.weight)
     if is_small(sym.element) or frame.reach.strict:
         _exceed("capacity", type_, negated(within_capacity(type_, size_of(sym, frame))), frame)
 
@@ -165,13 +164,15 @@ def _exceed(
     frame.reach.fail(INFERRED_BOUND if is_artificial else kind, condition)
 
 
-def _as_set(bag: Counts) -> Members:
-    """Return the set of the values that occur in the bag."""
+def _as_set(bag: Unordered) -> Members:
+    """Return the set of the values that occur in a bag; a set is returned unchanged."""
+    if isinstance(bag, Members):
+        return bag
     if bag.is_listed and bag.items is not None:
         return members_of(bag.element, bag.items, is_listed=True)
     if is_small(bag.element):
         return members_by(bag.element, {value: less(0, n) for value, n in bag.table.items()})
-    return Members(bag.element, lambda value: less(0, bag.count(value)))
+    return Members(bag.element, lambda value: less(0, bag.weight(value)))
 
 
 def _check_variants(type_: Type, sym: Tagged, source: Type, frame: Frame) -> None:

@@ -63,6 +63,7 @@ from modelcheck.solver.formulas.symbols import (
     Members,
     Slots,
     Sym,
+    Unordered,
     Unsupported,
     is_small,
     lift,
@@ -111,7 +112,7 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
             return _of_type(of)
         case Values(term):
             collection = frame.value(term)
-            found = _of_collection(collection)
+            found = elements_of(collection)
             if once and isinstance(collection, Indexed):
                 return [each._replace(is_first=_is_first(each, collection)) for each in found]
             return _first_only(found) if once and _may_repeat(collection) else found
@@ -162,9 +163,10 @@ def _of_shapes(of: Type, has: Callable[[Sym], Expr]) -> list[Alternative]:
     ]
 
 
-def _of_collection(collection: Sym) -> list[Alternative]:
+def elements_of(collection: Sym) -> list[Alternative]:
+    """List the cases that cover the elements of a set, bag or sequence."""
     match collection:
-        case Members(items=items, is_listed=True) | Counts(items=items, is_listed=True):
+        case Unordered(items=items, is_listed=True):
             return [Alternative(value, there, ordered=False) for there, value in items or ()]
         case Members(element):
             if is_small(element):
@@ -186,8 +188,8 @@ def _of_collection(collection: Sym) -> list[Alternative]:
                     for value, n in sorted(collection.table.items())
                     if n is not False
                 ]
-            found = _of_shapes(element, lambda v: less(0, collection.count(v)))
-            return [each._replace(weight=collection.count(each.value)) for each in found]
+            found = _of_shapes(element, lambda v: less(0, collection.weight(v)))
+            return [each._replace(weight=collection.weight(each.value)) for each in found]
         case Indexed():
             i, inside = position_in(collection)
             whole = Whole(1, collection.length)
@@ -203,7 +205,7 @@ def _of_collection(collection: Sym) -> list[Alternative]:
 
 def _may_repeat(collection: Sym) -> bool:
     """Return true if a value may be listed twice, as in a sequence or a set literal."""
-    if isinstance(collection, Members | Counts) and collection.is_listed:
+    if isinstance(collection, Unordered) and collection.is_listed:
         return True
     if isinstance(collection, Members):
         return collection.items is not None and not is_small(collection.element)
@@ -475,12 +477,12 @@ def size_of(members: Sym, frame: Frame) -> Expr:
             sets.sum(each.variables, choose(each.condition, each.weight, 0), frame.reach.bound)
             if each.variables
             else choose(each.condition, each.weight, 0)
-            for each in _of_collection(members)
+            for each in elements_of(members)
         )
     assert isinstance(members, Members)
     if is_small(members.element) and not members.is_listed:
         return counted(members.table.values())
-    options = _of_collection(members)
+    options = elements_of(members)
     if members.items is not None:
         return total(choose(each.condition, 1, 0) for each in _first_only(options))
     sets = frame.space.open_sets(members.element, "counting")
@@ -489,12 +491,11 @@ def size_of(members: Sym, frame: Frame) -> Expr:
     )
 
 
-def extremes(
-    collection: Members | Counts | Indexed, least: bool, frame: Frame
-) -> list[tuple[Expr, Any]]:
+def extremes(collection: Sym, least: bool, frame: Frame) -> list[tuple[Expr, Any]]:
     """List candidates for a collection's minimum or maximum as (is present, number) pairs."""
+    assert isinstance(collection, Unordered | Slots | Indexed)
     found = []
-    for each in _of_collection(collection):
+    for each in elements_of(collection):
         number = scalar(each.value)
         one = _one_of(each, minus(0, number) if least else number, collection.element, frame)
         found.append((one.condition, scalar(one.value)))

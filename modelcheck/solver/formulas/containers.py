@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import Any, TypeAlias, assert_never
 
 from modelcheck.model.subtypes import covers
@@ -39,7 +39,6 @@ from modelcheck.solver.formulas.algebra import (
     equal,
     every,
     exists,
-    for_all,
     implied,
     less,
     minus,
@@ -47,7 +46,7 @@ from modelcheck.solver.formulas.algebra import (
     plus,
     some,
 )
-from modelcheck.solver.formulas.choices import extremes, must_be_exact, size_of
+from modelcheck.solver.formulas.choices import elements_of, extremes, must_be_exact, size_of
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
     Counts,
@@ -56,8 +55,10 @@ from modelcheck.solver.formulas.symbols import (
     Members,
     Slots,
     Sym,
+    Unordered,
     element_or,
     entries_of,
+    for_every,
     is_small,
     is_value,
     lift,
@@ -65,7 +66,6 @@ from modelcheck.solver.formulas.symbols import (
     members_of,
     merge,
     occurrences_of,
-    position_in,
     same,
     scalar,
     shapes,
@@ -147,7 +147,7 @@ def container(term: _OfCollections, frame: Frame) -> Sym:
         case Multiplicity():
             bag = frame.value(term.bag)
             assert isinstance(bag, Counts)
-            return bag.count(frame.value(term.item))
+            return bag.weight(frame.value(term.item))
         case _:
             assert_never(term)
 
@@ -208,21 +208,14 @@ def _members(value: Sym) -> Members:
 
 def contains(collection: Sym, element: Sym) -> Expr:
     """Build the formula that the element is in a set, bag or sequence."""
-    match collection:
-        case Members():
-            return collection.has(element)
-        case Counts():
-            return less(0, collection.count(element))
-        case Slots():
-            return some(
-                both(less(i, collection.length), same(each, element))
-                for i, each in enumerate(collection.slots)
-            )
-        case Indexed():
-            i, inside = position_in(collection)
-            return exists([i], both(inside, same(collection.at(i), element)))
-        case _:
-            raise TypeError("not a collection")
+    if isinstance(collection, Members):
+        return collection.has(element)
+    if isinstance(collection, Counts):
+        return less(0, collection.weight(element))
+    return some(
+        exists(each.variables, both(each.condition, same(each.value, element)))
+        for each in elements_of(collection)
+    )
 
 
 def is_subset(left: Members, right: Members) -> Expr:
@@ -234,10 +227,7 @@ def is_subset(left: Members, right: Members) -> Expr:
             implied(bit, _has_value(right, left.element, value))
             for value, bit in left.table.items()
         )
-    return every(
-        for_all(s.variables, implied(left.has(s.value), right.has(s.value)))
-        for s in shapes(left.element, "x")
-    )
+    return for_every(left.element, "x", lambda x: implied(left.has(x.value), right.has(x.value)))
 
 
 def _has_value(members: Members, type_: Type, value: Value) -> Expr:
@@ -248,79 +238,40 @@ def _has_value(members: Members, type_: Type, value: Value) -> Expr:
 
 def combine(operator: str, left: Members, right: Members, element: Type) -> Members:
     """Build the union, difference or intersection of two symbolic sets."""
+
+    def joined(in_left: Expr, in_right: Expr) -> Any:
+        if operator == "union":
+            return either(in_left, in_right)
+        return both(in_left, negated(in_right) if operator == "minus" else in_right)
+
     if left.known is not None and right.known is not None:
         a, b = left.known, right.known
-        if operator == "union":
-            both_keys = {**a, **b}
-            return members_by(
-                element, {k: either(a.get(k, False), b.get(k, False)) for k in both_keys}
-            )
-        if operator == "minus":
-            return members_by(
-                element, {k: both(bit, negated(b.get(k, False))) for k, bit in a.items()}
-            )
-        return members_by(element, {k: both(bit, b.get(k, False)) for k, bit in a.items()})
+        values = {**a, **b} if operator == "union" else a
+        return members_by(element, {v: joined(a.get(v, False), b.get(v, False)) for v in values})
     items = None
     if left.items is not None and operator != "union":
-        wanted = operator == "intersect"
-        items = tuple(
-            (both(c, right.has(v) if wanted else negated(right.has(v))), v) for c, v in left.items
-        )
+        items = tuple((joined(there, right.has(v)), v) for there, v in left.items)
     elif left.items is not None and right.items is not None:
         items = (*left.items, *right.items)
-    joined: dict[str, Callable[[Sym], Expr]] = {
-        "union": lambda v: either(left.has(v), right.has(v)),
-        "minus": lambda v: both(left.has(v), negated(right.has(v))),
-        "intersect": lambda v: both(left.has(v), right.has(v)),
-    }
     is_listed = items is not None and (left.is_listed or right.is_listed)
-    return Members(element, joined[operator], items, is_listed=is_listed)
+    return Members(element, lambda v: joined(left.has(v), right.has(v)), items, is_listed=is_listed)
 
 
 def is_empty(collection: Sym) -> Expr:
     """Build the formula that a set, bag or sequence is empty."""
-    match collection:
-        case Members():
-            if collection.items is not None:
-                return every(negated(condition) for condition, _ in collection.items)
-            if is_small(collection.element):
-                return every(negated(bit) for bit in collection.table.values())
-            return every(
-                for_all(s.variables, negated(collection.has(s.value)))
-                for s in shapes(collection.element, "x")
-            )
-        case Counts():
-            if collection.is_listed:
-                return every(negated(there) for there, _ in collection.items or ())
-            if is_small(collection.element):
-                return every(equal(n, 0) for n in collection.table.values())
-            return every(
-                for_all(s.variables, equal(collection.count(s.value), 0))
-                for s in shapes(collection.element, "x")
-            )
-        case Slots() | Indexed():
-            return equal(collection.length, 0)
-        case _:
-            raise TypeError("not a collection")
+    if isinstance(collection, Slots | Indexed):
+        return equal(collection.length, 0)
+    assert isinstance(collection, Unordered)
+    if collection.items is not None and (collection.is_listed or isinstance(collection, Members)):
+        return every(negated(there) for there, _ in collection.items)
+    weight, nothing = collection.weight, collection.nothing
+    if is_small(collection.element):
+        return every(equal(each, nothing) for each in collection.table.values())
+    return for_every(collection.element, "x", lambda x: equal(weight(x.value), nothing))
 
 
 def _extreme(term: Extreme, collection: Sym, frame: Frame) -> Expr:
-    there: list[tuple[Expr, Any]]
-    match collection:
-        case Members() | Counts() if not is_small(collection.element):
-            there = extremes(collection, term.which == "min", frame)
-        case Indexed():
-            there = extremes(collection, term.which == "min", frame)
-        case Members():
-            there = [(bit, value) for value, bit in collection.table.items()]
-        case Counts():
-            there = [(less(0, n), value) for value, n in collection.table.items()]
-        case Slots():
-            there = [
-                (less(i, collection.length), scalar(s)) for i, s in enumerate(collection.slots)
-            ]
-        case _:
-            raise TypeError("not a collection")
+    there = extremes(collection, term.which == "min", frame)
     frame.reach.fail("undefined", every(negated(condition) for condition, _ in there))
     result: Any = None
     found: Expr = False

@@ -33,6 +33,7 @@ from modelcheck.solver.formulas.symbols import (
     Slots,
     Sym,
     Tagged,
+    Unordered,
     Unsupported,
     scalar,
     universe,
@@ -84,7 +85,7 @@ class Decoder:
             case Option(item):
                 assert isinstance(sym, Tagged)
                 return tuple(self.value(item, f) for f in sym.forms[self.form(sym)] or ())
-            case Set(element) | Bag(element) if isinstance(sym, Members | Counts) and sym.is_listed:
+            case Set(element) | Bag(element) if isinstance(sym, Unordered) and sym.is_listed:
                 used = (value for there, value in sym.items or () if self.truth(there))
                 make = make_set if isinstance(type_, Set) else make_bag
                 return make(self.value(element, each) for each in used)

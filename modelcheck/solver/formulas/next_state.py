@@ -47,6 +47,7 @@ from modelcheck.solver.formulas.symbols import (
     Slots,
     Sym,
     Tagged,
+    Unordered,
     Unsupported,
     as_lists,
     counts_of,
@@ -333,7 +334,7 @@ def _into(
 
 def _widened(old: Sym, type_: Type) -> Sym:
     """Widen a set or bag to the element type of its place. After `lose` it has a literal's type."""
-    if isinstance(old, Members | Counts):
+    if isinstance(old, Unordered):
         assert isinstance(type_, Set | Bag)
         if not covers(old.element, type_.element):
             return evolve(old, element=wider(old.element, type_.element))
@@ -439,7 +440,7 @@ def _sum_of_many(old: Sym, operator: str, value: Sym, summed: Callable[[Expr], E
     if isinstance(old, Counts):
         assert isinstance(value, Counts)
         return _changed_bag(
-            old, operator, Counts(old.element, lambda v: summed(value.count(v))), True
+            old, operator, Counts(old.element, lambda v: summed(value.weight(v))), True
         )
     change = plus if operator == "+=" else minus
     result: Sym = change(scalar(old), summed(scalar(value)))
@@ -477,15 +478,7 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
             elif element in table:
                 table[element] = both(table[element], negated(happens))
         return members_by(old.element, table)
-
-    def has(element: Sym) -> Expr:
-        before = old.has(element)
-        changed = both(condition, value.has(element))
-        if operator == "+=":
-            return either(before, changed)
-        return both(before, negated(changed))
-
-    return Members(old.element, has)
+    return _set_of_many(old, operator, condition, value, [])
 
 
 def _membership_table(element: Type, value: Members) -> dict[Any, Expr]:
@@ -510,7 +503,7 @@ def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> 
             old.element,
             {k: changed(old.table.get(k, 0), value.table.get(k, 0)) for k in keys},
         )
-    return Counts(old.element, lambda v: changed(old.count(v), value.count(v)))
+    return Counts(old.element, lambda v: changed(old.weight(v), value.weight(v)))
 
 
 def _without_first_copies(old: Counts, removed: Counts, condition: Expr) -> Counts:
@@ -518,7 +511,7 @@ def _without_first_copies(old: Counts, removed: Counts, condition: Expr) -> Coun
     items = old.items or ()
     left = []
     for index, (there, value) in enumerate(items):
-        goes = less(counted(earlier_copies(items, index)), removed.count(value))
+        goes = less(counted(earlier_copies(items, index)), removed.weight(value))
         left.append((both(there, negated(both(condition, goes))), value))
     return occurrences_of(old.element, left, is_listed=True)
 
@@ -547,8 +540,8 @@ def _check_value(type_: Type, value: Sym, write: Write, frame: Frame) -> None:
         check_bounds(type_, value, write.source, frame)
     elif isinstance(type_, Set | Bag):
         # The old elements fit. A new one that does not may have no entry in the result's table.
-        assert isinstance(write.value, Members | Counts) and isinstance(write.source, Set | Bag)
-        assert isinstance(value, Members | Counts)
+        assert isinstance(write.value, Unordered) and isinstance(write.source, Set | Bag)
+        assert isinstance(value, Unordered)
         check_element_bounds(type_.element, write.value, write.source.element, frame)
         # A later write may add to the same place. A misfit of its elements precedes the capacity.
         check_table_bounds(type_.element, value, frame)

@@ -17,12 +17,11 @@ from modelcheck.model.model import Model
 from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.solver.formulas.algebra import Expr
 from modelcheck.solver.formulas.symbols import (
-    Counts,
     Entries,
-    Members,
     Slots,
     Sym,
     Tagged,
+    Unordered,
     is_small,
 )
 
@@ -61,7 +60,7 @@ def _numbers(type_: Type, value: Sym) -> Iterator[tuple[Sym, Range]]:
         case Map(key, item), Entries() as entries if is_small(key):
             for each in entries.table.values():
                 yield from _numbers(item, each)
-        case Set(element) | Bag(element), Members(items=items) | Counts(items=items):
+        case Set(element) | Bag(element), Unordered(items=items):
             for _, each in items or ():
                 yield from _numbers(element, each)
 

@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Any, TypeAlias
 
 import z3
 
 from modelcheck.solver.formulas.algebra import Expr, term_of
 from modelcheck.solver.formulas.symbols import (
-    Counts,
     Entries,
     Indexed,
     Members,
     Slots,
     Sym,
     Tagged,
+    Unordered,
     scalar,
 )
 
@@ -42,14 +41,11 @@ def renamed(sym: Sym, renaming: Renaming) -> Sym:
                     for fields in forms
                 ),
             )
-        case Members():
-            has: Callable[[Sym], Expr] = lambda v: renamed_expr(sym.has(v), renaming)  # noqa: E731
-            if sym.items is None:
-                return Members(sym.element, has)
-            items = ((renamed_expr(c, renaming), renamed(v, renaming)) for c, v in sym.items)
-            return Members(sym.element, has, tuple(items))
-        case Counts():
-            return Counts(sym.element, lambda v: renamed_expr(sym.count(v), renaming))
+        case Unordered():
+            items = sym.items if isinstance(sym, Members) else None
+            if items is not None:
+                items = tuple((renamed_expr(c, renaming), renamed(v, renaming)) for c, v in items)
+            return type(sym)(sym.element, lambda v: renamed_expr(sym.weight(v), renaming), items)
         case Entries():
             return Entries(sym.key, lambda k: renamed(sym.at(k), renaming))
         case Slots():

@@ -74,7 +74,7 @@ def remembering(value: Sym) -> Sym:
     """
     if not isinstance(value, Members) or value.known is not None:
         return value
-    has = value.has
+    has = value.weight
     known: dict[Hashable, tuple[Expr, Sym]] = {}
 
     def remembered(element: Sym) -> Expr:
@@ -83,7 +83,7 @@ def remembering(value: Sym) -> Sym:
             known[key] = has(element), element
         return known[key][0]
 
-    value.has = remembered
+    value.weight = remembered
     return value
 
 

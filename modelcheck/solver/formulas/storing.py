@@ -20,11 +20,11 @@ from modelcheck.solver.formulas.algebra import (
     some,
 )
 from modelcheck.solver.formulas.symbols import (
-    Counts,
     Entries,
     Items,
     Members,
     Sym,
+    Unordered,
     as_lists,
     is_small,
     same,
@@ -41,7 +41,7 @@ def stored(value: Sym, before: Sym, after: Sym) -> Expr:
         case Entries() as new, Entries() as old, Entries() as target if is_small(target.key):
             entries = target.table.items()
             return every(stored(new.table[key], old.table[key], each) for key, each in entries)
-        case Members() | Counts() as new, Members() | Counts() as old, Members() | Counts() as to:
+        case Unordered() as new, Unordered() as old, Unordered() as to:
             lists = as_lists(new, to) if to.is_listed else None
             if lists is None or not _keeps_its_slots(lists[0], old.items or ()):
                 return same(new, to)

@@ -29,7 +29,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property, singledispatch
 from itertools import product
-from typing import Any, NamedTuple, TypeAlias, assert_never
+from typing import Any, ClassVar, NamedTuple, TypeAlias, assert_never
 
 from modelcheck.analysis.members import types_in
 from modelcheck.lazy_attrs import define
@@ -95,55 +95,52 @@ class Tagged:
 
 
 @define(eq=False)
-class Members:
-    """A symbolic set, represented by its membership predicate.
+class Unordered:
+    """A symbolic set or bag, represented by a function from a value to its *weight* in it.
 
-    has    builds the formula that a value is in the set
-    items  (condition, value) of each possible element, if the set is given by a list of them
-    known  the membership formula of each value, if the set is given as a table
+    items  (condition, value) of each possible element or occurrence, if it is given by such a list
+    known  the weight of each value, if it is given as a table
     is_listed  whether `items` is used even where a table is possible
     """
 
+    nothing: ClassVar[Expr]
+    """The weight of a value that is not in it."""
+
     element: Type
-    has: Callable[[Sym], Expr]
+    weight: Callable[[Sym], Expr]
     items: tuple[tuple[Expr, Sym], ...] | None = None
     known: Mapping[Value, Expr] | None = None
     is_listed: bool = False
 
     @cached_property
     def table(self) -> Mapping[Value, Expr]:
-        """The membership formula of each possible element. Raises Unsupported if too many."""
+        """The weight of each possible element. Raises Unsupported if there are too many."""
         if self.known is not None:
             return self.known
         values = universe(self.element)
         items = [(there, _constant(self.element, each)) for there, each in self.items or ()]
-        if not items or any(value is None for _, value in items):
-            return {v: self.has(lift(self.element, v)) for v in values}
+        if isinstance(self, Counts) or not items or any(value is None for _, value in items):
+            return {v: self.weight(lift(self.element, v)) for v in values}
         table: dict[Value, Expr] = dict.fromkeys(values, False)
         for value in (value for _, value in items if value in table):
             table[value] = some(there for there, other in items if other == value)
         return table
 
 
-@define(eq=False)
-class Counts:
-    """A symbolic bag, represented by a function from a value to its number of occurrences.
+class Members(Unordered):
+    """A symbolic set. The weight of a value is the formula that it is a member."""
 
-    The other fields are those of `Members`. Each of the `items` is one occurrence.
-    """
+    nothing = False
 
-    element: Type
-    count: Callable[[Sym], Expr]
-    known: Mapping[Value, Expr] | None = None
-    items: tuple[tuple[Expr, Sym], ...] | None = None
-    is_listed: bool = False
+    def has(self, value: Sym) -> Expr:
+        """Build the formula that a value is in the set."""
+        return self.weight(value)
 
-    @cached_property
-    def table(self) -> Mapping[Value, Expr]:
-        """The occurrence count of each possible element. Raises Unsupported if too many."""
-        if self.known is not None:
-            return self.known
-        return {v: self.count(lift(self.element, v)) for v in universe(self.element)}
+
+class Counts(Unordered):
+    """A symbolic bag. The weight of a value is its number of occurrences."""
+
+    nothing = 0
 
 
 @define(eq=False)
@@ -183,7 +180,7 @@ class Indexed:
     at: Callable[[Expr], Sym]
 
 
-Collection: TypeAlias = Members | Counts | Entries | Slots | Indexed
+Collection: TypeAlias = Unordered | Entries | Slots | Indexed
 Sym: TypeAlias = "Expr | Tagged | Collection"
 
 
@@ -279,7 +276,7 @@ def occurrences_of(
 Items: TypeAlias = "Sequence[tuple[Expr, Sym]]"
 
 
-def as_lists(left: Members | Counts, right: Members | Counts) -> tuple[Items, Items] | None:
+def as_lists(left: Unordered, right: Unordered) -> tuple[Items, Items] | None:
     """Return the `items` of two collections if one is listed and the other can be; else None."""
     if not (left.is_listed or right.is_listed):
         return None
@@ -287,7 +284,7 @@ def as_lists(left: Members | Counts, right: Members | Counts) -> tuple[Items, It
     return None if first is None or second is None else (first, second)
 
 
-def _items(collection: Members | Counts) -> Items | None:
+def _items(collection: Unordered) -> Items | None:
     if collection.items is not None:
         return collection.items
     if collection.known is None:
@@ -339,7 +336,7 @@ def counts_of(element: Type, table: Mapping[Value, Expr]) -> Counts:
             result = choose(is_value(element, value, v), n, result)
         return result
 
-    return Counts(element, count, table)
+    return Counts(element, count, known=table)
 
 
 def entries_of(key: Type, table: Mapping[Value, Sym]) -> Entries:
@@ -422,19 +419,17 @@ def same(left: Sym, right: Sym) -> Expr:
             )
         case Counts(), Counts() if lists := as_lists(left, right):
             items = (*lists[0], *lists[1])
-            return every(implied(there, equal(left.count(v), right.count(v))) for there, v in items)
-        case Members(), Members():
-            return _same_tables(left, right, left.has, right.has, False)
-        case Counts(), Counts():
-            return _same_tables(left, right, left.count, right.count, 0)
+            return every(
+                implied(there, equal(left.weight(v), right.weight(v))) for there, v in items
+            )
+        case Unordered(), Unordered():
+            return _same_tables(left, right)
         case Entries(), Entries():
             if is_small(left.key):
                 pairs = ((entry, right.table[k]) for k, entry in left.table.items())
                 return every(same(a, b) for a, b in pairs)
-            return every(
-                for_all(shape.variables, implied(shape.typed, same(left.at(v), right.at(v))))
-                for shape in shapes(left.key, "k")
-                for v in [shape.value]
+            return for_every(
+                left.key, "k", lambda k: implied(k.typed, same(left.at(k.value), right.at(k.value)))
             )
         case Slots(), Slots():
             return both(
@@ -502,22 +497,17 @@ def _no_longer(slots: Slots, most: int) -> Expr:
     return True if len(slots.slots) <= most else slots.length <= most
 
 
-def _same_tables(
-    left: Members | Counts,
-    right: Members | Counts,
-    of_left: Callable[[Sym], Expr],
-    of_right: Callable[[Sym], Expr],
-    nothing: Expr,
-) -> Expr:
+def _same_tables(left: Unordered, right: Unordered) -> Expr:
     if is_small(left.element) and is_small(right.element):
-        keys = {**left.table, **right.table}
-        pairs = ((left.table.get(k, nothing), right.table.get(k, nothing)) for k in keys)
-        return every(equal(a, b) for a, b in pairs)
+        return every(equal(a, b) for _, a, b in _rows(left, right))
     element = wider(left.element, right.element)
-    return every(
-        for_all(shape.variables, equal(of_left(shape.value), of_right(shape.value)))
-        for shape in shapes(element, "x")
-    )
+    return for_every(element, "x", lambda x: equal(left.weight(x.value), right.weight(x.value)))
+
+
+def _rows(left: Unordered, right: Unordered) -> Iterator[tuple[Value, Expr, Expr]]:
+    """Yield each value of the two tables with its weight in each."""
+    for value in {**left.table, **right.table}:
+        yield value, left.table.get(value, left.nothing), right.table.get(value, right.nothing)
 
 
 def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
@@ -533,10 +523,8 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
                 for a, b in zip(then.forms, otherwise.forms, strict=True)
             )
             return Tagged(choose(condition, then.tag, otherwise.tag), forms)
-        case Members(), Members():
-            return _merge_members(condition, then, otherwise)
-        case Counts(), Counts():
-            return _merge_counts(condition, then, otherwise)
+        case Unordered(), Unordered():
+            return _merge_weights(condition, then, otherwise)
         case Entries(), Entries():
             if is_small(then.key):
                 table = otherwise.table
@@ -572,28 +560,15 @@ def _merge_fields(
     return tuple(merge(condition, a, b) for a, b in zip(then, otherwise, strict=True))
 
 
-def _merge_members(condition: Expr, then: Members, otherwise: Members) -> Members:
-    element = wider(then.element, otherwise.element)
+def _merge_weights(condition: Expr, then: Unordered, otherwise: Unordered) -> Unordered:
+    element, is_set = wider(then.element, otherwise.element), isinstance(then, Members)
     if lists := as_lists(then, otherwise):
-        return members_of(element, _merge_items(condition, *lists), is_listed=True)
+        items = _merge_items(condition, *lists)
+        return (members_of if is_set else occurrences_of)(element, items, is_listed=True)
     if is_small(then.element) and is_small(otherwise.element):
-        keys = {**then.table, **otherwise.table}
-        a, b = then.table, otherwise.table
-        return members_by(
-            element, {k: choose(condition, a.get(k, False), b.get(k, False)) for k in keys}
-        )
-    return Members(element, lambda v: choose(condition, then.has(v), otherwise.has(v)))
-
-
-def _merge_counts(condition: Expr, then: Counts, otherwise: Counts) -> Counts:
-    element = wider(then.element, otherwise.element)
-    if lists := as_lists(then, otherwise):
-        return occurrences_of(element, _merge_items(condition, *lists), is_listed=True)
-    if is_small(then.element) and is_small(otherwise.element):
-        a, b = then.table, otherwise.table
-        table = {k: choose(condition, a.get(k, 0), b.get(k, 0)) for k in {**a, **b}}
-        return counts_of(element, table)
-    return Counts(element, lambda v: choose(condition, then.count(v), otherwise.count(v)))
+        table = {value: choose(condition, a, b) for value, a, b in _rows(then, otherwise)}
+        return (members_by if is_set else counts_of)(element, table)
+    return type(then)(element, lambda v: choose(condition, then.weight(v), otherwise.weight(v)))
 
 
 def _merge_items(condition: Expr, then: Items, otherwise: Items) -> tuple[tuple[Expr, Sym], ...]:
@@ -630,12 +605,10 @@ def _merge_slots(
 class Shape(NamedTuple):
     """A generic symbolic value for all values of a type with one fixed choice of variants.
 
-    forms      the chosen variant of each union in the type, in order of occurrence
     variables  a Z3 variable for each scalar in the value
     typed      the formula that the variables are within the bounds of the type
     """
 
-    forms: tuple[int, ...]
     variables: tuple[Any, ...]
     value: Sym
     typed: Expr
@@ -646,6 +619,18 @@ def shapes(type_: Type, name: str) -> list[Shape]:
     if has_collection(type_) and dependence(type_) is None and is_finite(type_):
         raise Unsupported("nested collections with this many possible values")
     return list(_shapes(type_, name))
+
+
+def for_every(type_: Type, name: str, body: Callable[[Shape], Expr]) -> Expr:
+    """Build the formula that `body` holds of all values of the `shapes` of a type."""
+    return every(for_all(shape.variables, body(shape)) for shape in shapes(type_, name))
+
+
+def of_all_entries(entries: Entries, holds: Callable[[Sym], Expr]) -> Expr:
+    """Build the formula that the entry at every key of a map satisfies a condition."""
+    if is_small(entries.key):
+        return every(map(holds, entries.table.values()))
+    return for_every(entries.key, "k", lambda key: implied(key.typed, holds(entries.at(key.value))))
 
 
 def has_collection(type_: Type) -> bool:
@@ -668,14 +653,14 @@ def _shapes(type_: Type, name: str) -> Iterator[Shape]:
     match type_:
         case Bool() | Range() | Int() | Sort():
             variable = fresh(solver_sort(type_), name)
-            yield Shape((), (variable,), variable, in_bounds(type_, variable))
+            yield Shape((variable,), variable, in_bounds(type_, variable))
         case Union() | Option():
             count = len(type_.forms) if isinstance(type_, Union) else 2
             for number in range(count):
                 yield from _form_shapes(number, count, field_types(type_, number), name)
         case Set() | Bag() | Seq() | Map():
             handle, value, typed = with_handle(type_, name)
-            yield Shape((), (handle,), value, typed)
+            yield Shape((handle,), value, typed)
         case Nothing():
             return
         case _:
@@ -684,7 +669,6 @@ def _shapes(type_: Type, name: str) -> Iterator[Shape]:
 
 def _form_shapes(number: int, count: int, types: list[Type], name: str) -> Iterator[Shape]:
     for chosen in product(*(list(_shapes(t, name)) for t in types)):
-        forms = (number, *(f for each in chosen for f in each.forms))
         scalars = tuple(s for each in chosen for s in each.variables)
         value = tagged(number, count, tuple(each.value for each in chosen))
-        yield Shape(forms, scalars, value, every(each.typed for each in chosen))
+        yield Shape(scalars, value, every(each.typed for each in chosen))

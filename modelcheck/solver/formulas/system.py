@@ -27,7 +27,6 @@ from modelcheck.solver.formulas.algebra import (
     both,
     equal,
     every,
-    for_all,
     implied,
     negated,
     plus,
@@ -52,9 +51,10 @@ from modelcheck.solver.formulas.symbols import (
     Members,
     Sym,
     Unsupported,
+    for_every,
     is_small,
+    of_all_entries,
     same,
-    shapes,
 )
 from modelcheck.solver.formulas.terms import evaluate
 from modelcheck.solver.formulas.unknowns import (
@@ -167,18 +167,10 @@ class System:
         return both(combination, holds), frame.reach.failed
 
     def _first(self, variable: Variable, first: Initial, value: Sym, frame: Frame) -> Expr:
-        key = variable.owner.key
-        if key is None:
+        if variable.owner.key is None:
             return _begins(variable, first, value, frame)
         assert isinstance(value, Entries)
-        if is_small(key):
-            return every(_begins(variable, first, each, frame) for each in value.table.values())
-        return every(
-            for_all(
-                s.variables, implied(s.typed, _begins(variable, first, value.at(s.value), frame))
-            )
-            for s in shapes(key, "k")
-        )
+        return of_all_entries(value, lambda entry: _begins(variable, first, entry, frame))
 
     # --- terms ---
 
@@ -367,11 +359,10 @@ def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:
     if is_small(element):
         bits = (implied(bit, whole.table.get(v, False)) for v, bit in chosen.table.items())
         return [Alternative(chosen, every(bits))]
-    inside = (
-        for_all(s.variables, implied(chosen.has(s.value), both(s.typed, whole.has(s.value))))
-        for s in shapes(element, "x")
+    inside = for_every(
+        element, "x", lambda x: implied(chosen.has(x.value), both(x.typed, whole.has(x.value)))
     )
-    return [Alternative(chosen, every(inside))]
+    return [Alternative(chosen, inside)]
 
 
 def _begins(variable: Variable, first: Initial, value: Sym, frame: Frame) -> Expr:

@@ -13,13 +13,13 @@ from typing import Any, assert_never
 from weakref import WeakKeyDictionary
 
 import z3
-from attrs import evolve
 
 from modelcheck.analysis.members import types_in
 from modelcheck.model.subtypes import has_capacity
 from modelcheck.model.types import (
     Bag,
     Bool,
+    Field,
     Form,
     Int,
     Map,
@@ -33,6 +33,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import misfit
+from modelcheck.model.visit import rebuilt
 from modelcheck.solver.formulas.algebra import (
     NUMBER,
     TRUTH,
@@ -64,16 +65,19 @@ from modelcheck.solver.formulas.symbols import (
     Slots,
     Sym,
     Tagged,
+    Unordered,
     Unsupported,
     counts_of,
     either_outside,
     entries_of,
     field_types,
+    for_every,
     is_small,
     members_by,
     members_of,
     merge,
     occurrences_of,
+    of_all_entries,
     position_in,
     same,
     shapes,
@@ -115,20 +119,12 @@ def unknown(
             return Tagged(_unknown_tag(len(forms), leaf), fields)
         case Option(item):
             return Tagged(_unknown_tag(2, leaf), ((), (part(item, ".item"),)))
-        case Set(element):
-            if is_small(element):
-                return members_by(
-                    element,
-                    {v: leaf(TRUTH, f"[{i}]") for i, v in enumerate(universe(element))},
-                )
-            return Members(element, _predicate(element, name, TRUTH, at, False))
-        case Bag(element):
-            if is_small(element):
-                return counts_of(
-                    element,
-                    {v: leaf(NUMBER, f"[{i}]") for i, v in enumerate(universe(element))},
-                )
-            return Counts(element, _predicate(element, name, NUMBER, at, 0))
+        case Set(element) | Bag(element):
+            kind, sort = (Members, TRUTH) if isinstance(type_, Set) else (Counts, NUMBER)
+            if not is_small(element):
+                return kind(element, _predicate(element, name, sort, at, kind.nothing))
+            table = {v: leaf(sort, f"[{i}]") for i, v in enumerate(universe(element))}
+            return (members_by if kind is Members else counts_of)(element, table)
         case Map(key, item):
             return unknown_entries(key, item, name, at, listing)
         case Seq(element, bound):
@@ -152,7 +148,7 @@ def anything(type_: Type) -> Sym:
     return unknown(_with_empty_sequences(type_), label)
 
 
-def _with_empty_sequences(type_: Type) -> Type:
+def _with_empty_sequences(type_: Any) -> Any:
     """The type with capacity 0 for its sequences of any length, except inside sets and bags.
 
     A sequence of any length would turn the sequences that it is merged with into functions, which
@@ -161,19 +157,12 @@ def _with_empty_sequences(type_: Type) -> Type:
     match type_:
         case Seq(element, bound):
             return Seq(_with_empty_sequences(element), bound or 0)
-        case Option(item):
-            return Option(_with_empty_sequences(item))
         case Map(key, value):
             return Map(key, _with_empty_sequences(value))
-        case Union(name, forms):
-            return Union(name, tuple(map(_form_with_empty_sequences, forms)))
+        case Option() | Union() | Form() | Field() | tuple():
+            return rebuilt(type_, _with_empty_sequences)
         case _:
             return type_
-
-
-def _form_with_empty_sequences(form: Form) -> Form:
-    fields = (evolve(each, type=_with_empty_sequences(each.type)) for each in form.fields)
-    return evolve(form, fields=tuple(fields))
 
 
 _HANDLES: WeakKeyDictionary[Collection, tuple[Type, Any]] = WeakKeyDictionary()
@@ -225,9 +214,8 @@ def unknown_entries(
 
     def entry(value: Sym) -> Sym:
         result: Sym | None = None
-        for condition, forms, scalars in _taken_apart(key, value):
-            label = name + "".join(f"/{f}" for f in forms)
-            here = unknown(item, label, (*at, *scalars))
+        for condition, suffix, scalars in _taken_apart(key, value):
+            here = unknown(item, name + suffix, (*at, *scalars))
             result = here if result is None else merge(condition, here, result)
         assert result is not None
         return result
@@ -252,39 +240,36 @@ def _predicate(
             return some(
                 exists(s.variables, both(ask(s.value), same(s.value, value))) for s in options
             )
-        for condition, forms, scalars in parts:
-            label = name + "".join(f"/{f}" for f in forms)
-            result = choose(condition, applied(label, sort, (*at, *scalars)), result)
+        for condition, suffix, scalars in parts:
+            result = choose(condition, applied(name + suffix, sort, (*at, *scalars)), result)
         return result
 
     return ask
 
 
-def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, tuple[int, ...], tuple[Any, ...]]]:
-    """List each shape that a value may have, as its condition, variants and scalars."""
+def _taken_apart(type_: Type, sym: Sym) -> list[tuple[Expr, str, tuple[Any, ...]]]:
+    """List each shape that a value may have, as its condition, a name for it, and its scalars."""
     if isinstance(sym, Collection):
         of, handle = _HANDLES.get(sym, (None, None))
         if of != type_:
             raise Unsupported("an unbounded collection inside an element of a bag")
-        return [(True, (), (handle,))]
+        return [(True, "", (handle,))]
     if not isinstance(sym, Tagged):
-        return [(True, (), (sym,))]
-    result: list[tuple[Expr, tuple[int, ...], tuple[Any, ...]]] = []
+        return [(True, "", (sym,))]
+    result: list[tuple[Expr, str, tuple[Any, ...]]] = []
     for number, fields in enumerate(sym.forms):
         here = sym.is_form(number)
         if here is False or fields is None:
             continue
-        if isinstance(type_, Union):
-            types = [each.type for each in type_.forms[number].fields]
-        else:
-            item = type_.item if isinstance(type_, Option) else type_
-            types = [item for _ in fields]
+        # The elements of an empty literal have no type.
+        is_typed = isinstance(type_, Union | Option)
+        types = field_types(type_, number) if is_typed else [type_] * len(fields)
         for chosen in product(*map(_taken_apart, types, fields)):
             condition = both(here, *(each[0] for each in chosen))
             if condition is not False:
-                forms = (number, *(f for each in chosen for f in each[1]))
+                suffix = f"/{number}" + "".join(each[1] for each in chosen)
                 scalars = tuple(s for each in chosen for s in each[2])
-                result.append((condition, forms, scalars))
+                result.append((condition, suffix, scalars))
     return result
 
 
@@ -294,7 +279,7 @@ def typed(type_: Type, sym: Sym) -> Expr:
     Capacities of sets and bags are included only if they are encoded as tables.
     """
     match type_:
-        case Set() | Bag() if isinstance(sym, Members | Counts) and sym.is_listed:
+        case Set() | Bag() if isinstance(sym, Unordered) and sym.is_listed:
             return _typed_list(type_, sym)
         case Bool() | Range() | Int() | Sort():
             return in_bounds(type_, sym)
@@ -308,10 +293,7 @@ def typed(type_: Type, sym: Sym) -> Expr:
                 outside = (negated(bit) for v, bit in sym.table.items() if misfit(element, v))
                 ample = not has_capacity(type_) or (bound is not None and bound >= len(bits))
                 return both(*outside, ample or within_capacity(type_, counted(bits)))
-            return every(
-                for_all(s.variables, implied(sym.has(s.value), s.typed))
-                for s in shapes(element, "x")
-            )
+            return for_every(element, "x", lambda x: implied(sym.has(x.value), x.typed))
         case Bag(element):
             assert isinstance(sym, Counts)
             if is_small(element):
@@ -319,14 +301,10 @@ def typed(type_: Type, sym: Sym) -> Expr:
                 outside = (equal(n, 0) for v, n in sym.table.items() if misfit(element, v))
                 fits = within_capacity(type_, total(counts))
                 return both(*outside, *(n >= 0 for n in counts), fits)
-            return every(
-                for_all(s.variables, both(n >= 0, implied(negated(equal(n, 0)), s.typed)))
-                for s in shapes(element, "x")
-                for n in [sym.count(s.value)]
-            )
-        case Map(key, item):
+            return for_every(element, "x", lambda x: _typed_count(sym.weight(x.value), x.typed))
+        case Map(_, item):
             assert isinstance(sym, Entries)
-            return typed_entries(key, item, sym)
+            return of_all_entries(sym, lambda entry: typed(item, entry))
         case Seq(element):
             assert isinstance(sym, Slots | Indexed)
             if isinstance(sym, Indexed):
@@ -344,7 +322,7 @@ def typed(type_: Type, sym: Sym) -> Expr:
             assert_never(type_)
 
 
-def _typed_list(type_: Set | Bag, sym: Members | Counts) -> Expr:
+def _typed_list(type_: Set | Bag, sym: Unordered) -> Expr:
     """Like `typed`, but the capacity is left out. That of a variable limits its slots."""
     assert sym.items is not None
     return every(implied(there, typed(type_.element, value)) for there, value in sym.items)
@@ -356,14 +334,8 @@ def has_unseen_capacity(type_: Type) -> bool:
     return any(has_capacity(each) and not is_small(each.element) for each in inner)
 
 
-def typed_entries(key: Type, item: Type, sym: Entries) -> Expr:
-    """Build the formula that every entry of a symbolic map is within the type `item`."""
-    if is_small(key):
-        return every(typed(item, each) for each in sym.table.values())
-    return every(
-        for_all(s.variables, implied(s.typed, typed(item, sym.at(s.value))))
-        for s in shapes(key, "k")
-    )
+def _typed_count(count: Any, may_occur: Expr) -> Expr:
+    return both(count >= 0, implied(negated(equal(count, 0)), may_occur))
 
 
 def _typed_forms(type_: Type, sym: Tagged) -> Iterator[Expr]:

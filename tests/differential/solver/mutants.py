@@ -279,7 +279,7 @@ MUTANTS = [
     Mutant(symbols, "_same_tables", _always(True), "subsets"),
     Mutant(symbols, "merge", _arms_swapped, "numbers"),
     Mutant(symbols, "_merge_fields", _arms_swapped, "members"),
-    Mutant(symbols, "_merge_members", _arms_swapped, "sets"),
+    Mutant(symbols, "_merge_weights", _arms_swapped, "sets"),
     Mutant(symbols, "_merge_slots", _arms_swapped, "sequences"),
     Mutant(symbols, "_merge_slots", _result(_without_last), "sequences", "without the last"),
     Mutant(symbols, "wider", _identity(0), "mixed"),
@@ -288,7 +288,7 @@ MUTANTS = [
     Mutant(unknowns, "_typed_forms", _always(()), "values"),
     Mutant(unknowns, "_is_some_form", _always(True), "values"),
     Mutant(unknowns, "has_capacity", _always(False), "values"),
-    Mutant(unknowns, "typed_entries", _always(True), "values"),
+    Mutant(symbols, "of_all_entries", _always(True), "values"),
     # What fits
     Mutant(bounds, "covers", _always(True), "rest"),
     Mutant(subtypes, "_holds_as_many", _always(True), "sets"),
@@ -357,8 +357,8 @@ MUTANTS = [
     # Choices
     Mutant(choices, "alternatives", _result(_without_last), "rest", "without the last"),
     Mutant(choices, "_of_type", _result(_without_first), "subsets"),
-    Mutant(choices, "_of_collection", _result(_not_in_domain), "sets", "all of the type"),
-    Mutant(choices, "_of_collection", _result(_ones_only), "bags", "each once"),
+    Mutant(choices, "elements_of", _result(_not_in_domain), "sets", "all of the type"),
+    Mutant(choices, "elements_of", _result(_ones_only), "bags", "each once"),
     Mutant(choices, "_of_interval", _operand(0, _plus_one), "rest", "begins late"),
     Mutant(choices, "_of_interval", _operand(1, lambda last: last - 1), "rest", "ends early"),
     Mutant(choices, "_of_interval", _result(_not_in_domain), "numbers", "as wide as its type"),
