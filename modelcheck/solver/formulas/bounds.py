@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from contextlib import AbstractContextManager
 from typing import assert_never
 
@@ -10,6 +11,7 @@ from attrs import evolve
 from modelcheck.analysis.exceeded import reported_kind
 from modelcheck.model.model import ErrorKind
 from modelcheck.model.subtypes import covers, has_capacity
+from modelcheck.model.terms import Term
 from modelcheck.model.types import (
     Bag,
     Bool,
@@ -56,6 +58,19 @@ def check_bounds(type_: Type, sym: Sym, source: Type, frame: Frame) -> None:
     if not covers(type_, source):
         with storing_into(type_, frame):
             _check_parts(type_, sym, source, frame)
+
+
+def converted(type_: Type, term: Term, frame: Frame) -> Sym:
+    """Evaluate an expression, recording the runtime error that its value does not fit `type_`."""
+    value = frame.value(term)
+    check_bounds(type_, value, term.type, frame)
+    return value
+
+
+def called(parameters: Sequence[tuple[str, Type]], given: Sequence[Term], frame: Frame) -> Frame:
+    """Evaluate the arguments of a call, and return the frame for the body of the callee."""
+    pairs = zip(parameters, given, strict=True)
+    return frame.inside({name: converted(type_, each, frame) for (name, type_), each in pairs})
 
 
 def storing_into(type_: Type, frame: Frame) -> AbstractContextManager[None]:

@@ -69,14 +69,13 @@ from modelcheck.solver.formulas.symbols import (
     lift,
     members_by,
     members_of,
-    merge,
     position_in,
     same,
     scalar,
     shapes,
     universe,
 )
-from modelcheck.solver.formulas.unknowns import anything, has_unseen_capacity
+from modelcheck.solver.formulas.unknowns import has_unseen_capacity, one_of
 
 MOST_SUBSETS = 1 << 8
 """The maximum number of subsets that are enumerated one by one."""
@@ -128,6 +127,11 @@ def alternatives(binder: Binder, frame: Frame, *, once: bool = False) -> list[Al
             return _subsets(members)
         case _:
             assert_never(binder.domain)
+
+
+def possible(binder: Binder, frame: Frame, *, once: bool = False) -> list[Alternative]:
+    """List the `alternatives` that are not known to be outside the domain."""
+    return [each for each in alternatives(binder, frame, once=once) if each.condition is not False]
 
 
 def _of_type(of: Type) -> list[Alternative]:
@@ -281,17 +285,22 @@ def bind_lets(binder: Binder, frame: Frame) -> None:
 
 
 @contextmanager
-def filtered(binder: Binder, value: Sym, frame: Frame) -> Iterator[Any]:
-    """Bind a binder to a value, and open a block under the condition that it is `accepted`.
+def filtered(
+    binder: Binder, option: Alternative, frame: Frame, *, ordered: bool = True
+) -> Iterator[Any]:
+    """Bind a binder to an alternative, and open a block for its values that are `accepted`.
 
     Yields that condition. If it is False, the names of the pattern are not bound.
+
+    ordered  as for `PathCondition.quantified`
     """
-    frame.names[binder.name] = value
-    fits = accepted(binder, frame)
-    with frame.reach.under(fits):
-        if fits is not False:
-            bind_lets(binder, frame)
-        yield fits
+    frame.names[binder.name] = option.value
+    with frame.reach.quantified(option.variables, option.condition, ordered):
+        fits = accepted(binder, frame)
+        with frame.reach.under(fits):
+            if fits is not False:
+                bind_lets(binder, frame)
+            yield fits
 
 
 # --- expressions over choices ------------------------------------------------------
@@ -333,11 +342,8 @@ def _assume_all(binders: Sequence[Binder], body: Term, frame: Frame) -> Any:
         return assumption(body, frame)
     first = binders[0]
     parts = []
-    for option in [each for each in alternatives(first, frame) if each.condition is not False]:
-        with (
-            frame.reach.for_any(option.variables, option.condition),
-            filtered(first, option.value, frame) as fits,
-        ):
+    for option in possible(first, frame):
+        with filtered(first, option, frame, ordered=False) as fits:
             if fits is False:
                 continue
             inner = _assume_all(binders[1:], body, frame)
@@ -350,7 +356,7 @@ def _quantify(binders: Sequence[Binder], body: Term, frame: Frame, universal: bo
         return frame.truth(body)
     parts = []
     reach = frame.reach
-    options = [each for each in alternatives(binders[0], frame) if each.condition is not False]
+    options = possible(binders[0], frame)
     lacks_order = any(each.variables or not each.ordered for each in options)
     if is_unordered(binders[0]) or (reach.assumed and lacks_order):
         return _quantify_members(options, binders, body, frame, universal)
@@ -397,15 +403,11 @@ def _for_option(
     deciding  receives a function that builds the condition that one of its values decides the
               quantifier without an error; a function, because the condition is seldom needed
     """
-    reach = frame.reach
-    with (
-        reach.quantified(option.variables, option.condition, ordered=option.ordered),
-        filtered(binders[0], option.value, frame) as fits,
-    ):
+    with filtered(binders[0], option, frame, ordered=option.ordered) as fits:
         if fits is False:
             return universal
         inner = _quantify(binders[1:], body, frame, universal)
-        failed = list(reach.failed.values())
+        failed = list(frame.reach.failed.values())
     chosen = both(option.condition, fits)
 
     def decides() -> Expr:
@@ -443,15 +445,10 @@ def _summands(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choi
     first = binders[0]
     numbers = []
     over = first.domain.term.type if isinstance(first.domain, Values) else None
-    for option in alternatives(first, frame, once=isinstance(over, Set)):
-        if option.condition is False:
-            continue
+    for option in possible(first, frame, once=isinstance(over, Set)):
         if option.variables:
             frame.space.open_sets(over or first.type, "counting")
-        with (
-            frame.reach.quantified(option.variables, option.condition),
-            filtered(first, option.value, frame) as fits,
-        ):
+        with filtered(first, option, frame) as fits:
             if fits is not False:
                 choice = _Choice(
                     both(so_far.condition, option.condition, fits),
@@ -484,7 +481,7 @@ def size_of(members: Sym, frame: Frame) -> Expr:
         return counted(members.table.values())
     options = elements_of(members)
     if members.items is not None:
-        return total(choose(each.condition, 1, 0) for each in _first_only(options))
+        return counted(each.condition for each in _first_only(options))
     sets = frame.space.open_sets(members.element, "counting")
     return total(
         sets.size(each.variables, each.condition, each.whole, frame.reach.bound) for each in options
@@ -520,12 +517,10 @@ def _listed(binders: Sequence[Binder], frame: Frame, condition: Expr = True) -> 
         yield condition
         return
     first = binders[0]
-    for option in alternatives(first, frame):
+    for option in possible(first, frame):
         if option.variables:
             raise Unsupported("listing an unbounded number of values")
-        if option.condition is False:
-            continue
-        with frame.reach.under(option.condition), filtered(first, option.value, frame) as fits:
+        with filtered(first, option, frame) as fits:
             if fits is not False:
                 yield from _listed(binders[1:], frame, both(condition, option.condition, fits))
 
@@ -543,22 +538,20 @@ def _times(left: Any, right: Any) -> Any:
 def _collect(term: Collect, frame: Frame) -> Members:
     element = term.type.element if isinstance(term.type, Set) else NOTHING
     try:
-        heads = list(_heads(term, frame.apart(), record=frame))
+        heads = _heads(term, frame)
     except Unsupported:
         return _collect_any(term, element, frame)
     listing = frame.space.listing
     return members_of(element, heads, is_listed=listing is not None and listing.lists(element))
 
 
-def _heads(term: Collect, apart: Frame, record: Frame) -> Iterator[tuple[Expr, Sym]]:
-    """(condition, head) of every choice. Failures go to `record` once all could be listed."""
-    apart.reach.path = list(record.reach.path)
-    apart.reach.failed = dict(record.reach.failed)
-    apart.reach.strict = record.reach.strict
-    apart.reach.assumed = record.reach.assumed
-    found = [(condition, apart.value(term.head)) for condition in _listed(term.binders, apart)]
-    record.reach.failed = apart.reach.failed
-    yield from found
+def _heads(term: Collect, frame: Frame) -> list[tuple[Expr, Sym]]:
+    """(condition, head) of every choice. Failures are recorded only if all could be listed."""
+    trial = frame.branch()
+    trial.reach.bound, trial.reach.assumed = list(frame.reach.bound), frame.reach.assumed
+    found = [(condition, trial.value(term.head)) for condition in _listed(term.binders, trial)]
+    frame.reach.failed = trial.reach.failed
+    return found
 
 
 def _collect_any(term: Collect, element: Type, frame: Frame) -> Members:
@@ -620,13 +613,8 @@ def _the(term: The, frame: Frame) -> Sym:
     binder = term.binder
     reach = frame.reach
     found: list[tuple[Expr, Sym]] = []
-    for option in alternatives(binder, frame):
-        if option.condition is False:
-            continue
-        with (
-            reach.quantified(option.variables, option.condition),
-            filtered(binder, option.value, frame) as fits,
-        ):
+    for option in possible(binder, frame):
+        with filtered(binder, option, frame) as fits:
             if fits is False:
                 continue
             every_fit = both(option.condition, fits, frame.truth(term.body))
@@ -638,9 +626,5 @@ def _the(term: The, frame: Frame) -> Sym:
             # A sequence may hold a value twice: it counts once.
             fits = both(fits, negated(some(both(c, same(value, v)) for c, v in found)))
         found.append((fits, value))
-    number = total(choose(c, 1, 0) for c, _ in found)
-    frame.reach.fail("undefined", negated(equal(number, 1)))
-    result: Sym | None = None
-    for condition, value in found:
-        result = value if result is None else merge(condition, value, result)
-    return anything(term.type) if result is None else result
+    reach.fail("undefined", negated(equal(counted(c for c, _ in found), 1)))
+    return one_of(found, term.type)

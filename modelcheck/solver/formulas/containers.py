@@ -55,6 +55,7 @@ from modelcheck.solver.formulas.symbols import (
     Members,
     Slots,
     Sym,
+    Tagged,
     Unordered,
     element_or,
     entries_of,
@@ -73,7 +74,7 @@ from modelcheck.solver.formulas.symbols import (
     wider,
     without_repeats,
 )
-from modelcheck.solver.formulas.unknowns import anything, typed
+from modelcheck.solver.formulas.unknowns import anything, one_of, typed
 
 _OfCollections: TypeAlias = (
     Universe | SetOf | BagOf | AsBag | SeqOf | MapOf
@@ -310,16 +311,33 @@ def _with_element_type(value: Sym, element: Type) -> Slots | Indexed:
 def entry(entries: Sym, keys: Type, key: Sym, key_type: Type, frame: Frame) -> Sym:
     """Look up a key in a symbolic map or group, recording an error if it is not a valid key."""
     assert isinstance(entries, Entries)
-    if not covers(keys, key_type):
-        frame.reach.fail("undefined", negated(is_key(keys, key)))
+    check_key(keys, key, key_type, frame)
     return entries.at(key)
 
 
-def is_key(keys: Type, key: Sym) -> Expr:
-    """Build the formula that a value belongs to the key type `keys`."""
+def field_of(value: Tagged, places: Sequence[int | None], type_: Type, frame: Frame) -> Sym:
+    """Read a field, recording an error if the value's variant lacks it.
+
+    places  its position in each variant; None for one that lacks it
+    """
+    cases = []
+    for number, (position, fields) in enumerate(zip(places, value.forms, strict=True)):
+        if position is None:
+            frame.reach.fail("undefined", value.is_form(number))
+        elif fields is not None:
+            cases.append((value.is_form(number), fields[position]))
+    return one_of(cases, type_)
+
+
+def check_key(keys: Type, key: Sym, key_type: Type, frame: Frame) -> None:
+    """Record the runtime error that a value of `key_type` does not belong to the type `keys`."""
+    if covers(keys, key_type):
+        return
     if is_small(keys):
-        return some(is_value(keys, key, each) for each in universe(keys))
-    return typed(keys, key)
+        is_key = some(is_value(keys, key, each) for each in universe(keys))
+    else:
+        is_key = typed(keys, key)
+    frame.reach.fail("undefined", negated(is_key))
 
 
 def element_at(sequence: Slots | Indexed, index: Any, frame: Frame) -> Sym:

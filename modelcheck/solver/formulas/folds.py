@@ -12,7 +12,7 @@ from modelcheck.model.terms import Binder, Concat, Fold, Name, SeqOf, Term, Valu
 from modelcheck.model.types import Seq, Set, Type
 from modelcheck.model.visit import walk
 from modelcheck.solver.formulas.algebra import both, choose, less, minus, plus
-from modelcheck.solver.formulas.bounds import check_bounds
+from modelcheck.solver.formulas.bounds import converted
 from modelcheck.solver.formulas.choices import (
     Alternative,
     accepted,
@@ -49,7 +49,7 @@ def fold(term: Fold, frame: Frame) -> Sym:
     if head is not None and len(listed) == 1 and _is_over_numbers(listed[0], of_set):
         return _comprehension(binder, head, listed[0], of_set, frame)
     for element in _elements(term, listed):
-        with frame.reach.under(element.condition), filtered(binder, element.value, frame) as fits:
+        with filtered(binder, element, frame) as fits:
             if fits is False:
                 continue
             frame.names[term.name] = accumulator
@@ -111,9 +111,7 @@ def _elements(term: Fold, listed: list[Alternative]) -> list[Alternative]:
 
 def _checked(term: Fold, part: Term, frame: Frame) -> Sym:
     """Encode a new value of the accumulator, with the error that it does not fit its type."""
-    value = frame.value(part)
-    check_bounds(term.type, value, part.type, frame)
-    return _compact(value, term.type)
+    return _compact(converted(term.type, part, frame), term.type)
 
 
 def _compact(value: Sym, type_: Type) -> Sym:

@@ -34,7 +34,7 @@ from modelcheck.solver.formulas.bounds import (
     storing_into,
 )
 from modelcheck.solver.formulas.choices import existing
-from modelcheck.solver.formulas.containers import element_at, entry, pick
+from modelcheck.solver.formulas.containers import element_at, entry, field_of, pick
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.renaming import Renaming, renamed, renamed_expr
@@ -66,7 +66,6 @@ from modelcheck.solver.formulas.symbols import (
     universe,
     wider,
 )
-from modelcheck.solver.formulas.unknowns import anything
 from modelcheck.solver.formulas.updates import Into, Lost, Write, Written
 
 
@@ -209,17 +208,9 @@ def _position(form: Form, at: object) -> int | None:
 def _enter(value: Sym, type_: Type, at: object, step: Into, frame: Frame) -> tuple[Sym, Type]:
     """Follow one step of an access path, and return the value and type there."""
     if isinstance(step, str):
-        assert isinstance(type_, Union) and isinstance(value, Tagged)
-        found: Sym | None = None
-        for number, (form, fields) in enumerate(zip(type_.forms, value.forms, strict=True)):
-            position = _position(form, at)
-            if position is None:
-                frame.reach.fail("undefined", value.is_form(number))
-            elif fields is not None:
-                here = fields[position]
-                found = here if found is None else merge(value.is_form(number), here, found)
-        assert isinstance(at, AtField)
-        return anything(at.type) if found is None else found, at.type
+        assert isinstance(type_, Union) and isinstance(value, Tagged) and isinstance(at, AtField)
+        places = [_position(form, at) for form in type_.forms]
+        return field_of(value, places, at.type, frame), at.type
     key, key_type = step
     if isinstance(type_, Map):
         return entry(value, type_.key, key, key_type, frame), type_.value

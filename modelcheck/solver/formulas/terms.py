@@ -7,6 +7,7 @@ frame's `PathCondition`.
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any, assert_never
 
 from modelcheck.analysis.shared_calls import is_shared
@@ -61,9 +62,9 @@ from modelcheck.solver.formulas.algebra import (
     negated,
     plus,
 )
-from modelcheck.solver.formulas.bounds import check_bounds
+from modelcheck.solver.formulas.bounds import called, check_bounds, converted
 from modelcheck.solver.formulas.choices import quantified
-from modelcheck.solver.formulas.containers import container, entry
+from modelcheck.solver.formulas.containers import container, entry, field_of
 from modelcheck.solver.formulas.folds import fold
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.scalars import value_of
@@ -73,6 +74,7 @@ from modelcheck.solver.formulas.symbols import (
     Sym,
     Tagged,
     Unsupported,
+    field_types,
     merge,
     present,
     same,
@@ -127,7 +129,7 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case IsForm():
             return _tagged(term.subject, frame).is_form(term.form)
         case Get():
-            return _get(term, frame)
+            return field_of(_tagged(term.subject, frame), term.places, term.type, frame)
         case Replace():
             return _replace(term, frame)
         case Not() | And() | Or() | Implies() | If():
@@ -162,21 +164,13 @@ def _read(term: Read, frame: Frame) -> Sym:
 
 def _call(term: Call, frame: Frame) -> Sym:
     function = term.function
-    names = {}
-    for (name, type_), argument in zip(function.parameters, term.arguments, strict=True):
-        names[name] = value = frame.value(argument)
-        check_bounds(type_, value, argument.type, frame)
-
-    def body(inside: Frame) -> Sym:
-        result = inside.value(function.body)
-        check_bounds(function.result, result, function.body.type, inside)
-        return result
-
+    inside = called(function.parameters, term.arguments, frame)
+    body = partial(converted, function.result, function.body)
     if is_fresh_value(function):
-        return call_once_per_state(function, frame.inside(names), body)
+        return call_once_per_state(function, inside, body)
     if is_shared(function):
-        return call_shared(function, frame.inside(names), body)
-    return body(frame.inside(names))
+        return call_shared(function, inside, body)
+    return body(inside)
 
 
 # --- unions, options ---------------------------------------------------------------
@@ -190,25 +184,9 @@ def _tagged(term: Term, frame: Frame) -> Tagged:
 
 def _make(term: Make, frame: Frame) -> Sym:
     assert isinstance(term.type, Union)
-    form = term.type.forms[term.form]
-    fields = []
-    for each, argument in zip(form.fields, term.arguments, strict=True):
-        value = frame.value(argument)
-        check_bounds(each.type, value, argument.type, frame)
-        fields.append(value)
+    pairs = zip(field_types(term.type, term.form), term.arguments, strict=True)
+    fields = (converted(type_, argument, frame) for type_, argument in pairs)
     return tagged(term.form, len(term.type.forms), tuple(fields))
-
-
-def _get(term: Get, frame: Frame) -> Sym:
-    subject = _tagged(term.subject, frame)
-    result: Sym | None = None
-    for number, (position, fields) in enumerate(zip(term.places, subject.forms, strict=True)):
-        if position is None:
-            frame.reach.fail("undefined", subject.is_form(number))
-        elif fields is not None:
-            value = fields[position]
-            result = value if result is None else merge(subject.is_form(number), value, result)
-    return anything(term.type) if result is None else result
 
 
 def _replace(term: Replace, frame: Frame) -> Sym:

@@ -6,7 +6,7 @@ each shape of its arguments.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from hashlib import sha256
 from itertools import product
 from typing import Any, assert_never
@@ -148,6 +148,14 @@ def anything(type_: Type) -> Sym:
     return unknown(_with_empty_sequences(type_), label)
 
 
+def one_of(cases: Iterable[tuple[Expr, Sym]], type_: Type) -> Sym:
+    """Merge (condition, value) pairs, of which at most one applies; `anything` if empty."""
+    result: Sym | None = None
+    for condition, value in cases:
+        result = value if result is None else merge(condition, value, result)
+    return anything(type_) if result is None else result
+
+
 def _with_empty_sequences(type_: Any) -> Any:
     """The type with capacity 0 for its sequences of any length, except inside sets and bags.
 
@@ -213,12 +221,11 @@ def unknown_entries(
         )
 
     def entry(value: Sym) -> Sym:
-        result: Sym | None = None
-        for condition, suffix, scalars in _taken_apart(key, value):
-            here = unknown(item, name + suffix, (*at, *scalars))
-            result = here if result is None else merge(condition, here, result)
-        assert result is not None
-        return result
+        cases = (
+            (condition, unknown(item, name + suffix, (*at, *scalars)))
+            for condition, suffix, scalars in _taken_apart(key, value)
+        )
+        return one_of(cases, item)
 
     return Entries(key, entry)
 

@@ -16,7 +16,6 @@ from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.statements import (
     AbandonOperation,
     Assign,
-    AtField,
     AtKey,
     Bind,
     CallOperation,
@@ -30,7 +29,6 @@ from modelcheck.model.statements import (
     ReturnOperation,
     Statement,
 )
-from modelcheck.model.subtypes import covers
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.model.variables import Owner
@@ -41,9 +39,9 @@ from modelcheck.solver.formulas.algebra import (
     every,
     negated,
 )
-from modelcheck.solver.formulas.bounds import check_bounds
-from modelcheck.solver.formulas.choices import Alternative, alternatives, filtered
-from modelcheck.solver.formulas.containers import is_key
+from modelcheck.solver.formulas.bounds import called
+from modelcheck.solver.formulas.choices import Alternative, filtered, possible
+from modelcheck.solver.formulas.containers import check_key
 from modelcheck.solver.formulas.frame import Frame
 from modelcheck.solver.formulas.symbols import (
     Sym,
@@ -102,10 +100,13 @@ class Written:
     has_returned: Expr = False
     outer: list[tuple[Expr, Alternative]] = field(factory=list)
 
+    def path(self, frame: Frame) -> list[Expr]:
+        """Return the path condition since the guards, or since the innermost of the loops."""
+        return frame.reach.path if self.outer else frame.reach.path[self.base :]
+
     def condition(self, frame: Frame) -> Expr:
         """Build the condition under which the current statement is executed, given the guards."""
-        path = frame.reach.path if self.outer else frame.reach.path[self.base :]
-        return both(*(condition for condition, _ in self.outer), *path)
+        return both(*(condition for condition, _ in self.outer), *self.path(frame))
 
     @property
     def variables(self) -> tuple[Any, ...]:
@@ -140,9 +141,12 @@ def _execute(statement: Statement, frame: Frame, written: Written) -> None:
         case Repeat(binders, body):
             _repeat(binders, body, frame, written)
         case Lose():
-            _lose(statement, frame, written)
-        case Invoke():
-            _invoke(statement, frame, written)
+            member = _member(statement.owner, statement.index, frame)
+            written.lost.append(
+                Lost(written.condition(frame), written.variables, statement, member)
+            )
+        case Invoke(effect, arguments):
+            execute(effect.body, called(effect.parameters, arguments, frame), written)
         case ReturnOperation():
             _return(statement, frame, written)
         case CallOperation() | AbandonOperation():
@@ -175,64 +179,32 @@ def _repeat(
         execute(body, frame, written)
         return
     first = binders[0]
-    for option in alternatives(first, frame, once=True):
-        if option.condition is False:
-            continue
+    for option in possible(first, frame, once=True):
         if option.variables:
-            written.outer.append((_outside(frame, written), option))
-        with (
-            frame.reach.quantified(option.variables, option.condition),
-            filtered(first, option.value, frame) as fits,
-        ):
+            written.outer.append((every(written.path(frame)), option))
+        with filtered(first, option, frame) as fits:
             if fits is not False:
                 _repeat(binders[1:], body, frame, written)
         if option.variables:
             written.outer.pop()
 
 
-def _outside(frame: Frame, written: Written) -> Expr:
-    """Return the part of the path condition that entering a quantifier hides."""
-    path = frame.reach.path if written.outer else frame.reach.path[written.base :]
-    return every(path)
-
-
-def _invoke(statement: Invoke, frame: Frame, written: Written) -> None:
-    effect = statement.effect
-    names = {}
-    for (name, type_), argument in zip(effect.parameters, statement.arguments, strict=True):
-        names[name] = value = frame.value(argument)
-        check_bounds(type_, value, argument.type, frame)
-    execute(effect.body, frame.inside(names), written)
-
-
-def _lose(statement: Lose, frame: Frame, written: Written) -> None:
-    member = None
-    if statement.index is not None:
-        member = frame.value(statement.index)
-        _must_be_key(statement.owner, member, statement.index.type, frame)
-    written.lost.append(Lost(written.condition(frame), written.variables, statement, member))
-
-
-def _must_be_key(owner: Owner, member: Sym, type_: Type, frame: Frame) -> None:
+def _member(owner: Owner, index: Term | None, frame: Frame) -> Sym | None:
+    """Evaluate the member of a group that a statement writes; None if it names none."""
+    if index is None:
+        return None
     assert owner.key is not None
-    if not covers(owner.key, type_):
-        frame.reach.fail("undefined", negated(is_key(owner.key, member)))
+    member = frame.value(index)
+    check_key(owner.key, member, index.type, frame)
+    return member
 
 
 def _write(operator: str, place: Place, value: Term, frame: Frame, written: Written) -> None:
-    member = None
-    if place.index is not None:
-        member = frame.value(place.index)
-        _must_be_key(place.variable.owner, member, place.index.type, frame)
-    path: list[Into] = []
-    for each in place.path:
-        match each:
-            case AtKey(key):
-                path.append((frame.value(key), key.type))
-            case AtField(name):
-                path.append(name)
-            case _:
-                assert_never(each)
+    member = _member(place.variable.owner, place.index, frame)
+    path: list[Into] = [
+        (frame.value(each.key), each.key.type) if isinstance(each, AtKey) else each.name
+        for each in place.path
+    ]
     new = frame.value(value)
     condition = written.condition(frame)
     if condition is not False:

@@ -13,6 +13,7 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck.model import subtypes
+from modelcheck.model.statements import Invoke, Lose
 from modelcheck.model.terms import Binder
 from modelcheck.solver.formulas import (
     algebra,
@@ -213,6 +214,11 @@ def _always_executed(old: Callable[..., Any]) -> Callable[..., Any]:
     return lambda self, frame: True
 
 
+def _skipping(kind: type) -> Make:
+    """The statements of one kind do nothing."""
+    return lambda old: lambda each, *rest: None if isinstance(each, kind) else old(each, *rest)
+
+
 def _no_shadow(old: Callable[..., Any]) -> Callable[..., Any]:
     """A body sees the names around it, and not its own."""
     return lambda self, names: self
@@ -312,7 +318,7 @@ MUTANTS = [
     Mutant(terms.Frame, "inside", _no_shadow, "mixed"),
     Mutant(terms, "_call", _attribute(0, "arguments", lambda a: a[::-1]), "mixed"),
     Mutant(terms, "_make", _attribute(0, "arguments", _reversed_if_alike), "mixed"),
-    Mutant(terms, "_get", _result(_other_number), "mixed"),
+    Mutant(containers, "field_of", _result(_other_number), "mixed"),
     Mutant(terms, "_replace", _attribute(0, "fields", _without_last), "unions"),
     Mutant(terms, "_connective", _negated, "rest"),
     Mutant(terms, "_compare", _operand(0, _instead(_MORE)), "rest", "with equality"),
@@ -349,7 +355,7 @@ MUTANTS = [
     Mutant(containers, "is_empty", _negated, "sets"),
     Mutant(containers, "_extreme", _attribute(0, "which", _instead(_OTHER)), "sets"),
     Mutant(containers, "entry", _operand(2, lambda key: 0 if type(key) is int else key), "subsets"),
-    Mutant(containers, "is_key", _always(True), "mixed"),
+    Mutant(containers, "check_key", _nothing, "mixed"),
     Mutant(containers, "element_at", _operand(1, _plus_one), "rest"),
     Mutant(containers, "pick", _operand(1, _plus_one), "sequences"),
     Mutant(containers, "_slice", _result(_longer), "sequences"),
@@ -390,10 +396,10 @@ MUTANTS = [
         _operand(0, lambda binders: [_unconditional(b) for b in binders]),
         "around",
     ),
-    Mutant(updates, "_invoke", _nothing, "mixed"),
-    Mutant(updates, "_lose", _nothing, "members"),
-    Mutant(updates, "_lose", _attribute(0, "index", lambda index: None), "members", "every member"),
-    Mutant(updates, "_must_be_key", _nothing, "mixed"),
+    Mutant(updates, "_execute", _skipping(Invoke), "mixed", "without calls"),
+    Mutant(updates, "_execute", _skipping(Lose), "members", "without `lose`"),
+    Mutant(updates, "Lost", _operand(3, lambda member: None), "members", "every member"),
+    Mutant(updates, "_member", _operand(2, lambda frame: frame.apart()), "mixed", "unchecked"),
     Mutant(updates.Written, "condition", _always_executed, "members"),
     Mutant(next_state, "state_after", _not_first_write, "rest", "without the first write"),
     Mutant(next_state, "state_after", _removals_last, "sets", "removals last"),
