@@ -37,10 +37,10 @@ from modelcheck.solver.formulas.algebra import (
     either,
     every,
     for_all,
-    formula,
     implied,
     negated,
     some,
+    term_of,
 )
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.frame import Frame
@@ -306,12 +306,12 @@ class _Unrolling:
         return not self.late
 
     def _require(self, condition: Expr, position: int) -> None:
-        self._solver.add(formula(self._names.at(condition, position)))
+        self._solver.add(term_of(self._names.at(condition, position)))
 
     def _ask(self, conditions: dict[str, Expr], steps: int, last: int) -> None:
         """Record which of the conditions some run satisfies in its state number `last`."""
         here = {
-            name: formula(self._names.at(condition, last))
+            name: term_of(self._names.at(condition, last))
             for name, condition in conditions.items()
             if name in self.open and condition is not False
         }

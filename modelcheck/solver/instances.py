@@ -20,7 +20,7 @@ from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.terms import SetOf, Values
 from modelcheck.model.types import Set
 from modelcheck.model.values import State, Value, cardinality
-from modelcheck.solver.formulas.algebra import Expr, at_most, choose, formula, negated, total
+from modelcheck.solver.formulas.algebra import Expr, at_most, choose, negated, total
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.scalars import open_sort, size_of_sort, value_of
@@ -76,7 +76,7 @@ def nearest_sizes(
     solver = Incremental(settings, _WORK)
     numbers = {each.name: value_of(each) for each in proof.numbers}
     inside = (typed(each.type, numbers[each.name]) for each in proof.numbers)
-    solver.add(*map(formula, (*assertions, *inside)))
+    solver.add(*assertions, *inside)
     sizes = dict(wanted)
     for name in proof.sorts:
         for size in range(wanted[name], _MOST_MEMBERS + 1):
@@ -180,7 +180,7 @@ def _samples(instance: Proof) -> list[tuple[Value, ...]]:
     system = System(instance.model)
     state, assertions = _axioms(system, instance)
     solver = Incremental(ProofOptions(), _WORK)
-    solver.add(*map(formula, (*assertions, system.initial(state)[0])))
+    solver.add(*assertions, system.initial(state)[0])
     scalars = list(leaves([state[position] for position in instance.fixed]))
     random = Random(0)
     samples = []
@@ -212,7 +212,7 @@ def lightest(solver: Incremental, weight: Expr) -> z3.ModelRef | None:
     while lowest < (limit := Decoder(solution).number(weight)):
         half = (lowest + limit) // 2
         solver.push()
-        solver.add(formula(weight <= half))
+        solver.add(weight <= half)
         if solver.check() == z3.sat:
             solution = solver.model()
         else:

@@ -29,7 +29,7 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import stopping_when
 from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
-from modelcheck.solver.formulas.algebra import Expr, formula
+from modelcheck.solver.formulas.algebra import Expr, term_of
 from modelcheck.solver.formulas.finite_sets import CHANGE, COSTLY, CUT, HALF, SIZE
 from modelcheck.solver.formulas.sums import PROLIFIC
 from modelcheck.solver.memory import Memory
@@ -165,7 +165,7 @@ class Answer:
 
 def build_query(about: Subject, name: str, line: int, assertions: Sequence[Expr]) -> Query:
     """Build a `Query` from assertions, converting Python Booleans to Z3 formulas."""
-    return Query(about, name, line, tuple(formula(each) for each in assertions))
+    return Query(about, name, line, tuple(map(term_of, assertions)))
 
 
 class _Strategy(NamedTuple):
@@ -305,9 +305,9 @@ class Incremental:
         """Set the time limit in seconds for each later `check`, and their common deadline."""
         self._settings = evolve(self._settings, seconds=seconds, deadline=deadline)
 
-    def add(self, *assertions: Any) -> None:
+    def add(self, *assertions: Expr) -> None:
         """Add formulas to the solver's assertions."""
-        self._solver.add(*(each.translate(self._context) for each in assertions))
+        self._solver.add(*(term_of(each).translate(self._context) for each in assertions))
 
     def push(self) -> None:
         """Open a scope whose assertions the next `pop` removes."""

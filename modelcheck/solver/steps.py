@@ -20,7 +20,6 @@ from modelcheck.model.visit import walk
 from modelcheck.solver.formulas.algebra import (
     Expr,
     both,
-    formula,
     implied,
     negated,
     some,
@@ -133,19 +132,21 @@ class Steps:
         actions = (each for each in proof.model.actions if only in (None, each.name))
         self._steps = [step for each in actions for step in encoding.steps_of(each, settings)]
         self._first = z3.Bool("first")
-        self._add(system.typed(before), system.typed(after))
-        self._add(*(system.holds(each.parts, before) for each in (*known, *given)))
-        self._add(*(system.holds(each.parts, before) for each in proof.axioms))
-        self._add(*(system.holds(each.parts, after) for each in known))
-        self._add(implied(self._first, system.initial(after)[0]))
+        self._solver.add(system.typed(before), system.typed(after))
+        self._solver.add(*(system.holds(each.parts, before) for each in (*known, *given)))
+        self._solver.add(*(system.holds(each.parts, before) for each in proof.axioms))
+        self._solver.add(*(system.holds(each.parts, after) for each in known))
+        self._solver.add(implied(self._first, system.initial(after)[0]))
         bits = list(_members(before))
         self._few = [z3.Bool(f"few{most}") for most in _FEW if most < len(bits)]
         for few, most in zip(self._few, _FEW, strict=False):
-            self._add(implied(few, z3.AtMost(*bits, most)))
+            self._solver.add(implied(few, z3.AtMost(*bits, most)))
         self._fails: Expr = z3.Bool("fails") if errors else False
         if errors:
-            self._add(implied(self._fails, some(runtime_error(e.errors) for e, _ in self._steps)))
-        self._add(some([self._first, self._fails, *(taken for _, taken in self._steps)]))
+            self._solver.add(
+                implied(self._fails, some(runtime_error(e.errors) for e, _ in self._steps))
+            )
+        self._solver.add(some([self._first, self._fails, *(taken for _, taken in self._steps)]))
 
     def ask(self, goal: Goal, assumed: Sequence[Invariant]) -> list[int] | None:
         """Check that the goal is inductive relative to the `assumed` invariants.
@@ -194,7 +195,7 @@ class Steps:
             if self._settings.deadline.has_expired:
                 raise NoAnswer
             switch = z3.Bool(f"switch{len(self._switches)}")
-            self._add(implied(switch, self._claim(each, broken)))
+            self._solver.add(implied(switch, self._claim(each, broken)))
             self._switches[id(each), broken] = each, switch
         return self._switches[id(each), broken][1]
 
@@ -220,9 +221,6 @@ class Steps:
             holds = z3.BoolRef(renamed, holds.ctx)
         # No state follows a runtime error, so the state after it must break nothing.
         return both(negated(holds), negated(self._fails))
-
-    def _add(self, *truths: Expr) -> None:
-        self._solver.add(*(formula(each) for each in truths))
 
 
 def _is_nonlinear(part: object) -> bool:

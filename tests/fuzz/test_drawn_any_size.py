@@ -16,7 +16,7 @@ from modelcheck.interpreter.frame import Failed
 from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.proof import open_proof
 from modelcheck.resolve.proof_model import elaborate_proof
-from modelcheck.solver.formulas.algebra import formula, negated
+from modelcheck.solver.formulas.algebra import negated, term_of
 from modelcheck.solver.formulas.system import System
 from modelcheck.solver.order import ordered
 from tests.seeds import NewSeeds
@@ -108,7 +108,7 @@ def is_decided(seed: int) -> bool | None:
     run = [system.typed(state), system.holds(proof.axioms[0].parts, state), step.taken]
     run += [system.initial(state)[0], *system.space.facts()]
     right, wrong = (
-        [formula(each) for each in (*run, holds if said else negated(holds))]
+        [term_of(each) for each in (*run, holds if said else negated(holds))]
         for said in (is_true, not is_true)
     )
     assert not is_refuted(right) and not is_refuted(ordered(right)), text

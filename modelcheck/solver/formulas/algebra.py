@@ -69,35 +69,28 @@ def either(*operands: Expr) -> Any:
 
 def every(operands: Iterable[Expr]) -> Any:
     """Build the conjunction of an iterable of formulas; True if it is empty."""
-    open_: list[Any] = []
-    for each in operands:
-        if each is False:
-            return False
-        if each is not True:
-            open_.append(each)
-    if not open_:
-        return True
-    return _joined(z3.Z3_mk_and, open_)
+    return _joined(z3.Z3_mk_and, operands, decisive=False)
 
 
 def some(operands: Iterable[Expr]) -> Any:
     """Build the disjunction of an iterable of formulas; False if it is empty."""
-    open_: list[Any] = []
+    return _joined(z3.Z3_mk_or, operands, decisive=True)
+
+
+def _joined(make: Any, operands: Iterable[Expr], decisive: bool) -> Any:
+    neutral = not decisive
+    open_ = []
     for each in operands:
-        if each is True:
-            return True
-        if each is not False:
+        if each is decisive:
+            return decisive
+        if each is not neutral:
             open_.append(each)
     if not open_:
-        return False
-    return _joined(z3.Z3_mk_or, open_)
-
-
-def _joined(make: Any, operands: list[Any]) -> Any:
+        return neutral
     poll()
-    if len(operands) == 1:
-        return operands[0]
-    return z3.BoolRef(make(_C, len(operands), _array(operands)), _CONTEXT)
+    if len(open_) == 1:
+        return open_[0]
+    return z3.BoolRef(make(_C, len(open_), _array(open_)), _CONTEXT)
 
 
 def negated(operand: Expr) -> Any:
@@ -317,11 +310,3 @@ def operands_of(truth: Any, kind: int) -> list[Any]:
         else:
             found.append(each)
     return found
-
-
-def formula(truth: Expr) -> z3.BoolRef:
-    """Convert a Python bool to a Z3 formula. A Z3 formula is returned unchanged."""
-    if isinstance(truth, bool):
-        return z3.BoolVal(truth)
-    assert isinstance(truth, z3.BoolRef)
-    return truth

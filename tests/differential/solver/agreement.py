@@ -19,7 +19,7 @@ from attrs import define, frozen
 from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.model.values import State, Value
 from modelcheck.solver.bounded import Formulas, constants
-from modelcheck.solver.formulas.algebra import every, formula
+from modelcheck.solver.formulas.algebra import every, term_of
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Sym, entries_of, lift, same, universe
 from modelcheck.solver.formulas.system import System, Transition
@@ -195,13 +195,13 @@ class Open:
     def judged(self, state: State) -> InductionResult:
         formulas, fixed = self.formulas, self._is(state)
         solver = z3.Solver()
-        solver.add(formula(fixed))
+        solver.add(term_of(fixed))
 
         def hit(conditions: dict[str, Any]) -> frozenset[str]:
             return frozenset(
                 name
                 for name, condition in conditions.items()
-                if solver.check(formula(condition)) == z3.sat
+                if solver.check(term_of(condition)) == z3.sat
             )
 
         return InductionResult(hit(formulas.in_state), hit(formulas.at_rest), hit(formulas.in_step))
@@ -210,7 +210,7 @@ class Open:
 def _solved(conditions: list[Any]) -> Decoder:
     """Values that satisfy the conditions. Raises Disagreement if there are none."""
     solver = z3.Solver()
-    solver.add(*(formula(each) for each in conditions))
+    solver.add(*(term_of(each) for each in conditions))
     if solver.check() != z3.sat:
         raise Disagreement("no state is the one that was fixed")
     return _Solved(solver.model(), solver)

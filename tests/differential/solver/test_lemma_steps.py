@@ -17,7 +17,7 @@ from attrs import evolve
 from modelcheck.model.model import Action, Model
 from modelcheck.model.values import State
 from modelcheck.solver.formulas import listing
-from modelcheck.solver.formulas.algebra import Expr, every, formula, negated, some
+from modelcheck.solver.formulas.algebra import Expr, every, negated, some, term_of
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.queries import ProofOptions
@@ -121,17 +121,17 @@ def solver_for(encoding: Encoding, action: Action) -> Any:
     solver = z3.Solver()
     steps = some(leads for _, leads in encoding.steps_of(action, ProofOptions()))
     types = map(encoding.system.typed, (encoding.before, encoding.after))
-    solver.add(*map(formula, (steps, *types)))
+    solver.add(*map(term_of, (steps, *types)))
     return solver
 
 
 def successors(encoding: Encoding, solver: Any, made: Model, state: State) -> Iterator[State]:
     solver.push()
-    solver.add(formula(is_state(made, encoding.before, state)))
+    solver.add(term_of(is_state(made, encoding.before, state)))
     while solver.check() == z3.sat:
         after = Decoder(solver.model()).state(made, encoding.after)
         yield after
-        solver.add(formula(negated(is_state(made, encoding.after, after))))
+        solver.add(term_of(negated(is_state(made, encoding.after, after))))
     solver.pop()
 
 
@@ -269,13 +269,13 @@ def test_a_lemma_about_positions_needs_no_quantifier_in_an_instance(name: str) -
     proof, instance, states = small(LOGS)
     made, encoding = instance.proof.model, instance.encoding
     lemma = instance.instantiated(proof.model.property(name))
-    holds = formula(encoding.system.holds(lemma.parts, encoding.before))
+    holds = term_of(encoding.system.holds(lemma.parts, encoding.before))
     assert not z3.Probe("has-quantifiers")(holds)
     semantics = Right(evolve(made, properties=())).reference.semantics
     truths = set()
     for state in states:
         solver = z3.Solver()
-        solver.add(holds, formula(is_state(made, encoding.before, state)))
+        solver.add(holds, term_of(is_state(made, encoding.before, state)))
         is_true = semantics.evaluate(made.property(name).parts[0], state)
         assert (solver.check() == z3.sat) == is_true, state
         truths.add(is_true)

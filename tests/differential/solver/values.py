@@ -23,7 +23,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import misfit, values_of
-from modelcheck.solver.formulas.algebra import formula
+from modelcheck.solver.formulas.algebra import term_of
 from modelcheck.solver.formulas.bounds import check_bounds
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import lift, merge, same
@@ -87,15 +87,15 @@ def _agree(right: object, ours: object, what: str) -> None:
 def _all_values(type_: Type) -> None:
     """An unknown value of the type is one of its values, and any of them."""
     any_, solver = unknown(type_, "any"), z3.Solver()
-    solver.add(formula(typed(type_, any_)))
+    solver.add(term_of(typed(type_, any_)))
     values = list(values_of(type_))
     for value in values:
-        _agree(z3.sat, solver.check(formula(same(any_, lift(type_, value)))), f"{value} is one")
+        _agree(z3.sat, solver.check(term_of(same(any_, lift(type_, value)))), f"{value} is one")
     seen: set[Any] = set()
     while solver.check() == z3.sat and len(seen) <= len(values):
         value = Decoder(solver.model()).value(type_, any_)
         seen.add(value)
-        solver.add(z3.Not(formula(same(any_, lift(type_, value)))))
+        solver.add(z3.Not(term_of(same(any_, lift(type_, value)))))
     _agree(set(values), seen, f"the values of {type_}")
 
 
@@ -111,19 +111,19 @@ def _pairs(type_: Type) -> None:
         for which in (True, False):
             solver = z3.Solver()
             solver.add(
-                formula(same(left, lift(type_, a))),
-                formula(same(lift(type_, b), right)),
+                term_of(same(left, lift(type_, a))),
+                term_of(same(lift(type_, b), right)),
                 first == which,
             )
             _agree(z3.sat, solver.check(), f"{a} and {b}")
             # Whatever stands behind the end of a sequence, or in fields of other forms.
-            _never(solver, formula(same(left, right)) != (a == b), f"{a} equals {b}, unknown")
-            wrong = z3.Not(formula(same(chosen, lift(type_, a if which else b))))
+            _never(solver, term_of(same(left, right)) != (a == b), f"{a} equals {b}, unknown")
+            wrong = z3.Not(term_of(same(chosen, lift(type_, a if which else b))))
             _never(solver, wrong, f"one of {a} and {b}")
 
 
 def _is_possible(truth: Any) -> bool:
-    return z3.Solver().check(formula(truth)) == z3.sat
+    return z3.Solver().check(term_of(truth)) == z3.sat
 
 
 def _never(solver: z3.Solver, wrong: z3.BoolRef, what: str) -> None:
@@ -146,7 +146,7 @@ def _fits(target: Type, source: Type) -> None:
         for given, fixed in ((lift(source, value), True), (any_, same(any_, lift(source, value)))):
             frame, solver = system.frame([]), z3.Solver()
             check_bounds(target, given, source, frame)
-            solver.add(formula(fixed))
+            solver.add(term_of(fixed))
             assert solver.check() == z3.sat
             there = Decoder(solver.model())
             failed: dict[ErrorKind, Any] = frame.reach.failed
