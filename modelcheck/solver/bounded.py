@@ -9,7 +9,7 @@ so the first round that finds a run finds a shortest one.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from itertools import product
 from typing import Any
 
@@ -28,7 +28,6 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.stopping import OutOfTime
-from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import (
@@ -48,7 +47,7 @@ from modelcheck.solver.formulas.names import fresh
 from modelcheck.solver.formulas.renaming import renamed_expr
 from modelcheck.solver.formulas.stuttering import stutters
 from modelcheck.solver.formulas.symbols import Sym, Unsupported
-from modelcheck.solver.formulas.system import System, Transition, equals
+from modelcheck.solver.formulas.system import System, Transition, equals, in_order
 from modelcheck.solver.instances import leaves
 from modelcheck.solver.queries import TIME_UP, ProofOptions, set_timeout, words
 
@@ -189,7 +188,7 @@ class Formulas:
         for each in self.model.properties:
             if isinstance(each, Invariant | Reachable):
                 frame = system.frame(self.before)
-                holds = _lines(each.parts, frame)
+                holds = every(in_order(each.parts, frame))
                 wanted = holds if isinstance(each, Reachable) else negated(holds)
                 self.in_state[each.name] = both(frame.reach.fine(), wanted)
                 _add_errors(self.in_state, frame)
@@ -206,7 +205,7 @@ class Formulas:
             if (happens := both(instance.taken, applies)) is False:
                 continue
             with frame.reach.under(happens):
-                holds = _lines(each.parts, frame)
+                holds = every(in_order(each.parts, frame))
             broken = both(happens, frame.reach.fine(), negated(holds))
             _add(self.in_step, each.name, broken)
             _add_errors(self.in_step, frame)
@@ -242,16 +241,6 @@ class Formulas:
             renamed_expr(stays, list(zip(chosen, bits, strict=True)))
             for bits in product((False, True), repeat=len(chosen))
         )
-
-
-def _lines(parts: Sequence[Term], frame: Frame) -> Expr:
-    """Build the conjunction of the lines, evaluated in order until one is false."""
-    values = []
-    with frame.reach.going_on():
-        for part in parts:
-            values.append(frame.truth(part))
-            frame.reach.settle(values[-1])
-    return every(values)
 
 
 def _add(to: dict[str, Expr], name: str, condition: Expr) -> None:
@@ -363,7 +352,7 @@ class _Unrolling:
         """
         decoder = Decoder(self._solver.model())
         hit = [n for n in here if n in self.open and (n == only or decoder.truth(here[n]))]
-        states = tuple(self._names.state(decoder, self.formulas.model, i) for i in range(last + 1))
+        states = tuple(self._names.state(decoder.solution, i) for i in range(last + 1))
         for name in hit:
             self.met[name] = Witness(steps, states)
             self.open.discard(name)
@@ -402,29 +391,10 @@ class _Names:
         # Constants for a step's arguments are numbered too, so every step chooses anew.
         return _numbered(constant, position) if old is None else _numbered(old, position + 1)
 
-    def state(self, decoder: Decoder, model: Model, position: int) -> State:
+    def state(self, solution: z3.ModelRef, position: int) -> State:
         """Decode the run's state at `position` from the solver's model."""
-        pairs = [(each, _numbered(each, position)) for each in self._before]
-        values = {each.get_id(): new for each, new in pairs}
-        return _Numbered(decoder.solution, values).state(model, self.formulas.before)
-
-
-@define(eq=False)
-class _Numbered(Decoder):
-    """A decoder that reads the values of one state of a run."""
-
-    values: dict[int, Any]
-
-    def number(self, expr: Expr) -> int:
-        """Return the value of an integer constant in this state of the run."""
-        return super().number(self._renamed(expr))
-
-    def truth(self, expr: Expr) -> bool:
-        """Return the value of a Boolean constant in this state of the run."""
-        return super().truth(self._renamed(expr))
-
-    def _renamed(self, expr: Any) -> Any:
-        return expr if isinstance(expr, bool | int) else self.values[expr.get_id()]
+        renaming = {each.get_id(): _numbered(each, position) for each in self._before}
+        return Decoder(solution, renaming=renaming).state(self.formulas.model, self.formulas.before)
 
 
 def _numbered(constant: Any, number: int) -> Any:

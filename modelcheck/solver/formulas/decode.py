@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, assert_never
 
 import z3
+from attrs import field
 
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Model
@@ -35,6 +36,7 @@ from modelcheck.solver.formulas.symbols import (
     Tagged,
     Unordered,
     Unsupported,
+    field_types,
     scalar,
     universe,
 )
@@ -42,9 +44,13 @@ from modelcheck.solver.formulas.symbols import (
 
 @define(eq=False)
 class Decoder:
-    """Reads concrete values of a finite instance from a Z3 model. Unconstrained ones are zero."""
+    """Reads concrete values of a finite instance from a Z3 model. Unconstrained ones are zero.
+
+    renaming  by the id of a constant, the one that stands for it in the Z3 model
+    """
 
     solution: z3.ModelRef
+    renaming: Mapping[int, Any] = field(factory=dict, kw_only=True)
 
     def number(self, expr: Expr) -> int:
         """Evaluate an integer term in the Z3 model."""
@@ -65,6 +71,7 @@ class Decoder:
         return bool(interruptible.check(z3.Solver(ctx=value.ctx), value) == z3.sat)
 
     def _evaluated(self, term: Any) -> Any:
+        term = self.renaming.get(term.get_id(), term)
         if term.ctx is not self.solution.ctx:
             term = term.translate(self.solution.ctx)
         return self.solution.eval(term, model_completion=True)
@@ -76,15 +83,11 @@ class Decoder:
                 return self.truth(scalar(sym))
             case Range() | Int() | Sort():
                 return self.number(scalar(sym))
-            case Union(_, forms):
+            case Union() | Option():
                 assert isinstance(sym, Tagged)
-                form = self.form(sym)
-                fields = sym.forms[form] or ()
-                types = [f.type for f in forms[form].fields]
-                return (form, *(self.value(t, f) for t, f in zip(types, fields, strict=True)))
-            case Option(item):
-                assert isinstance(sym, Tagged)
-                return tuple(self.value(item, f) for f in sym.forms[self.form(sym)] or ())
+                form = int(self.truth(sym.tag)) if len(sym.forms) == 2 else self.number(sym.tag)
+                fields = tuple(map(self.value, field_types(type_, form), sym.forms[form] or ()))
+                return (form, *fields) if isinstance(type_, Union) else fields
             case Set(element) | Bag(element) if isinstance(sym, Unordered) and sym.is_listed:
                 used = (value for there, value in sym.items or () if self.truth(there))
                 make = make_set if isinstance(type_, Set) else make_bag
@@ -106,11 +109,6 @@ class Decoder:
                 raise ValueError("there is no value of the type without values")
             case _:
                 assert_never(type_)
-
-    def form(self, sym: Tagged) -> int:
-        """Return the index of the variant that a symbolic union value has in the Z3 model."""
-        tag: Any = sym.tag
-        return int(self.truth(tag)) if len(sym.forms) == 2 else self.number(tag)
 
     def state(self, model: Model, state: Sequence[Sym]) -> State:
         """Evaluate a symbolic state to a concrete state.

@@ -188,13 +188,7 @@ class System:
 
     def lines(self, parts: Sequence[Term], frame: Frame) -> Expr:
         """Build the formula that all lines are defined and true, evaluating them in order."""
-        values = []
-        with frame.reach.going_on():
-            for part in parts:
-                value = assumption(part, frame) if frame.reach.assumed else frame.truth(part)
-                values.append(value)
-                frame.reach.settle(value)
-        return both(*values, frame.reach.fine())
+        return both(*in_order(parts, frame), frame.reach.fine())
 
     def holds(self, parts: Sequence[Term], state: Sequence[Sym], assumed: bool = False) -> Expr:
         """Build the formula that the lines of an invariant are defined and true in the state.
@@ -308,6 +302,16 @@ class System:
         failed = dict(reach.failed)
         variables = tuple(reach.bound)
         return Transition(action, arguments, enabled, failed, after, written.returned, variables)
+
+
+def in_order(lines: Sequence[Term], frame: Frame) -> list[Expr]:
+    """Build the formula of each line, which is evaluated only if those before it are true."""
+    values = []
+    with frame.reach.going_on():
+        for line in lines:
+            values.append(assumption(line, frame) if frame.reach.assumed else frame.truth(line))
+            frame.reach.settle(values[-1])
+    return values
 
 
 def equals(one: Sequence[Sym], other: Sequence[Sym]) -> Expr:
