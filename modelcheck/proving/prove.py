@@ -133,12 +133,12 @@ class _Run:
             self.violations.search_expected()
         self.alive = live_instance(proof, self.instances, settings, self.certificate)
         for number, argument in enumerate(proof.arguments):
-            self._check_time()
+            self.settings.check_time()
             self._prove_line(number, argument)
-        self._check_time()
+        self.settings.check_time()
         self._prove_no_runtime_errors(len(proof.arguments))
         self._persist()
-        self._check_time()
+        self.settings.check_time()
         self.check_agreement()
         if self.result().verdict is not ProofVerdict.PROVED:
             self._explain(early)
@@ -147,10 +147,6 @@ class _Run:
             how = self.instances, self.check_models, settings, self.on_progress
             brought = [name for each in self.module_lines or () for name in each.argument.names]
             self_check(proof, self.alive, *how, brought)
-
-    def _check_time(self) -> None:
-        if self.settings.deadline.has_expired:
-            raise OutOfTime
 
     # --- the result ---
 
@@ -368,7 +364,7 @@ class _Run:
         """Look for a lemma for the first line that is not inductive; true if it completes it."""
         if (first := self._first_broken()) is None:
             return False
-        self._check_time()
+        self.settings.check_time()
         number, example = first
         table = self.tables[number]
         how = self.instances, self.settings, self.on_progress

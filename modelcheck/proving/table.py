@@ -19,7 +19,6 @@ from attrs import Factory, evolve, field
 
 from modelcheck.lazy_attrs import define
 from modelcheck.model.proof import Argument, Instances
-from modelcheck.model.stopping import OutOfTime
 from modelcheck.proving.relevance import variables_that_matter
 from modelcheck.proving.solver_trace import Disagreement, replayed
 from modelcheck.proving.violations import Violations
@@ -130,7 +129,7 @@ class Table:
             self._unsupported = f"the solver does not support {unsupported.what}"
             self.open_queries.clear()  # later rounds would meet the same construct
         else:
-            self._check_time()
+            self.settings.check_time()
             self._asking = None
 
     def go_on(self, effort: Effort, proof_fails: bool = False) -> None:
@@ -211,7 +210,7 @@ class Table:
                     self._keep(query, answer)
                 else:
                     self.open_queries[query] = answer
-                self._check_time()
+                self.settings.check_time()
                 counts = f"{len(self.proved)} queries proved, {len(self.open_queries)} open"
                 self.on_progress(f"{counts}, at {query.about}")
                 if query in self.open_queries:
@@ -270,10 +269,6 @@ class Table:
             self._keep_consequence(query, answer)
             self._derived.add(name)
 
-    def _check_time(self) -> None:
-        if self.settings.deadline.has_expired:
-            raise OutOfTime
-
     # --- counterexamples ---
 
     def _find_small_example(self, query: Query) -> bool:
@@ -316,7 +311,7 @@ class Table:
     def _undecided(self) -> Iterator[Query]:
         """Yield the open queries that have no counterexample by the time that it is their turn."""
         for query in list(self.open_queries):
-            self._check_time()
+            self.settings.check_time()
             if query in self.open_queries and not (query in self.broken or self._is_false(query)):
                 yield query
 

@@ -26,7 +26,7 @@ from attrs import evolve, field
 
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.deadline import Deadline
-from modelcheck.model.stopping import stopping_when
+from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, term_of
@@ -107,6 +107,11 @@ class ProofOptions:
     def each_within(self, seconds: float) -> ProofOptions:
         """Return a copy whose time limit per query is at most `seconds`."""
         return evolve(self, seconds=seconds if self.seconds is None else min(self.seconds, seconds))
+
+    def check_time(self) -> None:
+        """Raise OutOfTime if the deadline has passed."""
+        if self.deadline.has_expired:
+            raise OutOfTime
 
     def stopping(self) -> AbstractContextManager[None]:
         """Open a block in which encoding and evaluation raise OutOfTime at the deadline.

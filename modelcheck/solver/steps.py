@@ -12,7 +12,8 @@ from typing import Any
 import z3
 
 from modelcheck.model.model import Action, Invariant, Model, StepProperty
-from modelcheck.model.proof import Goal, NoRuntimeErrors, Proof
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Axiom, Goal, NoRuntimeErrors, Proof
+from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.terms import Arithmetic, Number
 from modelcheck.model.types import Union
 from modelcheck.model.values import State
@@ -31,11 +32,9 @@ from modelcheck.solver.formulas.storing import stored
 from modelcheck.solver.formulas.symbols import (
     Entries,
     Members,
-    Slots,
     Sym,
-    Tagged,
     Unordered,
-    is_small,
+    Unsupported,
 )
 from modelcheck.solver.formulas.system import System, Transition, runtime_error
 from modelcheck.solver.instances import leaves
@@ -53,11 +52,7 @@ _LINEAR: dict[str, Any] = {"arith.solver": 2, "arith.propagate_eqs": False}
 Those in `_LINEAR` choose the older simplex solver, so they are used only for linear models."""
 
 
-class NoAnswer(Exception):
-    """Raised when the solver or the lemma search gives no answer within its time limit."""
-
-
-class Encoding:
+class StepEncoding:
     """The formulas of a finite instance, which take longer to build than to solve.
 
     slots     the most elements of a set or bag that has many possible ones. States with more are
@@ -80,13 +75,12 @@ class Encoding:
     def steps_of(self, action: Action, settings: ProofOptions) -> list[tuple[Transition, Expr]]:
         """Return the action's steps, each with the formula that it leads from `before` to `after`.
 
-        Raises Unsupported and NoAnswer.
+        Raises Unsupported and OutOfTime.
         """
         if action.name not in self._steps:
             steps = []
             for step in self.system.steps_of(action, self.before):
-                if settings.deadline.has_expired:
-                    raise NoAnswer
+                settings.check_time()
                 values = zip(self._kept, self.before, step.after, self.after, strict=True)
                 leads = (
                     keeps if new is old else stored(new, old, to) for keeps, old, new, to in values
@@ -99,29 +93,26 @@ class Encoding:
 class Steps:
     """An incremental solver that checks if a step or an initial state can violate a goal.
 
-    It works on a finite instance. Raises Unsupported and NoAnswer.
+    It works on a finite instance. Raises Unsupported and OutOfTime.
 
-    given  invariants that are assumed before each step
+    encoding  that of the instance, which several solvers can share
+    goals  those that are invariants are assumed before each step
     known  invariants that are assumed before and after each step
-    errors  whether the absence of runtime errors is among the goals that will be asked about
     only   the name of the one action to encode; None for all
-    encoding  that of the same instance, if other solvers are to share it
     """
 
     def __init__(
         self,
         proof: Proof,
-        given: Sequence[Invariant],
+        encoding: StepEncoding,
+        goals: Sequence[Goal],
         known: Sequence[Invariant],
         settings: ProofOptions,
-        *,
-        errors: bool = False,
         only: str | None = None,
-        encoding: Encoding | None = None,
     ) -> None:
-        self._model = proof.model
         self._settings = settings
-        encoding = encoding or Encoding(proof.model)
+        given = (each for each in goals if isinstance(each, Invariant))
+        errors = NO_RUNTIME_ERRORS in goals
         system = self._system = encoding.system
         before, after = self._before, self._after = encoding.before, encoding.after
         options = _FINITE if encoding.is_nonlinear else _FINITE | _LINEAR
@@ -133,8 +124,8 @@ class Steps:
         self._steps = [step for each in actions for step in encoding.steps_of(each, settings)]
         self._first = z3.Bool("first")
         self._solver.add(system.typed(before), system.typed(after))
-        self._solver.add(*(system.holds(each.parts, before) for each in (*known, *given)))
-        self._solver.add(*(system.holds(each.parts, before) for each in proof.axioms))
+        assumed: list[Invariant | Axiom] = [*known, *given, *proof.axioms]
+        self._solver.add(*(system.holds(each.parts, before) for each in assumed))
         self._solver.add(*(system.holds(each.parts, after) for each in known))
         self._solver.add(implied(self._first, system.initial(after)[0]))
         bits = list(_members(before))
@@ -154,7 +145,7 @@ class Steps:
         Return the indices of the assumptions in the unsat core, or None if there is a
         counterexample.
 
-        Raises NoAnswer, Unsupported.
+        Raises OutOfTime, Unsupported.
         """
         switches = [self._switch(each, False) for each in assumed]
         self._assumptions = [self._switch(goal, True), *switches]
@@ -162,38 +153,30 @@ class Steps:
         if status == z3.sat:
             return None
         if status != z3.unsat:
-            raise NoAnswer
+            raise OutOfTime
         core = {id(each) for each in self._solver.core()}
         return [number for number, each in enumerate(switches) if id(each) in core]
 
-    def before(self) -> State | None:
-        """Return the source state of a counterexample to the last `ask`, preferring small sets.
+    def counterexample(self) -> tuple[State | None, str | None, State]:
+        """Return the state before, the action and the state after a step that the last `ask` found.
 
-        Return None if the counterexample is an initial state.
+        Small sets are preferred. If the last state is initial, the first two are None. So is the
+        action if it ends in a runtime error.
         """
-        self._found = Decoder(self._solver.model())
-        for few in self._few:
-            if self._solver.check(few, *self._assumptions) == z3.sat:
-                self._found = Decoder(self._solver.model())
-                break
-        decoder = self._found
-        return None if decoder.truth(self._first) else decoder.state(self._model, self._before)
-
-    def after(self) -> State:
-        """Return the target (or initial) state of the counterexample that `before` chose."""
-        return self._found.state(self._model, self._after)
-
-    def action(self) -> str | None:
-        """Return the name of an action that takes that step; None if there is no step."""
-        taken = self._found.truth
-        return next((step.action.name for step, leads in self._steps if taken(leads)), None)
+        model, found = self._system.model, Decoder(self._solver.model())
+        if any(self._solver.check(few, *self._assumptions) == z3.sat for few in self._few):
+            found = Decoder(self._solver.model())
+        if found.truth(self._first):
+            return None, None, found.state(model, self._after)
+        before = found.state(model, self._before)
+        action = next((step.action.name for step, leads in self._steps if found.truth(leads)), None)
+        return before, action, found.state(model, self._after)
 
     def _switch(self, each: Goal, broken: bool) -> Any:
         """Return the literal that assumes a goal before the step, or if `broken` its violation."""
         if (id(each), broken) not in self._switches:
             # Making a formula may take longer than solving it.
-            if self._settings.deadline.has_expired:
-                raise NoAnswer
+            self._settings.check_time()
             switch = z3.Bool(f"switch{len(self._switches)}")
             self._solver.add(implied(switch, self._claim(each, broken)))
             self._switches[id(each), broken] = each, switch
@@ -238,27 +221,12 @@ def _renaming(before: Sequence[Sym], after: Sequence[Sym]) -> tuple[int, Any, An
 
     Return None if a part of the state is a function, because it is too large for a table.
     """
-    if not all(map(_is_tabulated, before)):
+    try:
+        old, new = list(leaves(before)), list(leaves(after))
+    except Unsupported:
         return None
-    old, new = list(leaves(before)), list(leaves(after))
     array = z3.Ast * len(old)
     return len(old), array(*(e.as_ast() for e in old)), array(*(e.as_ast() for e in new))
-
-
-def _is_tabulated(value: Sym) -> bool:
-    match value:
-        case Tagged(_, forms):
-            return all(_is_tabulated(each) for fields in forms for each in fields or ())
-        case Unordered(items=items, is_listed=True):
-            return all(_is_tabulated(each) for _, each in items or ())
-        case Unordered():
-            return is_small(value.element)
-        case Entries():
-            return is_small(value.key) and all(map(_is_tabulated, value.table.values()))
-        case Slots():
-            return bool(value.slots) and all(map(_is_tabulated, value.slots))
-        case _:
-            return True
 
 
 def _members(values: Iterable[Sym]) -> Iterator[Any]:

@@ -31,7 +31,6 @@ from modelcheck.solver.counterexample import Example
 from modelcheck.solver.engine import InductionResult
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import Effort, ProofOptions
-from modelcheck.solver.steps import NoAnswer
 
 __all__ = ["prove_by_pdr", "suggest_lemma"]
 
@@ -81,7 +80,7 @@ def prove_by_pdr(
     except Violated as violated:
         reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
         return InductionResult(argument, (), unknown=reason, broken_in=(violated.sizes,))
-    except (NoAnswer, OutOfTime):
+    except OutOfTime:
         result, reason = None, "no lemmas were found in time; allow more with `--seconds`"
     except Unsupported as unsupported:
         return InductionResult(
@@ -124,7 +123,7 @@ def suggest_lemma(
         if result is not None and result.lemma is not None:
             # A rank is checked only later.
             return suggestion(result.lemma.parts, not argument.rankings), False
-    except (NoAnswer, OutOfTime):
+    except OutOfTime:
         is_cut_off = True
     except (Violated, Unsupported):
         return None, False
@@ -134,7 +133,7 @@ def suggest_lemma(
         return Search(proof, alone, known, instances, settings, on_progress, whole)
 
     limit = WorkLimit(settings.deadline.is_over, SUGGESTION_WORK // 3)
-    with suppress(Violated, NoAnswer, OutOfTime, Unsupported), limit.applied():
+    with suppress(Violated, OutOfTime, Unsupported), limit.applied():
         for line in search().against(example):
             if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
                 lines = [line, *(result.lemma.parts if result.lemma else ())]

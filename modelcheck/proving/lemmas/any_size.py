@@ -33,7 +33,6 @@ from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions, Query
-from modelcheck.solver.steps import NoAnswer
 
 _BRIEF_SECONDS = 0.7
 """Seconds for a query before larger instances are tried."""
@@ -166,7 +165,7 @@ class AnySize:
         action = query.about.action if isinstance(query.about, InductiveStep) else ""
         if (instance, action) not in self._probes:
             self._probes[instance, action] = self._probe(instance, action)
-        with suppress(Unsupported, NoAnswer):
+        with suppress(Unsupported, OutOfTime):
             probe = self._probes[instance, action]
             return probe is not None and probe.core(goal, lemmas) is None
         return False
@@ -177,7 +176,7 @@ class AnySize:
         encoding = self._settings.within(None if is_usual else _QUICK_SECONDS)
         asking = self._settings.each_within(_PROBE_SECONDS)
         goals = (*self._argument.goals, *self._argument.lemmas)
-        with suppress(Unsupported, NoAnswer, OutOfTime), encoding.stopping():
+        with suppress(Unsupported, OutOfTime), encoding.stopping():
             return Solver(instance, goals, self._known, asking, action)
         return None
 

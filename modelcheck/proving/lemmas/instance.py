@@ -32,7 +32,7 @@ from modelcheck.proving.lemmas.atoms import COUNT, Operand, Threshold
 from modelcheck.reference.semantics import Semantics
 from modelcheck.solver.instances import searchable, with_capacities
 from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.steps import SLOTS, Encoding
+from modelcheck.solver.steps import SLOTS, StepEncoding
 
 _MOST_STATES, _MOST_STEPS = 2400, 40_000
 """The size of a sample from random runs, and the total number of steps that these may take."""
@@ -110,9 +110,9 @@ class Instance:
                 return rebuilt(part, self.instantiated)
 
     @cached_property
-    def encoding(self) -> Encoding:
+    def encoding(self) -> StepEncoding:
         """The formulas that all solvers for this instance share. Raises Unsupported."""
-        return Encoding(self.proof.model, self._slots)
+        return StepEncoding(self.proof.model, self._slots)
 
     def evaluator(self, operand: Operand) -> Evaluator:
         """Return the evaluator of an operand. It gives None where the operand is undefined."""

@@ -25,7 +25,6 @@ from modelcheck.results.trace import Trace
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
-from modelcheck.solver.steps import NoAnswer
 
 _MOST_CANDIDATES = 30
 """An inductive subset is sought among so many relevant candidates, and so many cheap ones."""
@@ -49,7 +48,7 @@ def partial_proof(search: Search, name: str, settings: ProofOptions) -> PartialP
         return None
     open_lemma = None
     proved: list[Clause] = []
-    with suppress(NoAnswer, OutOfTime, Unsupported), settings.stopping():
+    with suppress(OutOfTime, Unsupported), settings.stopping():
         # The open lemma comes first, because it takes no time. The lemmas may change it.
         open_lemma = _open(search)
         proved = _for_any_size(search, _inductive(search, settings), settings)
@@ -107,8 +106,7 @@ def _for_any_size(search: Search, clauses: list[Clause], settings: ProofOptions)
         argument = Argument((), lemmas, "induction")
         induction = Induction(search.proof, argument, search.known, memory=settings.memory)
         for query in induction.queries():
-            if settings.deadline.has_expired:
-                raise NoAnswer
+            settings.check_time()
             limited = settings.within(_QUERY_SECONDS)
             if query.name not in failed and ask(query, limited).status != "unsat":
                 failed.add(query.name)

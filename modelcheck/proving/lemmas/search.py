@@ -42,7 +42,6 @@ from modelcheck.solver.counterexample import Example, scopes
 from modelcheck.solver.engine import InductionResult
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.queries import ProofOptions, Query
-from modelcheck.solver.steps import NoAnswer
 
 _MOST_COST = 7
 """The maximum cost of a clause: for example three quantified elements and four literals."""
@@ -81,7 +80,7 @@ Claim: TypeAlias = int | Clause
 class Search:
     """The search for lemmas that make the goals of one proof argument inductive.
 
-    Raises NoAnswer at the deadline of the settings, and OutOfTime inside their `stopping` block.
+    Raises OutOfTime at the deadline of the settings, and if the solver gives no answer.
 
     known        invariants that were proved before
     on_progress  called with a short description of the current activity
@@ -160,7 +159,7 @@ class Search:
             if isinstance(outcome, InductionResult):
                 return outcome
             self.stuck = outcome.goal, outcome.query
-            self._check_time()
+            self._settings.check_time()
             spend(_ATTEMPT_WORK * self._query_work)
             if self._solve_in(outcome.instance) or not set(self.candidates).issuperset(chosen):
                 continue
@@ -199,10 +198,6 @@ class Search:
         """Prepare a state for the evaluation of candidates."""
         return Rows(self.samples.vocabulary, instance, state)
 
-    def _check_time(self) -> None:
-        if self._settings.deadline.has_expired:
-            raise NoAnswer
-
     # --- instances ---
 
     def _start(self) -> None:
@@ -215,7 +210,7 @@ class Search:
         return Separator(self.samples.vocabulary, self.samples.all())
 
     def _add_sample(self, sizes: Sizes) -> bool:
-        self._check_time()
+        self._settings.check_time()
         self._on_progress("looking for lemmas: running small instances")
         is_new = self.samples.add(sizes, [each.name for each in self.goals], self._settings)
         spend(_RUN_WORK * self._query_work * is_new)
@@ -331,7 +326,7 @@ class Search:
 
         If they do not, return the solver that has such a step.
         """
-        self._check_time()
+        self._settings.check_time()
         spend(self._query_work * len(self.solvers))
         goal = self._lemma(claim) if isinstance(claim, Clause) else self.goals[claim]
         lemmas = [self._lemma(each) for each in assumed]

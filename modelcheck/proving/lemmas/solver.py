@@ -33,11 +33,7 @@ class Cti:
 class Solver:
     """The steps of one instance. All invariants are given as they are in the proof for any size.
 
-    Raises Unsupported and NoAnswer.
-
-    goals  those that are invariants are assumed before each step
-    known  invariants that are assumed before and after each step
-    only   the name of the one action to encode; None for all
+    `Steps` describes the arguments. Raises Unsupported and OutOfTime.
     """
 
     def __init__(
@@ -49,17 +45,8 @@ class Solver:
         only: str | None = None,
     ) -> None:
         self.instance = instance
-        given = [instance.instantiated(each) for each in goals if isinstance(each, Invariant)]
-        errors = NO_RUNTIME_ERRORS in goals
-        self._steps = Steps(
-            instance.proof,
-            given,
-            instance.instantiated(known),
-            settings,
-            errors=errors,
-            only=only,
-            encoding=instance.encoding,
-        )
+        assumed = instance.instantiated(tuple(goals)), instance.instantiated(known)
+        self._steps = Steps(instance.proof, instance.encoding, *assumed, settings, only)
         self._goal: Goal = NO_RUNTIME_ERRORS
         """What the solver was last asked about."""
         self._cores = defaultdict[int, list[list[int]]](list)
@@ -81,7 +68,4 @@ class Solver:
 
     def cti(self) -> Cti:
         """Return a counterexample with small sets, after `core` has returned None."""
-        steps = self._steps
-        before = steps.before()
-        action = None if before is None else steps.action()
-        return Cti(self._goal, self.instance, before, action, steps.after())
+        return Cti(self._goal, self.instance, *self._steps.counterexample())

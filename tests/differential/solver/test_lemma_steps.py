@@ -21,7 +21,7 @@ from modelcheck.solver.formulas.algebra import Expr, every, negated, some, term_
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Sym, same
 from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.steps import Encoding
+from modelcheck.solver.steps import StepEncoding
 from tests.differential.native.small import model
 from tests.differential.solver.agreement import known_state
 from tests.fuzz.generate.drawn import draft
@@ -117,7 +117,7 @@ def is_state(made: Model, symbols: list[Sym], state: State) -> Expr:
     return every(map(same, symbols, known_state(made, state)))
 
 
-def solver_for(encoding: Encoding, action: Action) -> Any:
+def solver_for(encoding: StepEncoding, action: Action) -> Any:
     solver = z3.Solver()
     steps = some(leads for _, leads in encoding.steps_of(action, ProofOptions()))
     types = map(encoding.system.typed, (encoding.before, encoding.after))
@@ -125,7 +125,7 @@ def solver_for(encoding: Encoding, action: Action) -> Any:
     return solver
 
 
-def successors(encoding: Encoding, solver: Any, made: Model, state: State) -> Iterator[State]:
+def successors(encoding: StepEncoding, solver: Any, made: Model, state: State) -> Iterator[State]:
     solver.push()
     solver.add(term_of(is_state(made, encoding.before, state)))
     while solver.check() == z3.sat:
@@ -140,7 +140,7 @@ def successors(encoding: Encoding, solver: Any, made: Model, state: State) -> It
 )
 def test_listed_collections_have_the_steps_of_the_reference_engine(text: str, sizes: str) -> None:
     made = model(text, sizes)
-    encoding = Encoding(made, SLOTS)
+    encoding = StepEncoding(made, SLOTS)
     assert encoding.system.space.listing is not None
     right = Right(made)
     states = right.walked(40)[::4]
@@ -172,7 +172,7 @@ def test_a_bag_in_a_table_can_be_compared_with_a_listed_one(
 ) -> None:
     monkeypatch.setattr(listing, "_MOST_ROWS", 2)
     made = model(TABLE_AND_LIST, "")
-    encoding = Encoding(made, SLOTS)
+    encoding = StepEncoding(made, SLOTS)
     solver = solver_for(encoding, made.actions[0])
     assert list(successors(encoding, solver, made, ((), (), False))) == [((), (), True)]
 
@@ -184,7 +184,7 @@ def test_a_set_in_a_table_equals_a_listed_one_only_if_it_has_no_further_element(
     monkeypatch.setattr(listing, "_MOST_ROWS", 2)
     text = TABLE_AND_LIST.replace("bag", "set").replace("= {}", f"= {few}", 1)
     made = model(text, "")
-    encoding = Encoding(made, SLOTS)
+    encoding = StepEncoding(made, SLOTS)
     solver = solver_for(encoding, made.actions[0])
     ((first, _),) = Right(made).reference.semantics.initial_states()
     assert list(successors(encoding, solver, made, first)) == [(*first[:2], is_same)]
@@ -202,7 +202,7 @@ action submit
 
 def test_a_listed_bag_grows_although_no_table_could_hold_its_elements() -> None:
     made = model(LARGE_JOBS, "")
-    encoding = Encoding(made, SLOTS)
+    encoding = StepEncoding(made, SLOTS)
     solver = solver_for(encoding, made.actions[0])
     assert not any(map(z3.Probe("has-quantifiers"), solver.assertions()))
     right = Right(made)
@@ -216,7 +216,7 @@ def invents_no_step(seed: int) -> bool:
     made = draft(seed)
     if made is None or made.history is not None:
         return False
-    encoding = Encoding(made, SLOTS)
+    encoding = StepEncoding(made, SLOTS)
     if encoding.system.space.listing is None:
         return False
     right = Right(made)

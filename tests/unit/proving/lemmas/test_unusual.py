@@ -22,7 +22,7 @@ from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
-from modelcheck.solver.steps import Encoding, NoAnswer, Steps
+from modelcheck.solver.steps import StepEncoding, Steps
 
 from .files import PATIENT, TICKETS, alarm, is_found, line, loaded, small
 from .test_clauses import some_clauses
@@ -193,8 +193,8 @@ def test_all_long_work_ends_at_the_deadline() -> None:
         with late.applied(), pytest.raises(OutOfTime):
             work()
     assert instance.reachable((), ProofOptions().within(0)) == []
-    with pytest.raises(NoAnswer):
-        Steps(instance.proof, (), (), ProofOptions().within(0))
+    with pytest.raises(OutOfTime):
+        Steps(instance.proof, instance.encoding, (), (), ProofOptions().within(0))
 
 
 def test_a_let_with_many_arguments_is_not_tried_with_all() -> None:
@@ -276,7 +276,7 @@ def test_if_no_instance_can_be_encoded_the_result_says_why(monkeypatch: pytest.M
     def unsupported(*_: object) -> None:
         raise Unsupported("this construct")
 
-    monkeypatch.setattr(Encoding, "__init__", unsupported)
+    monkeypatch.setattr(StepEncoding, "__init__", unsupported)
     (proved,) = loaded(alarm("s.armed")).prove(options=PATIENT)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "the solver does not support this construct" in modelcheck.describe(proved)
