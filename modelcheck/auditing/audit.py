@@ -44,7 +44,7 @@ from modelcheck.auditing.tolerance.search import tolerance_of
 from modelcheck.checking.allowance import COMPILING, Allowance, stored_states
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.diagnostics import Diagnostic, SpecError
-from modelcheck.model.model import Check, Liveness, Refinement
+from modelcheck.model.model import Check, Liveness, Refinement, is_lemma
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Outcome, declared
 
@@ -291,9 +291,7 @@ def _properties(outcomes: Sequence[Outcome], targets: Sequence[Target]) -> list[
     """The properties that some target claims, in file order and without lemmas."""
     claimed = frozenset[str]().union(*(each.claims for each in targets))
     properties = declared(outcomes).values()
-    return [
-        prop.name for prop in properties if prop.name in claimed and not guarantees.is_lemma(prop)
-    ]
+    return [prop.name for prop in properties if prop.name in claimed and not is_lemma(prop)]
 
 
 def _allowance_for_assumptions(outcome: Outcome, settings: AuditSettings) -> Allowance:

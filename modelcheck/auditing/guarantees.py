@@ -12,18 +12,13 @@ from collections.abc import Collection, Iterable, Sequence
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import (
     AlwaysPossible,
-    Invariant,
     Liveness,
     Model,
     Property,
     Reachable,
+    is_lemma,
 )
 from modelcheck.results.outcome import VIOLATED, Outcome, declared
-
-
-def is_lemma(prop: Property) -> bool:
-    """Return true for a lemma."""
-    return isinstance(prop, Invariant) and prop.lemma
 
 
 def is_guarantee(prop: Property) -> bool:

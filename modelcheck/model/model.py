@@ -497,6 +497,11 @@ def has_only_scenarios(expectations: Sequence[Expectation]) -> bool:
     return bool(expectations) and all(isinstance(each, ExpectScenario) for each in expectations)
 
 
+def is_lemma(prop: object) -> bool:
+    """Return true for a lemma."""
+    return isinstance(prop, Invariant) and prop.lemma
+
+
 @frozen
 class Growth:
     """The sizes and parameters that can be raised to enlarge the instance of a check.

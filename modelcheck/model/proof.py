@@ -8,14 +8,14 @@ bounds). A parameter that is a set or a map is a variable that no step writes.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Container, Mapping
 from typing import Literal, Protocol, TypeAlias
 
-from attrs import field
+from attrs import evolve, field
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
-from modelcheck.model.model import Invariant, Model, StepProperty
+from modelcheck.model.model import Invariant, Model, StepProperty, is_lemma
 from modelcheck.model.proof_scope import ChosenScope
 from modelcheck.model.rank import Ranking
 from modelcheck.model.settings import Settings
@@ -82,6 +82,10 @@ class Argument(Spanned):
     def claims(self) -> tuple[Goal, ...]:
         """The goals and the lemmas: all that this argument proves by induction."""
         return (*self.goals, *self.lemmas)
+
+    def without(self, known: Container[Invariant]) -> Argument:
+        """Return the argument without the lemmas that are already proved."""
+        return evolve(self, lemmas=tuple(each for each in self.lemmas if each not in known))
 
 
 @frozen
@@ -156,7 +160,7 @@ class Proof(Documented):
     def goal_names(self) -> tuple[str, ...]:
         """The invariants and step properties that the lines prove, except for lemmas."""
         goals = (goal for argument in self.arguments for goal in argument.goals)
-        names = (each.name for each in goals if not (isinstance(each, Invariant) and each.lemma))
+        names = (each.name for each in goals if not is_lemma(each))
         return tuple(dict.fromkeys(names))
 
     def shown(self, sizes: Mapping[str, int]) -> tuple[tuple[str, str], ...]:

@@ -6,13 +6,11 @@ from contextlib import suppress
 from itertools import islice
 
 from modelcheck.interpreter.frame import Failed
-from modelcheck.model.proof import Instances, Proof
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.reference.semantics import Semantics
 from modelcheck.solver import engine
-from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, scopes
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.task import Task
 
 _MOST_CANDIDATES = 200
 """The candidates for an initial state that the interpreter tries in one instance."""
@@ -21,29 +19,25 @@ _SECONDS = 5.0
 """The time for the interpreter, and for a query that only the certificate needs."""
 
 
-def live_instance(
-    proof: Proof, instances: Instances, settings: ProofOptions, certificate: Certificate | None
-) -> dict[str, int] | None:
+def live_instance(task: Task) -> dict[str, int] | None:
     """Return the sizes of a small instance that can take a first step; None if none is found.
 
     The interpreter usually finds one at once, whereas the solver must first encode every action
     with tables for all collections. The solver is better if `init` leaves few of many states.
     """
-    sizes = _by_interpreter(proof, instances, settings.within(_SECONDS))
+    sizes = _by_interpreter(task.within(_SECONDS))
     if sizes is None:
-        return engine.alive(proof, instances, settings, certificate)
-    if certificate is not None:
-        briefly = settings.within(_SECONDS)
-        with suppress(OutOfTime), briefly.stopping():
-            engine.alive(proof, instances, briefly, certificate)
+        return engine.alive(task)
+    if task.certificate is not None:
+        briefly = task.within(_SECONDS)
+        with suppress(OutOfTime), briefly.settings.stopping():
+            engine.alive(briefly)
     return sizes
 
 
-def _by_interpreter(
-    proof: Proof, instances: Instances, settings: ProofOptions
-) -> dict[str, int] | None:
-    with suppress(OutOfTime), settings.stopping():
-        for sizes, instance in scopes(proof, instances, SMALL):
+def _by_interpreter(task: Task) -> dict[str, int] | None:
+    with suppress(OutOfTime), task.settings.stopping():
+        for sizes, instance in scopes(task.proof, task.instances, SMALL):
             if _can_step(Semantics(instance.model)):
                 return sizes
     return None

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from itertools import count
 
 from attrs import evolve
@@ -21,7 +21,6 @@ from modelcheck.model.model import (
     Invariant,
     Liveness,
     Model,
-    Property,
     StepProperty,
 )
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
@@ -64,18 +63,26 @@ def search_model(
 ) -> Outcome | None:
     """Search a finite model for violations of the named properties, as `search_instance` does.
 
-    limits  those of the native engine; None to search only the few states that need no compilation
+    The outcome is that of the reference engine if few states suffice, else that of the native one.
+
+    limits    those of the native engine; None to search only the states that need no compilation
+    symmetry  False where terms name members of sorts, as no file can
     """
-    claims = tuple(model.property(name) for name in names if name != NO_RUNTIME_ERRORS.name)
-    expected: list[Expectation] = [ExpectProperty(each.name, "fails") for each in claims]
-    if NO_RUNTIME_ERRORS.name in names:
-        expected += map(ExpectError, ERROR_KINDS)
-
-    def is_enough(outcome: Outcome) -> bool:
-        return NO_RUNTIME_ERRORS.name in names and first_finding(outcome, names) is not None
-
-    check = _check(model, claims, expected)
-    return _searched(check, settings, limits, progress, is_enough, symmetry=symmetry)
+    check = _check(model, names)
+    shared = SearchOptions(threads=settings.threads, symmetry=symmetry, stop_at_failure=False)
+    outcome = None
+    for engine, most in (("reference", _FEW), ("native", limits)):
+        if most is None or settings.deadline.has_expired:
+            break
+        most = evolve(most, seconds=settings.deadline.remaining(most.seconds))
+        try:
+            outcome = search(check, evolve(shared, limits=most, engine=engine), progress)
+        except SpecError:
+            break
+        is_enough = NO_RUNTIME_ERRORS.name in names and first_finding(outcome, names) is not None
+        if is_enough or not outcome.limits or INTERRUPTION in outcome.limits:
+            break
+    return outcome
 
 
 def model_to_search(instance: Proof, budgets: Mapping[str, int | None]) -> Model:
@@ -126,15 +133,14 @@ def is_exhaustive(outcome: Outcome) -> bool:
     return outcome.complete and not any(_is_artificial(e) or _is_in_property(e) for e in errors)
 
 
-def searchable_liveness(instance: Proof, name: str) -> bool:
-    """Return true if an explicit search can check the proof's liveness property `name`.
+def is_searchable(instance: Proof, name: str) -> bool:
+    """Return true if an explicit search can check the proof's property `name`.
 
-    A search chooses the values of a `forall` before it has a state, so they cannot come from a set
-    that the proof leaves open.
+    A search chooses the values of a liveness property's `forall` before it has a state, so they
+    cannot come from a set that the proof leaves open.
     """
     claim = instance.model.property(name)
-    assert isinstance(claim, Liveness)
-    return not any(read_in(each.binders) for each in claim.obligations)
+    return not (isinstance(claim, Liveness) and any(read_in(e.binders) for e in claim.obligations))
 
 
 def as_counterexample(
@@ -155,43 +161,13 @@ def as_counterexample(
     return evolve(met, result=result) if isinstance(each, Liveness) else met
 
 
-def _check(model: Model, claims: tuple[Property, ...], expected: Iterable[Expectation]) -> Check:
-    """Build a check of the given properties that ignores deadlock, as proofs do."""
+def _check(model: Model, names: Sequence[str]) -> Check:
+    """Build a check that expects these properties to fail, and ignores deadlock as proofs do."""
+    claims = tuple(model.property(name) for name in names if name != NO_RUNTIME_ERRORS.name)
+    expected: list[Expectation] = [ExpectProperty(each.name, "fails") for each in claims]
+    if NO_RUNTIME_ERRORS.name in names:
+        expected += map(ExpectError, ERROR_KINDS)
     # The history of operations is a part of the state, and only its properties keep it.
     of_history = tuple(each for each in model.properties if isinstance(each, Claim))
     model = evolve(model, properties=(*claims, *of_history), stops=Truth(True))
     return Check("scope", model, tuple(expected))
-
-
-def _searched(
-    check: Check,
-    settings: ProofOptions,
-    most: Limits | None,
-    progress: Progress | None = None,
-    is_enough: Callable[[Outcome], bool] = lambda _: False,
-    *,
-    symmetry: bool,
-) -> Outcome | None:
-    """The outcome of the reference engine if few states suffice, else that of the native one.
-
-    is_enough  whether an unfinished outcome of the reference engine will do
-    symmetry   False where terms name members of sorts, as no file can
-    """
-    shared = SearchOptions(threads=settings.threads, symmetry=symmetry, stop_at_failure=False)
-    outcome = None
-    for engine, limits in (("reference", _FEW), ("native", most)):
-        is_done = outcome is not None and (
-            not outcome.limits or INTERRUPTION in outcome.limits or is_enough(outcome)
-        )
-        if is_done or limits is None or settings.deadline.has_expired:
-            break
-        options = evolve(shared, limits=_within(limits, settings), engine=engine)
-        try:
-            outcome = search(check, options, progress)
-        except SpecError:
-            break
-    return outcome
-
-
-def _within(limits: Limits, settings: ProofOptions) -> Limits:
-    return evolve(limits, seconds=settings.deadline.remaining(limits.seconds))

@@ -43,9 +43,9 @@ from modelcheck.solver import engine
 from modelcheck.solver.assumed_sizes import assumed_sizes
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
-from modelcheck.solver.induction import Induction
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import TIME_UP, Effort, ProofOptions, ask
+from modelcheck.solver.task import Task
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
 
@@ -74,9 +74,8 @@ def prove(
     certificate = None
     if settings.certificate is not None:
         certificate = Certificate(settings.certificate / proof.name, proof.name)
-    on_progress = on_progress or (lambda _: None)
-    violations = Violations(proof, instances, checks, settings, on_progress)
-    run = _Run(proof, instances, check_models, settings, certificate, on_progress, violations)
+    task = Task(proof, instances, settings, on_progress or (lambda _: None), certificate)
+    run = _Run(task, check_models, Violations(task, checks))
     try:
         with settings.stopping():
             run.carry_out(early)
@@ -110,12 +109,8 @@ class _Run:
     sizes    the conditions on the open parameters that the proof assumes
     """
 
-    proof: Proof
-    instances: Instances
+    task: Task
     check_models: CheckModels
-    settings: ProofOptions
-    certificate: Certificate | None
-    on_progress: Callable[[str], None]
     violations: Violations
     started: float = Factory(time.monotonic)
     tables: dict[int, Table] = Factory(dict)
@@ -128,25 +123,24 @@ class _Run:
 
     def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
         """Prove each line and the absence of runtime errors, then self-check or explain."""
-        proof, settings = self.proof, self.settings
+        proof, settings = self.task.proof, self.task.settings
         if settings.suggest:
             self.violations.search_expected()
-        self.alive = live_instance(proof, self.instances, settings, self.certificate)
+        self.alive = live_instance(self.task)
         for number, argument in enumerate(proof.arguments):
-            self.settings.check_time()
+            self.task.settings.check_time()
             self._prove_line(number, argument)
-        self.settings.check_time()
+        self.task.settings.check_time()
         self._prove_no_runtime_errors(len(proof.arguments))
         self._persist()
-        self.settings.check_time()
+        self.task.settings.check_time()
         self.check_agreement()
         if self.result().verdict is not ProofVerdict.PROVED:
             self._explain(early)
         elif settings.self_check:
             assert self.alive is not None
-            how = self.instances, self.check_models, settings, self.on_progress
             brought = [name for each in self.module_lines or () for name in each.argument.names]
-            self_check(proof, self.alive, *how, brought)
+            self_check(self.task, self.alive, self.check_models, brought)
 
     # --- the result ---
 
@@ -154,27 +148,28 @@ class _Run:
         """Return the result so far. `stopped` is the reason if the proof ended early."""
         *written, errors = (self._with_runs(*each) for each in enumerate(self._solver_results()))
         of_modules = self.module_lines or []
-        if errors.verdict is not ProofVerdict.PROVED:
+        if not errors.is_proved:
             written, of_modules = [*map(_conditional, written)], [*map(_conditional, of_modules)]
-        alive = None if self.alive is None else self.proof.shown(self.alive)
+        alive = None if self.alive is None else self.task.proof.shown(self.alive)
         seconds = time.monotonic() - self.started
         searched = tuple(self.violations.searched)
         result = ProofResult(
-            self.proof, tuple(written), errors, alive, seconds, stopped, searched, self.sizes
+            self.task.proof, tuple(written), errors, alive, seconds, stopped, searched, self.sizes
         )
         return evolve(result, module_results=tuple(of_modules))
 
     def _solver_results(self) -> Iterator[GoalResult]:
         """Yield the result of each line, without what the searches have found."""
         assumes_too_much = False
-        for number, argument in enumerate((*self.proof.arguments, self.proof.runtime_errors)):
+        proof = self.task.proof
+        for number, argument in enumerate((*proof.arguments, proof.runtime_errors)):
             table = self.tables.get(number)
             each = GoalResult(argument, ProofVerdict.UNKNOWN, ())
             each = self.results.get(number) or (each if table is None else table.result())
             # Where no step can have a runtime error, nothing is asked, and so nothing is assumed.
-            is_trivial = number == len(self.proof.arguments) and not each.queries
+            is_trivial = number == len(proof.arguments) and not each.queries
             yield _conditional(each) if assumes_too_much and not is_trivial else each
-            if self.settings.suggest and table is not None and not table.is_proved:
+            if self.task.settings.suggest and table is not None and not table.is_proved:
                 assumes_too_much = True
 
     def _with_runs(self, number: int, each: GoalResult) -> GoalResult:
@@ -193,7 +188,7 @@ class _Run:
         """Raise Disagreement if a search has violated a line that the solver has proved."""
         for number, each in enumerate(self._solver_results()):
             run = self._with_runs(number, each).counterexample
-            if each.verdict is ProofVerdict.PROVED and run is not None:
+            if each.is_proved and run is not None:
                 raise Disagreement(f"the solver proves `{run.name}`, but a search violates it")
 
     # --- lines ---
@@ -203,24 +198,20 @@ class _Run:
             self._prove_by_pdr(number, argument)
             return
         table = self._fill_table(number, argument)
-        if table.is_proved or self.settings.suggest:
+        if table.is_proved or self.task.settings.suggest:
             self.known = _with(self.known, argument.claims)
         if argument.rankings and self._assumptions_are_proved() and table.is_proved:
             lemmas = evolve(table.result(), verdict=ProofVerdict.PROVED)
-            how = self.instances, self.settings, self.certificate, self.on_progress
-            self.results[number] = by_rank(self.proof, lemmas, self.known, *how)
+            self.results[number] = by_rank(self.task, lemmas, self.known)
 
     def _fill_table(
         self, number: int, argument: Argument, proved: Iterable[QueryResult] = ()
     ) -> Table:
-        lemmas = tuple(each for each in argument.lemmas if each not in self.known)
-        unproved = evolve(argument, lemmas=lemmas)
-        induction = Induction(self.proof, unproved, self.known, memory=self.settings.memory)
-        how = self.violations, self.settings, self.certificate, self.on_progress
-        table = Table(argument, induction, self.instances, *how, list(proved))
+        induction = self.task.induction(argument, self.known)
+        table = Table(self.task, argument, induction, self.violations, list(proved))
         self.tables[number] = table
         table.fill()
-        if not self.settings.suggest:  # later lines may assume this one only if it is proved
+        if not self.task.settings.suggest:  # later lines may assume this one only if it is proved
             for effort in (Effort.MORE, Effort.REST, Effort.ALL):
                 if effort is Effort.MORE or not table.fails:
                     table.go_on(effort)
@@ -228,7 +219,7 @@ class _Run:
 
     def _persist(self) -> None:
         """Examine the open queries, and then give them more time while the proof may succeed."""
-        for effort in (Effort.MORE, Effort.REST, Effort.ALL) if self.settings.suggest else ():
+        for effort in (Effort.MORE, Effort.REST, Effort.ALL) if self.task.settings.suggest else ():
             for table in self.tables.values():
                 fails = bool(self.violations.found) or any(e.fails for e in self.tables.values())
                 if effort is Effort.MORE or not fails:
@@ -237,37 +228,32 @@ class _Run:
     def _assumptions_are_proved(self) -> bool:
         """Settle the tables so far. If one fails, no long work on later lines may delay it."""
         self._persist()
-        return not self.settings.suggest or all(each.is_proved for each in self.tables.values())
+        return not self.task.settings.suggest or all(e.is_proved for e in self.tables.values())
 
     def _prove_by_pdr(self, number: int, argument: Argument) -> None:
         if not self._assumptions_are_proved():
             return
-        induction = self._without_inference(argument) or self._with_inference(argument)
-        self.results[number] = _line_result(induction)
-        if induction.proved:
+        broken_in: Mapping[str, int] | None = None
+        if (result := self._without_inference(argument)) is None:
+            result, broken_in = prove_by_pdr(self.task, argument, _with(self.known, self.lemmas))
+        self.results[number] = result
+        if result.is_proved:
             self.known = _with(self.known, argument.claims)
-            self.lemmas = _with(self.lemmas, [induction.lemma] if induction.lemma else [])
+            self.lemmas = _with(self.lemmas, [result.lemma] if result.lemma else [])
         else:  # a false goal spares the later lines their searches for lemmas
             self._search_small_instances()
-            self._search_larger_instances(induction.broken_in)
+            self._search_larger_instances([] if broken_in is None else [broken_in])
 
-    def _with_inference(self, argument: Argument) -> engine.InductionResult:
-        how = self.instances, self.settings, self.certificate, self.on_progress
-        return prove_by_pdr(self.proof, argument, _with(self.known, self.lemmas), *how)
-
-    def _without_inference(self, argument: Argument) -> engine.InductionResult | None:
+    def _without_inference(self, argument: Argument) -> GoalResult | None:
         """Try a plain induction, then one with the lemmas of the modules; None if both fail.
 
         The search for lemmas first compiles and runs several instances, which takes seconds.
         """
 
-        def attempt() -> engine.InductionResult | None:
-            known = (*self.known, *self.lemmas)
-            return engine.try_induction(
-                self.proof, argument, known, self.settings, self.certificate
-            )
+        def attempt() -> GoalResult | None:
+            return engine.try_induction(self.task, argument, (*self.known, *self.lemmas))
 
-        self.on_progress("trying a plain induction")
+        self.task.on_progress("trying a plain induction")
         return attempt() or (attempt() if self._prove_module_lemmas() else None)
 
     def _prove_module_lemmas(self) -> bool:
@@ -280,50 +266,48 @@ class _Run:
         if self.module_lines is not None:
             return False
         self.module_lines = []
-        for line in self.proof.module_lemmas:
+        briefly = evolve(self.task, settings=evolve(self.task.settings, effort=Effort.LITTLE))
+        for line in self.task.proof.module_lemmas:
             if all(each in self.known for each in line.goals):
                 continue
-            self.on_progress(f"proving {', '.join(line.names)}")
-            how = self.known, evolve(self.settings, effort=Effort.LITTLE), self.certificate, ask
-            if (induction := engine.try_induction(self.proof, line, *how)) is not None:
-                self.module_lines.append(GoalResult(line, ProofVerdict.PROVED, induction.queries))
+            self.task.on_progress(f"proving {', '.join(line.names)}")
+            if (result := engine.try_induction(briefly, line, self.known, ask)) is not None:
+                self.module_lines.append(result)
                 self.known = _with(self.known, line.goals)
         return bool(self.module_lines)
 
     def _prove_no_runtime_errors(self, number: int) -> None:
-        proof, argument = self.proof, self.proof.runtime_errors
-        self.sizes = assumed_sizes(proof, self.settings)
-        how = self.instances, self.settings, self.certificate
-        initial = engine.prove_initial_values(proof, self.sizes, *how)
-        if not initial.proved:
-            self.results[number] = _line_result(initial)
+        proof, argument = self.task.proof, self.task.proof.runtime_errors
+        self.sizes = assumed_sizes(proof, self.task.settings)
+        initial = engine.prove_initial_values(self.task, self.sizes)
+        if not initial.is_proved:
+            self.results[number] = initial
             return
         has_pdr = any(each.method == "pdr" for each in proof.arguments)
         may_infer = has_pdr and self._assumptions_are_proved()
         claims = (each for line in proof.arguments for each in line.claims)
         lacks_a_line = _with(self.known, claims) != self.known
         steps = self._without_inference(argument) if may_infer else None
+        known = _with(self.known, self.lemmas)
         if steps is None and (self.lemmas or lacks_a_line):
             # No counterexample would be useful: the instances lack the lemmas that were found, and
             # the line that has failed may be just what is missing here.
-            known = _with(self.known, self.lemmas)
-            steps = engine.try_induction(proof, argument, known, *how[1:], ask)
+            steps = engine.try_induction(self.task, argument, known, ask)
         if steps is None and not lacks_a_line:
             table = self._fill_table(number, argument, initial.queries)
             self._persist()
             if may_infer and table.broken and not self.violations.found:
-                steps = self._with_inference(evolve(argument, method="pdr", k=1))
-        if steps is not None and steps.proved:
+                steps, _ = prove_by_pdr(self.task, evolve(argument, method="pdr", k=1), known)
+        if steps is not None and steps.is_proved:
             self.tables.pop(number, None)
-            queries = (*initial.queries, *steps.queries)
-            self.results[number] = _line_result(evolve(steps, queries=queries))
+            self.results[number] = evolve(steps, queries=(*initial.queries, *steps.queries))
 
     # --- after a failure ---
 
     def _explain(self, early: Callable[[ProofResult], None] | None) -> None:
         """Report the tables, and then refine them."""
         tables = [each for each in self.tables.values() if each.open_queries]
-        if self.settings.suggest and tables:
+        if self.task.settings.suggest and tables:
             self.violations.search_briefly()
             if early is not None:
                 early(self.result())
@@ -332,7 +316,7 @@ class _Run:
         if not tables and all(_is_settled(each) for each in self.result().lines):
             return
         self._search_small_instances()
-        is_mended = self.settings.suggest and not self.violations.found and self._suggest()
+        is_mended = self.task.settings.suggest and not self.violations.found and self._suggest()
         if not (is_mended and len(tables) == 1):
             self._search_larger_instances(filter(None, map(Table.suspected_sizes, tables)))
 
@@ -343,47 +327,36 @@ class _Run:
 
     def _search_small_instances(self) -> None:
         """Search them, that of the first counterexample, and those of the checks."""
-        small = list(scopes(self.proof, self.instances, SMALL))
+        small = list(scopes(self.task.proof, self.task.instances, SMALL))
         if (first := self._first_broken()) is not None:
             small.insert(0, (dict(first[1].sizes), first[1].proof))
         self.violations.search_instances(sorted(small, key=lambda each: sum(each[0].values())))
-        if self.settings.suggest:
+        if self.task.settings.suggest:
             self.violations.search_checks()
         self.check_agreement()
 
     def _search_larger_instances(self, also: Iterable[Mapping[str, int]]) -> None:
         first = self._first_broken()
-        if self.violations.found or (first is not None and not self.settings.suggest):
+        if self.violations.found or (first is not None and not self.task.settings.suggest):
             return
         if first is not None:
             also = [*also, {name: size + 1 for name, size in first[1].sizes}]
-        self.violations.search_instances(scopes(self.proof, self.instances, also=list(also)))
+        larger = scopes(self.task.proof, self.task.instances, also=list(also))
+        self.violations.search_instances(larger)
         self.check_agreement()
 
     def _suggest(self) -> bool:
         """Look for a lemma for the first line that is not inductive; true if it completes it."""
         if (first := self._first_broken()) is None:
             return False
-        self.settings.check_time()
+        self.task.settings.check_time()
         number, example = first
         table = self.tables[number]
-        how = self.instances, self.settings, self.on_progress
-        known = table.induction.known
-        found, is_cut_off = suggest_lemma(self.proof, table.argument, known, example, *how)
+        found, is_cut_off = suggest_lemma(self.task, table.argument, table.induction.known, example)
         self.results[number] = evolve(
             table.result(), suggestion=found, suggestion_cut_off=is_cut_off
         )
         return found is not None and found.proves
-
-
-def _line_result(of: engine.InductionResult) -> GoalResult:
-    result = GoalResult(of.argument, ProofVerdict.UNKNOWN, of.queries, lemma_text=of.lemma_text)
-    if of.proved:
-        name = None if of.lemma is None else of.lemma.name
-        return evolve(result, verdict=ProofVerdict.PROVED, lemma_name=name)
-    if of.rejected is not None:
-        return evolve(result, verdict=ProofVerdict.VIOLATED, rejected=of.rejected)
-    return evolve(result, reason=of.unknown, partial=of.partial)
 
 
 def _is_settled(each: GoalResult) -> bool:
@@ -397,5 +370,4 @@ def _with(known: tuple[Invariant, ...], proved: Iterable[Goal]) -> tuple[Invaria
 
 
 def _conditional(each: GoalResult) -> GoalResult:
-    is_proved = each.verdict is ProofVerdict.PROVED
-    return evolve(each, verdict=ProofVerdict.CONDITIONAL) if is_proved else each
+    return evolve(each, verdict=ProofVerdict.CONDITIONAL) if each.is_proved else each

@@ -7,19 +7,20 @@ looks for a reachable state that fails it too.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
+from itertools import starmap
 
 from attrs import evolve
 
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Instances, Proof
-from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.proof import Proof
+from modelcheck.model.rank import Condition
 from modelcheck.proving.proof_search import (
     as_counterexample,
     first_finding,
+    is_searchable,
     search_instance,
-    searchable_liveness,
 )
 from modelcheck.reference.rank import Breach, RankChecker
 from modelcheck.reference.search import explore
@@ -28,48 +29,36 @@ from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
 from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, Reach
 from modelcheck.results.trace import Step, Trace
-from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import scopes
-from modelcheck.solver.engine import query_result
+from modelcheck.solver.engine import open_result
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.instances import searchable
-from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import STUCK, Example, Prover
+from modelcheck.solver.task import Task
 
 _REFERENCE_STATES = 3_000
 """The reference engine searches this many states faster than the model can be compiled."""
 
 
-def by_rank(
-    proof: Proof,
-    lemmas: GoalResult,
-    known: Sequence[Invariant],
-    instances: Instances,
-    settings: ProofOptions,
-    certificate: Certificate | None,
-    on_progress: Callable[[str], None],
-) -> GoalResult:
+def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalResult:
     """Prove the liveness goals of a proof line by ranking functions, given its proved lemmas.
 
     Raises AssertionError if the reference engine does not confirm the solver's counterexample.
     """
     each, assumed = lemmas, tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
     for ranking in lemmas.argument.rankings:
-        prover = Prover(proof, ranking, assumed, instances, settings, on_progress)
+        prover = Prover(task, ranking, assumed)
         try:
             failed: Condition | str | None = prover.failed_condition()
         except Unsupported as unsupported:
-            failed = f"the solver does not support {unsupported.what}"
-        for posed, answer in prover.proved():
-            each = evolve(each, queries=(*each.queries, query_result(posed, answer)))
-            if certificate is not None:
-                certificate.add(posed, "unsat")
+            failed = unsupported.reason
+        each = evolve(each, queries=(*each.queries, *starmap(task.proved, prover.proved())))
         if failed is not None:
-            on_progress(f"{ranking.name}: searching small instances")
-            violated = _violated(proof, ranking, scopes(proof, instances), settings)
+            task.on_progress(f"{ranking.name}: searching small instances")
+            violated = _violated(task, ranking.name, scopes(task.proof, task.instances))
             if violated is None and isinstance(failed, Condition):
                 # The solver's counterexample may need an instance that is not among the small ones.
-                violated = _violated(proof, ranking, _instance_of(prover.example(failed)), settings)
+                violated = _violated(task, ranking.name, _instance_of(prover.example(failed)))
             if violated is not None:
                 return evolve(each, verdict=ProofVerdict.VIOLATED, counterexamples=(violated,))
             return _explained(each, prover, failed)
@@ -90,14 +79,14 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
         return evolve(each, verdict=ProofVerdict.UNKNOWN, reason=failed)
     (posed, answer), example = prover.answers[failed], prover.example(failed)
     queried = evolve(
-        each, queries=(*each.queries, query_result(posed, answer, is_refuted=bool(example)))
+        each, queries=(*each.queries, open_result(posed, answer, is_refuted=bool(example)))
     )
     if example is None:
         reason = f"the solver could not decide {posed.about}"
         if answer.status == "sat":
             reason = f"no finite instance confirms the solver's answer on {posed.about}"
         return evolve(queried, verdict=ProofVerdict.UNKNOWN, reason=reason)
-    breach, met = _confirmed(prover.proof, example, failed, prover.reliable, prover.settings)
+    breach, met = _confirmed(prover, example, failed)
     if failed == STUCK and breach.helpers:
         # A fair step does lower the rank: what is wrong is that one cannot rely on it.
         fair = breach.helpers[0]
@@ -108,29 +97,25 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
 
 
 def _confirmed(
-    proof: Proof, example: Example, condition: Condition, reliable: Reliable, settings: ProofOptions
+    prover: Prover, example: Example, condition: Condition
 ) -> tuple[Breach, Counterexample]:
     """Confirm the solver's example in the reference engine, preferring a reachable one."""
     instance = searchable(example.proof, example.state) or example.proof
     model, ranking = evolve(instance.model, properties=()), example.ranking
     semantics = Semantics(model)
-    checker = RankChecker(semantics, ranking, reliable)
-    state = example.state
+    checker = RankChecker(semantics, ranking, prover.reliable)
+    state, deadline = example.state, prover.task.settings.deadline
     breach = checker.breach(condition, state)
     lines = (line for each in example.assumed for line in each.parts)
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
     assert breach is not None, f"the rank of `{ranking.name}` fails for the solver only"
-    run = explore(
-        semantics,
-        Limits(states=_REFERENCE_STATES, seconds=settings.deadline.remaining()),
-        lambda _: False,
-    )
+    run = explore(semantics, Limits(states=_REFERENCE_STATES), lambda _: False, deadline=deadline)
     is_exhaustive = run.complete and not instance.capacities
     reach = Reach.NOT_IN_SCOPE if is_exhaustive else Reach.UNKNOWN
     path = None
     initial = condition.kind == "uncovered" and ranking.demands[condition.demand].initial
     for number, (reached, depth) in enumerate(zip(run.graph.states, run.graph.depths, strict=True)):
-        if (initial and depth > 0) or settings.deadline.has_expired:
+        if (initial and depth > 0) or deadline.has_expired:
             reach = Reach.UNKNOWN
             break
         if (nearest := checker.breach(condition, reached)) is not None:
@@ -140,7 +125,7 @@ def _confirmed(
             break
     trace = _ended(Trace((state,), ()), breach)
     return breach, Counterexample(
-        proof.shown(example.sizes),
+        prover.task.proof.shown(example.sizes),
         instance.model,
         trace,
         ranking.name,
@@ -164,20 +149,17 @@ def _ended(trace: Trace, breach: Breach) -> Trace:
 
 
 def _violated(
-    proof: Proof,
-    ranking: Ranking,
-    among: Iterable[tuple[dict[str, int], Proof]],
-    settings: ProofOptions,
+    task: Task, name: str, among: Iterable[tuple[dict[str, int], Proof]]
 ) -> Counterexample | None:
     """Search the instances for a liveness violation, up to the first that is too large."""
     for sizes, instance in among:
-        if settings.deadline.has_expired or not searchable_liveness(instance, ranking.name):
+        if task.settings.deadline.has_expired or not is_searchable(instance, name):
             break
-        outcome = search_instance(instance, [ranking.name], settings)
+        outcome = search_instance(instance, [name], task.settings)
         if outcome is None:
             break
-        if (result := first_finding(outcome, [ranking.name])) is not None:
-            return as_counterexample(proof.shown(sizes), outcome.check.model, result)
+        if (result := first_finding(outcome, [name])) is not None:
+            return as_counterexample(task.proof.shown(sizes), outcome.check.model, result)
         if not outcome.complete:
             break
     return None

@@ -10,19 +10,19 @@ searched. The proof's own instance is searched too where that model cannot stand
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from attrs import evolve
 
 from modelcheck.analysis.fingerprint import digest
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Invariant, Liveness, Model
+from modelcheck.model.model import Model, is_lemma
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, CheckModels, Instances, Proof
 from modelcheck.proving.proof_search import (
     first_finding,
+    is_searchable,
     search_instance,
     search_model,
-    searchable_liveness,
 )
 from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.results.outcome import Outcome, PropertyResult
@@ -30,19 +30,14 @@ from modelcheck.solver import engine
 from modelcheck.solver.counterexample import SMALL, scopes
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.task import Task
 
 BUDGET = Limits(states=10_000)
 """For each instance. It counts states, so the outcome does not depend on the machine."""
 
 
 def self_check(
-    proof: Proof,
-    alive: Mapping[str, int],
-    instances: Instances,
-    check_models: CheckModels,
-    settings: ProofOptions,
-    on_progress: Callable[[str], None],
-    module_lemmas: Sequence[str] = (),
+    task: Task, alive: Mapping[str, int], check_models: CheckModels, module_lemmas: Sequence[str]
 ) -> None:
     """Raise Disagreement if a small instance contradicts a proof whose lines all went through.
 
@@ -55,17 +50,18 @@ def self_check(
     If `--watch` has done this before and only lemmas were edited since, the searches would show
     nothing new about the goals. The lemmas then get one search that needs no compilation.
     """
-    on_progress("checking the proof against small instances")
+    proof, settings = task.proof, task.settings
+    task.on_progress("checking the proof against small instances")
     if engine.refutes_initial_state(proof, alive, settings):
         raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")
     memory = settings.memory or Memory()
     subject = _subject(proof) if memory.is_kept else None
-    smallest = list(_smallest(proof, instances))
+    smallest = list(_smallest(proof, task.instances))
     is_repeated = subject in memory.done
     for sizes, instance in smallest[-1:] if is_repeated else smallest:
         claims = [*_claim_names(instance), *module_lemmas]
         if is_repeated:
-            lemmas = [name for name in claims if _is_lemma(instance.model.property(name))]
+            lemmas = [name for name in claims if is_lemma(instance.model.property(name))]
             found = _finding(search_instance(instance, lemmas, settings, None), lemmas)
         else:
             found = _violations(instance, check_models(sizes), claims, settings)
@@ -81,12 +77,8 @@ def self_check(
 def _subject(proof: Proof) -> str:
     """Return a digest of what a proof claims, apart from its lemmas."""
     claims = (proof.model.property(name) for name in _claim_names(proof))
-    goals = tuple(each for each in claims if not _is_lemma(each))
+    goals = tuple(each for each in claims if not is_lemma(each))
     return digest((evolve(proof.model, properties=goals), proof.axioms, proof.general))
-
-
-def _is_lemma(each: object) -> bool:
-    return isinstance(each, Invariant) and each.lemma
 
 
 def _violations(
@@ -107,7 +99,7 @@ def _violations(
             and _stands_in_for(checked, instance)
         )
     if not is_covered:
-        searchable = [name for name in claims if _is_searchable(instance, name)]
+        searchable = [name for name in claims if is_searchable(instance, name)]
         names = [NO_RUNTIME_ERRORS.name, *searchable]
         yield from _finding(search_instance(instance, names, settings, BUDGET), names)
 
@@ -145,11 +137,6 @@ def _claim_names(instance: Proof) -> list[str]:
     for argument in instance.arguments:
         names += [*argument.names, *(each.name for each in argument.lemmas)]
     return list(dict.fromkeys(names))
-
-
-def _is_searchable(instance: Proof, name: str) -> bool:
-    is_liveness = isinstance(instance.model.property(name), Liveness)
-    return not is_liveness or searchable_liveness(instance, name)
 
 
 def _named(proof: Proof, sizes: Mapping[str, int]) -> str:

@@ -12,21 +12,20 @@ as the second has shown that the proof fails:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import closing
 
 from attrs import Factory, evolve, field
 
 from modelcheck.lazy_attrs import define
-from modelcheck.model.proof import Argument, Instances
+from modelcheck.model.proof import Argument
 from modelcheck.proving.relevance import variables_that_matter
 from modelcheck.proving.solver_trace import Disagreement, replayed
 from modelcheck.proving.violations import Violations
 from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, QueryResult
 from modelcheck.results.query_subject import BaseCase, InductiveStep, Subject
-from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import Example, Examples, solvers_sizes
-from modelcheck.solver.engine import query_result
+from modelcheck.solver.engine import open_result
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.memory import Memory
@@ -40,6 +39,7 @@ from modelcheck.solver.queries import (
     ask_cheaply,
 )
 from modelcheck.solver.steps import SLOTS
+from modelcheck.solver.task import Task
 
 _QUICK = 3.0
 """The seconds that a query gets before the last round, for the solver and for larger instances."""
@@ -52,18 +52,14 @@ class Table:
     The rounds raise OutOfTime at the deadline, and pass on what `Violations` raises.
 
     argument     the line as it is written. That of `induction` lacks the known lemmas
-    certificate  receives the queries that are proved
     open_queries the queries that are not proved, with the solver's last answer
     broken       those of them that have a counterexample to induction
     """
 
+    task: Task
     argument: Argument
     induction: Induction
-    instances: Instances
     violations: Violations
-    settings: ProofOptions
-    certificate: Certificate | None
-    on_progress: Callable[[str], None]
     proved: list[QueryResult] = Factory(list)
     open_queries: dict[Query, Answer] = Factory(dict)
     broken: dict[Query, tuple[Example, Counterexample]] = Factory(dict)
@@ -79,8 +75,8 @@ class Table:
     _rounds: set[Effort] = field(factory=set, init=False)
 
     def __attrs_post_init__(self) -> None:
-        self._listed = Examples(self.induction, self.instances, SLOTS)
-        self._exact = Examples(self.induction, self.instances)
+        self._listed = Examples(self.induction, self.task.instances, SLOTS)
+        self._exact = Examples(self.induction, self.task.instances)
 
     @property
     def is_proved(self) -> bool:
@@ -107,10 +103,10 @@ class Table:
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
         if Effort.REST not in self._rounds and answer.reason not in (None, TIME_UP):
             answer = evolve(answer, reason="the solver has had only a short try")
-        return query_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
+        return open_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
 
     def _unasked(self) -> tuple[str, ...]:
-        names = [each.name for each in self.induction.proof.model.actions]
+        names = [each.name for each in self.task.proof.model.actions]
         if isinstance(self._asking, InductiveStep):
             return tuple(names[names.index(self._asking.action) :])
         return () if self._asking is None else (str(BaseCase()), *names)
@@ -126,10 +122,10 @@ class Table:
                 if query.name in goals:  # to derive it would spare its other queries
                     self._derive(query.name, Effort.LITTLE)
         except Unsupported as unsupported:
-            self._unsupported = f"the solver does not support {unsupported.what}"
+            self._unsupported = unsupported.reason
             self.open_queries.clear()  # later rounds would meet the same construct
         else:
-            self.settings.check_time()
+            self.task.settings.check_time()
             self._asking = None
 
     def go_on(self, effort: Effort, proof_fails: bool = False) -> None:
@@ -178,7 +174,7 @@ class Table:
     def _finish(self) -> None:
         """Give the queries without an answer all strategies and their whole time limit."""
         for query in self._unproved(self._unanswered(), Effort.ALL):
-            if self._find_example(query, self.settings.seconds):
+            if self._find_example(query, self.task.settings.seconds):
                 return
             self._derive(query.name, Effort.ALL)
 
@@ -187,13 +183,13 @@ class Table:
 
         That seldom succeeds, so a failure is not repeated after an edit of those lines.
         """
-        memory = self.settings.memory or Memory()
+        memory = self.task.settings.memory or Memory()
         premises = tuple(each.name for each in self.induction.known)
         for query in self.induction.consequence_queries(self.induction.invariants):
             attempt = premises, memory.addresses(query.assertions[-1:])
             if attempt not in memory.done:
-                self._keep_consequence(query, answer := ask_cheaply(query, self.settings))
-                if answer.status != "unsat" and not self.settings.deadline.is_over():
+                self._keep_consequence(query, answer := ask_cheaply(query, self.task.settings))
+                if answer.status != "unsat" and not self.task.settings.deadline.is_over():
                     memory.done.add(attempt)
 
     # --- the solver ---
@@ -210,9 +206,9 @@ class Table:
                     self._keep(query, answer)
                 else:
                     self.open_queries[query] = answer
-                self.settings.check_time()
+                self.task.settings.check_time()
                 counts = f"{len(self.proved)} queries proved, {len(self.open_queries)} open"
-                self.on_progress(f"{counts}, at {query.about}")
+                self.task.on_progress(f"{counts}, at {query.about}")
                 if query in self.open_queries:
                     yield query
 
@@ -222,14 +218,12 @@ class Table:
     def _with(self, effort: Effort) -> ProofOptions:
         """The settings for one effort. The work of the first strategies is bounded without time."""
         is_timed = effort in (Effort.MORE, Effort.REST)
-        settings = self.settings.each_within(_QUICK) if is_timed else self.settings
+        settings = self.task.settings.each_within(_QUICK) if is_timed else self.task.settings
         return evolve(settings, effort=effort)
 
     def _keep(self, query: Query, answer: Answer) -> None:
         self.open_queries.pop(query, None)
-        self.proved.append(query_result(query, answer))
-        if self.certificate is not None:
-            self.certificate.add(query, "unsat")
+        self.proved.append(self.task.proved(query, answer))
 
     def _keep_consequence(self, query: Query, answer: Answer) -> None:
         """If a line follows from other invariants, record that in place of its open queries."""
@@ -273,22 +267,22 @@ class Table:
 
     def _find_small_example(self, query: Query) -> bool:
         """Look quickly for a counterexample in the smallest instances; true if there is one."""
-        self.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
+        self.task.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
         try:
-            return self._record(query, self._listed.small(query, self.settings))
+            return self._record(query, self._listed.small(query, self.task.settings))
         except Disagreement:  # a listed set may be too short for a value that a line computes
             return False
 
     def _find_example(self, query: Query, seconds: float | None) -> bool:
         """Look for a counterexample in any instance that can be begun within the time."""
-        self.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
-        return self._record(query, self._exact.find(query, self.settings, seconds))
+        self.task.on_progress(f"looking for a counterexample to {query.name} ({query.about})")
+        return self._record(query, self._exact.find(query, self.task.settings, seconds))
 
     def _record(self, query: Query, example: Example | None) -> bool:
         """Confirm and keep a counterexample; false if there is none. Raises Disagreement."""
         if example is None:
             return False
-        met = replayed(self.induction.proof, example)
+        met = replayed(self.task.proof, example)
         if met.initial:
             self.violations.add([met])
         else:
@@ -299,7 +293,7 @@ class Table:
     def suspected_sizes(self) -> dict[str, int] | None:
         """Return the sizes of a counterexample of the solver that no instance has confirmed."""
         query = next(filter(self._is_refuted, self._undecided()), None)
-        return None if query is None else solvers_sizes(self.induction.proof, query, self.settings)
+        return None if query is None else solvers_sizes(self.task.proof, query, self.task.settings)
 
     def _is_refuted(self, query: Query) -> bool:
         """Return true if the solver has a counterexample for any size, which may be spurious."""
@@ -311,7 +305,7 @@ class Table:
     def _undecided(self) -> Iterator[Query]:
         """Yield the open queries that have no counterexample by the time that it is their turn."""
         for query in list(self.open_queries):
-            self.settings.check_time()
+            self.task.settings.check_time()
             if query in self.open_queries and not (query in self.broken or self._is_false(query)):
                 yield query
 

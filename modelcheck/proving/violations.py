@@ -11,14 +11,14 @@ that the search finds is a run that the proof claims to cover.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from attrs import Factory, evolve, field
 
 from modelcheck.lazy_attrs import define
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Claim, Invariant, Model, StepProperty
-from modelcheck.model.proof import NO_RUNTIME_ERRORS, CheckScope, Instances, Proof
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, CheckScope, Proof
 from modelcheck.proving.proof_search import (
     LIMITS,
     as_counterexample,
@@ -33,7 +33,7 @@ from modelcheck.results.proof import Counterexample, Reach, Searched
 from modelcheck.results.reasons import Where
 from modelcheck.solver.counterexample import SMALL, Example, scopes
 from modelcheck.solver.instances import searchable
-from modelcheck.solver.queries import ProofOptions
+from modelcheck.solver.task import Task
 
 _EXPECTED = Limits(states=5_000_000)
 """The limit of a search for a violation that a check expects. It ends at that violation."""
@@ -63,21 +63,22 @@ class Violations:
     searched  the instances in which all goals and lemmas were tested
     """
 
-    proof: Proof
-    instances: Instances
+    task: Task
     checks: Sequence[CheckScope]
-    settings: ProofOptions
-    on_progress: Callable[[str], None]
     found: dict[tuple[str, int], Counterexample] = Factory(dict)
     searched: list[Searched] = Factory(list)
     _finished: list[object] = field(factory=list, init=False)
     _has_tested: bool = field(default=False, init=False)
 
+    @property
+    def _false(self) -> set[str]:
+        return {name for name, _ in self.found}
+
     def add(self, runs: Iterable[Counterexample]) -> None:
         """Record runs from initial states. For each line, the first one is kept."""
         for each in runs:
             self.found.setdefault((each.name, each.line), each)
-        if self.settings.suggest and any(name in self.proof.goal_names for name, _ in self.found):
+        if self.task.settings.suggest and self._false.intersection(self.task.proof.goal_names):
             raise FalseGoal
 
     def reach(self, step: Counterexample) -> Reach:
@@ -91,7 +92,7 @@ class Violations:
     def search_expected(self) -> None:
         """Search only for the violations that checks expect of this variant of the protocol."""
         for check in self.checks:
-            names = [name for name in self.proof.goal_names if name in check.expected_failures]
+            names = [name for name in self.task.proof.goal_names if name in check.expected_failures]
             if names and not self._needs_more_faults(check):
                 self._search(check.sizes, check.budgets, _EXPECTED, names)
 
@@ -106,11 +107,11 @@ class Violations:
         self._has_tested = True
         if example is not None:
             self._search(dict(example.sizes), {}, None, instance=example.proof)
-        checks = self.checks if self.settings.suggest else ()
-        if check := next((each for each in checks if self.instances(each.sizes)), None):
+        checks = self.checks if self.task.settings.suggest else ()
+        if check := next((each for each in checks if self.task.instances(each.sizes)), None):
             self._search(check.sizes, check.budgets, _FIRST)
         else:
-            for sizes, _ in list(scopes(self.proof, self.instances, SMALL))[-1:]:
+            for sizes, _ in list(scopes(self.task.proof, self.task.instances, SMALL))[-1:]:
                 self._search(sizes, {}, _FIRST)
 
     def search_checks(self) -> None:
@@ -124,11 +125,11 @@ class Violations:
         An instance is passed over if a smaller one was too large, unless a check is as large.
         """
         too_large: list[_Sizes] = []
-        ending = {*self.proof.goal_names, NO_RUNTIME_ERRORS.name}
+        ending = {*self.task.proof.goal_names, NO_RUNTIME_ERRORS.name}
         for sizes, instance in among:
-            if self.settings.deadline.has_expired or any(name in ending for name, _ in self.found):
+            if self.task.settings.deadline.has_expired or self._false & ending:
                 return
-            is_checked = any(_covers(dict(check), sizes) for check in self.proof.checked)
+            is_checked = any(_covers(dict(check), sizes) for check in self.task.proof.checked)
             if is_checked or not any(_covers(sizes, other) for other in too_large):
                 outcome = self._search(sizes, {}, LIMITS, instance=instance)
                 if outcome is not None and not outcome.complete:
@@ -136,7 +137,7 @@ class Violations:
 
     def _needs_more_faults(self, check: CheckScope) -> bool:
         """Return true if the check allows a fault more often than the proof does."""
-        for action in self.proof.model.actions:
+        for action in self.task.proof.model.actions:
             budget = check.budgets.get(action.name, action.at_most)
             if action.at_most is not None and (budget is None or budget > action.at_most):
                 return True
@@ -155,19 +156,20 @@ class Violations:
         limits  those of the native engine; None for the reference engine alone
         only    the goals to test; everything if empty
         """
-        if self.settings.deadline.has_expired:
+        if self.task.settings.deadline.has_expired:
             return None
-        if instance is None and (whole := self.instances(sizes)):  # an axiom may exclude the sizes
+        # An axiom may exclude the sizes.
+        if instance is None and (whole := self.task.instances(sizes)):
             instance = searchable(whole)
         if instance is None or (key := (sizes, budgets, instance.capacities)) in self._finished:
             return None
-        shown = self.proof.shown(sizes)
+        shown = self.task.proof.shown(sizes)
         label = ", ".join(f"{name} = {size}" for name, size in shown)
         interruptions: list[KeyboardInterrupt] = []
 
         def advance(so_far: Snapshot) -> bool:
             try:
-                self.on_progress(f"searching {label}, {so_far.distinct:,} states")
+                self.task.on_progress(f"searching {label}, {so_far.distinct:,} states")
             except KeyboardInterrupt as interruption:  # the search ends with what it has found
                 interruptions.append(interruption)
             return bool(interruptions)
@@ -176,7 +178,9 @@ class Violations:
         tested, lines = self._by_line(model, only)
         names = [*lines] if only else [*lines, NO_RUNTIME_ERRORS.name]
         symmetry = not instance.sampled
-        outcome = search_model(tested, names, self.settings, limits, advance, symmetry=symmetry)
+        outcome = search_model(
+            tested, names, self.task.settings, limits, advance, symmetry=symmetry
+        )
         if outcome is not None and outcome.stats.distinct and not only:
             pairs = zip(model.actions, instance.model.actions, strict=True)
             has_all_faults = all(one.at_most == other.at_most for one, other in pairs)
@@ -184,9 +188,9 @@ class Violations:
             self.searched.append(Searched(shown, outcome.stats.distinct, complete))
             if (outcome.complete or limits is LIMITS) and not instance.sampled:
                 self._finished.append(key)
-        false = {name for name, _ in self.found}
         try:
-            self.add(() if outcome is None else _runs(shown, model, outcome, names, lines, false))
+            if outcome is not None:
+                self.add(_runs(shown, model, outcome, names, lines, self._false))
         finally:
             if interruptions:
                 raise interruptions[0]
@@ -194,13 +198,13 @@ class Violations:
 
     def _by_line(self, model: Model, only: Sequence[str]) -> tuple[Model, _Lines]:
         """Make each line of a lemma a property, because a search reports one run for each."""
-        claims = (each.name for line in self.proof.arguments for each in line.claims)
+        claims = (each.name for line in self.task.proof.arguments for each in line.claims)
         properties: list[Invariant | StepProperty] = []
         lines: dict[str, tuple[str, int | None]] = {}
         for name in only or dict.fromkeys(claims):
             claim = model.property(name)
             assert isinstance(claim, Invariant | StepProperty)
-            if name in self.proof.goal_names:
+            if name in self.task.proof.goal_names:
                 properties.append(claim)
                 lines[name] = name, None
                 continue

@@ -188,7 +188,7 @@ class GoalResult:
     counterexamples  a run for each line that is false, then a step for each other pair that has one
     unasked          the actions, or the initial states, whose queries were not all asked because
                      the proof was stopped
-    lemma_text       for `pdr`: the lemma that it found, as a declaration; `lemma_name` is its name
+    lemma            for `pdr`: the lemma that it found; `lemma_text` is its declaration
     reason           a message that explains UNKNOWN, if the queries do not
     rejected         for the absence of runtime errors: an initial value that does not fit its type
     partial          for `pdr`: what it has achieved if it has failed
@@ -206,9 +206,19 @@ class GoalResult:
     reason: str | None = None
     rejected: RejectedInstance | None = None
     partial: PartialProof | None = field(default=None, kw_only=True)
-    lemma_name: str | None = None
+    lemma: Invariant | None = field(default=None, repr=False)
     suggestion: Suggestion | None = None
     suggestion_cut_off: bool = False
+
+    @property
+    def is_proved(self) -> bool:
+        """True if the verdict is PROVED."""
+        return self.verdict is ProofVerdict.PROVED
+
+    @property
+    def lemma_name(self) -> str | None:
+        """The name of `lemma`, if there is one."""
+        return None if self.lemma is None else self.lemma.name
 
     @property
     def counterexample(self) -> Counterexample | None:

@@ -7,21 +7,19 @@ and the explicit search can examine it.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import chain, product
+from typing import Any
 
 import z3
 from attrs import evolve, field
 
 from modelcheck.lazy_attrs import define, frozen
-from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.proof import (
     NO_RUNTIME_ERRORS,
-    Argument,
     Goal,
     Instances,
-    NoRuntimeErrors,
     Proof,
 )
 from modelcheck.model.stopping import OutOfTime
@@ -30,7 +28,7 @@ from modelcheck.model.values import State, Value
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.formulas.algebra import total
 from modelcheck.solver.formulas.decode import Decoder
-from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.formulas.symbols import Sym, Unsupported
 from modelcheck.solver.induction import Induction, Situation
 from modelcheck.solver.instances import (
     leaves,
@@ -241,12 +239,7 @@ class Examples:
         self, sizes: Mapping[str, int], instance: Proof, query: Query, settings: ProofOptions
     ) -> Example | None:
         if id(instance) not in self._finite:
-            general = self.induction
-            known = tuple(_invariant(instance, each.name) for each in general.known)
-            argument = in_instance(general.argument, instance)
-            self._finite[id(instance)] = Induction(
-                instance, argument, known, True, slots=self.slots
-            )
+            self._finite[id(instance)] = _finite_induction(self.induction, instance, self.slots)
         if (query, id(instance)) in self._tried:
             return None
         self._tried.add((query, id(instance)))
@@ -256,7 +249,8 @@ class Examples:
             with settings.within(settings.seconds).stopping():
                 situation = induction.situation_of(query.about, query.name, query.line)
             self._finite[id(instance)] = induction
-            if situation is not None and (solution := smallest(situation, settings)) is not None:
+            solution = situation and smallest(situation.query, situation.states, settings)
+            if situation is not None and solution is not None:
                 is_large = len(list(leaves(situation.states[0]))) > _MOST_SCALARS
                 if is_large and not any(each is instance for _, each in self._large):
                     self._large.append((dict(sizes), instance))
@@ -271,27 +265,17 @@ def solvers_sizes(proof: Proof, query: Query, settings: ProofOptions) -> dict[st
     return nearest_sizes(proof, query.assertions, _wanted(proof, 1)[0], settings)
 
 
-def in_instance(argument: Argument, instance: Proof) -> Argument:
-    """Return the proof argument with its goals and lemmas taken from a finite instance."""
-    return evolve(
-        argument,
-        goals=tuple(_goal(instance, each) for each in argument.goals),
-        lemmas=tuple(_invariant(instance, each.name) for each in argument.lemmas),
-    )
+def _finite_induction(general: Induction, instance: Proof, slots: int | None) -> Induction:
+    """Return an induction with its goals and lemmas taken from a finite instance."""
 
+    def there(goals: Iterable[Goal]) -> tuple[Any, ...]:
+        return tuple(
+            e if e == NO_RUNTIME_ERRORS else instance.model.property(e.name) for e in goals
+        )
 
-def _goal(instance: Proof, goal: Goal) -> Goal:
-    if isinstance(goal, NoRuntimeErrors):
-        return goal
-    each = instance.model.property(goal.name)
-    assert isinstance(each, Invariant | StepProperty)
-    return each
-
-
-def _invariant(instance: Proof, name: str) -> Invariant:
-    each = instance.model.property(name)
-    assert isinstance(each, Invariant)
-    return each
+    argument = general.argument
+    argument = evolve(argument, goals=there(argument.goals), lemmas=there(argument.lemmas))
+    return Induction(instance, argument, there(general.known), strict=True, slots=slots)
 
 
 def _decoded(
@@ -315,19 +299,21 @@ def _decoded(
     return found
 
 
-def smallest(situation: Situation, settings: ProofOptions) -> z3.ModelRef | None:
+def smallest(
+    query: Query, states: Sequence[Sequence[Sym]], settings: ProofOptions
+) -> z3.ModelRef | None:
     """Find a solver model of the query with few elements and small numbers, or None.
 
     To minimise the sum of all scalars of a state takes the solver many seconds. So those that are
     in no unsat core are simply set to zero, and only the sum of the others is minimised.
     """
     solver = Incremental(settings)
-    solver.add(*situation.query.assertions)
+    solver.add(*query.assertions)
     if solver.check() != z3.sat:
         return None
     first = solver.model()
     solver.configure({"rlimit": _SHRINKING_WORK})
-    scalars = [each for state in situation.states for each in leaves(state)]
+    scalars = [each for state in states for each in leaves(state)]
     zeros = [(each, z3.Not(each) if z3.is_bool(each) else each == 0) for each in scalars]
     needed = []
     while solver.check(*(zero for _, zero in zeros)) == z3.unsat:

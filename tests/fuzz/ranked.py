@@ -16,6 +16,7 @@ from modelcheck.results.outcome import Verdict
 from modelcheck.results.proof import ProofResult
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
+from modelcheck.solver.task import Task
 from modelcheck.source import Source
 
 _HEAD = """\
@@ -87,9 +88,7 @@ def judged(seed: int) -> bool | None:
     file = loaded(drawn(seed))
     proof = open_proof(file.resolved, "Any")
     (ranking,) = proof.arguments[0].rankings
-    prover = Prover(
-        proof, ranking, (), instances(file.resolved, "Any"), ProofOptions(), lambda _: None
-    )
+    prover = Prover(Task(proof, instances(file.resolved, "Any"), ProofOptions()), ranking, ())
     if prover.failed_condition() is not None:
         return None
     return holds(file, "Live") or (False if holds(file, "range") else None)

@@ -9,13 +9,13 @@ from attrs import evolve
 
 from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.auditing.bounds import Bounds
-from modelcheck.auditing.guarantees import is_lemma
 from modelcheck.auditing.mutation.result import Violation
 from modelcheck.checking.allowance import stored_states
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.model import (
     ERROR_KINDS,
+    is_lemma,
 )
 from modelcheck.model.settings import Settings
 from modelcheck.results.expectations import matters

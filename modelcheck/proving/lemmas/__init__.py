@@ -11,26 +11,26 @@ A name such as `token_bucket` is that of a protocol in the proof benchmarks.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from itertools import count, islice, takewhile
 
 from attrs import evolve
 
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import Argument, Instances, Proof
+from modelcheck.model.proof import Argument, Proof
 from modelcheck.model.stopping import OutOfTime, WorkLimit
 from modelcheck.model.terms import Term
 from modelcheck.proving.lemmas.instance import Violated
 from modelcheck.proving.lemmas.partial import partial_proof
 from modelcheck.proving.lemmas.search import Search
+from modelcheck.proving.lemmas.sizes import Sizes
 from modelcheck.proving.lemmas.text import declaration
-from modelcheck.results.proof import Suggestion
-from modelcheck.solver.certificate import Certificate
+from modelcheck.results.proof import GoalResult, ProofVerdict, Suggestion
 from modelcheck.solver.counterexample import Example
-from modelcheck.solver.engine import InductionResult
 from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.queries import Effort, ProofOptions
+from modelcheck.solver.queries import Effort
+from modelcheck.solver.task import Task
 
 __all__ = ["prove_by_pdr", "suggest_lemma"]
 
@@ -54,54 +54,43 @@ _NEEDS_BUDGET = (
 
 
 def prove_by_pdr(
-    proof: Proof,
-    argument: Argument,
-    known: tuple[Invariant, ...],
-    instances: Instances,
-    settings: ProofOptions,
-    certificate: Certificate | None,
-    on_progress: Callable[[str], None],
-) -> InductionResult:
+    task: Task, argument: Argument, known: tuple[Invariant, ...]
+) -> tuple[GoalResult, Sizes | None]:
     """Prove an argument `by pdr`: search for a strengthening lemma, then use it in an induction.
 
-    known        invariants that earlier arguments have proved
-    on_progress  called with a short description of the current activity
+    Also return the sizes of an instance in which a run has broken a goal or a lemma, if one has.
+
+    known  invariants that earlier arguments have proved
     """
+    proof, settings = task.proof, task.settings
     before = takewhile(lambda each: each != argument, proof.arguments)
     name = _unused("Found", proof, sum(each.method == "pdr" for each in before))
+    unknown = GoalResult(argument, ProofVerdict.UNKNOWN, ())
     allowed = settings.within(settings.pdr_seconds)
     seconds = allowed.deadline.remaining() or 0.0
     limited = allowed.within(seconds - min(_SALVAGE_SHARE * seconds, _SALVAGE_SECONDS))
-    search = Search(proof, argument, known, instances, limited, on_progress)
+    search = Search(evolve(task, settings=limited), argument, known)
     try:
         with limited.stopping():
-            result = search.prove(name, certificate)
+            result = search.prove(name)
         reason = "no lemmas were found that prove it" if search.solvers else _NO_INSTANCE
     except Violated as violated:
         reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
-        return InductionResult(argument, (), unknown=reason, broken_in=(violated.sizes,))
+        return evolve(unknown, reason=reason), violated.sizes
     except OutOfTime:
         result, reason = None, "no lemmas were found in time; allow more with `--seconds`"
     except Unsupported as unsupported:
-        return InductionResult(
-            argument, (), unknown=f"the solver does not support {unsupported.what}"
-        )
+        return evolve(unknown, reason=unsupported.reason), None
     if result is None:
-        on_progress("looking for lemmas: proving those that are inductive")
+        task.on_progress("looking for lemmas: proving those that are inductive")
         partial = partial_proof(search, name, allowed.within(_SALVAGE_SECONDS))
-        return InductionResult(argument, (), unknown=reason, partial=partial)
+        return evolve(unknown, reason=reason, partial=partial), None
     text = None if result.lemma is None else declaration(result.lemma, proof)
-    return evolve(result, argument=argument, lemma_text=text)
+    return evolve(result, argument=argument, lemma_text=text), None
 
 
 def suggest_lemma(
-    proof: Proof,
-    argument: Argument,
-    known: tuple[Invariant, ...],
-    example: Example,
-    instances: Instances,
-    settings: ProofOptions,
-    on_progress: Callable[[str], None],
+    task: Task, argument: Argument, known: tuple[Invariant, ...], example: Example
 ) -> tuple[Suggestion | None, bool]:
     """Find a lemma that completes a failed induction, or at least excludes its counterexample.
 
@@ -109,13 +98,14 @@ def suggest_lemma(
     and whether the search for the first kind was cut off. It is bounded by its work, so that the
     load of the machine does not change the suggestion.
     """
-    name = _unused("Suggested", proof)
+    name = _unused("Suggested", task.proof)
 
     def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
-        return Suggestion(declaration(Invariant(name, tuple(lines)), proof), proves)
+        return Suggestion(declaration(Invariant(name, tuple(lines)), task.proof), proves)
 
-    settings = evolve(settings, effort=Effort.LITTLE)
-    whole = Search(proof, argument, known, instances, settings, on_progress)
+    settings = evolve(task.settings, effort=Effort.LITTLE)
+    task = evolve(task, settings=settings, certificate=None)
+    whole = Search(task, argument, known)
     is_cut_off = False
     try:
         with WorkLimit(settings.deadline.is_over, SUGGESTION_WORK).applied():
@@ -129,8 +119,7 @@ def suggest_lemma(
         return None, False
 
     def search(*lemmas: Invariant) -> Search:
-        alone = Argument((), lemmas, "induction")
-        return Search(proof, alone, known, instances, settings, on_progress, whole)
+        return Search(task, Argument((), lemmas, "induction"), known, whole)
 
     limit = WorkLimit(settings.deadline.is_over, SUGGESTION_WORK // 3)
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():

@@ -15,24 +15,25 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from itertools import islice
 
-from attrs import evolve
+from attrs import Factory, evolve
 
-from modelcheck.lazy_attrs import frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, Proof
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.proving.lemmas.instance import Instance
 from modelcheck.proving.lemmas.samples import Samples
 from modelcheck.proving.lemmas.solver import Solver
+from modelcheck.results.proof import GoalResult
 from modelcheck.results.query_subject import InductiveStep
-from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import LARGER_CAPACITIES, LARGEST, Examples
-from modelcheck.solver.engine import InductionResult, try_induction
+from modelcheck.solver.engine import try_induction
 from modelcheck.solver.formulas.listing import listing_for
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions, Query
+from modelcheck.solver.task import Task
 
 _BRIEF_SECONDS = 0.7
 """Seconds for a query before larger instances are tried."""
@@ -63,29 +64,16 @@ class Failure:
     instance: Instance | None
 
 
+@define(eq=False)
 class AnySize:
-    """Checks the candidates of one search for any size. Raises Unsupported.
+    """Checks the candidates of one search for any size. Raises Unsupported."""
 
-    certificate  receives the queries of a proof that succeeds
-    """
-
-    def __init__(
-        self,
-        samples: Samples,
-        argument: Argument,
-        known: tuple[Invariant, ...],
-        settings: ProofOptions,
-        certificate: Certificate | None,
-    ) -> None:
-        self._proof = samples.proof
-        self._certificate = certificate
-        unproved = tuple(each for each in argument.lemmas if each not in known)
-        self._argument = evolve(argument, lemmas=unproved, k=1)
-        self._known = known
-        self._samples = samples
-        self._settings = settings
-        self._probes: dict[tuple[Instance, str], Solver | None] = {}
-        self._enlarged: dict[frozenset[tuple[str, int]], Instance] = {}
+    task: Task
+    _samples: Samples
+    _argument: Argument
+    _known: tuple[Invariant, ...]
+    _probes: dict[tuple[Instance, str], Solver | None] = Factory(dict)
+    _enlarged: dict[frozenset[tuple[str, int]], Instance] = Factory(dict)
 
     def attempt(
         self,
@@ -93,7 +81,7 @@ class AnySize:
         lemmas: Sequence[Invariant],
         solved: Sequence[Instance],
         refute: Callable[[], bool],
-    ) -> InductionResult | Failure:
+    ) -> GoalResult | Failure:
         """Have the engine prove the goals by induction with these lemmas, as the lines of one.
 
         name    for that lemma
@@ -104,7 +92,8 @@ class AnySize:
         whole = self._argument
         if lemmas:
             whole = evolve(whole, lemmas=(*whole.lemmas, lemma))
-        induction = Induction(self._proof, whole, self._known, memory=self._settings.memory)
+        induction = self.task.induction(whole, self._known)
+        settings = self.task.settings
         failures: list[Failure] = []
 
         def retries(query: Query) -> Iterator[ProofOptions]:
@@ -119,26 +108,22 @@ class AnySize:
 
             if is_shown_in(islice(self._larger(solved), _NEAREST_INSTANCES)):
                 return
-            yield self._settings.within(_BRIEF_SECONDS)
+            yield settings.within(_BRIEF_SECONDS)
             if is_shown_in(self._larger(solved)) or refute():
                 return
             failures.append(Failure(query, goal, self._with_example(induction, query)))
             if failures[-1].instance in (None, *solved):
-                left = self._settings.deadline.remaining()
-                yield self._settings if left is None else self._limited_to(_HARD_QUERY_SHARE * left)
+                left = settings.deadline.remaining()
+                # The solver's strategies divide the time of a query, so that is limited too.
+                share = None if left is None else _HARD_QUERY_SHARE * left
+                yield settings if share is None else settings.each_within(share).within(share)
 
-        result = try_induction(
-            self._proof, whole, self._known, self._settings, self._certificate, retries=retries
-        )
+        result = try_induction(self.task, whole, self._known, retries=retries)
         if result is not None:
             return evolve(result, lemma=lemma if lemmas else None)
         if not failures:
             deque(induction.queries(), maxlen=0)  # raises what has ended the attempt: Unsupported
         return failures[-1]
-
-    def _limited_to(self, seconds: float) -> ProofOptions:
-        """Limit the total time, and that of a query, which the solver's strategies divide."""
-        return self._settings.each_within(seconds).within(seconds)
 
     def _larger(self, solved: Sequence[Instance]) -> Iterator[Instance]:
         largest = max(reversed(solved), key=lambda each: sum(each.sizes.values()))
@@ -173,23 +158,22 @@ class AnySize:
     def _probe(self, instance: Instance, action: str) -> Solver | None:
         """Encode one action; None if that fails, or takes long beyond the usual sizes."""
         is_usual = max(instance.sizes.values(), default=0) <= LARGEST
-        encoding = self._settings.within(None if is_usual else _QUICK_SECONDS)
-        asking = self._settings.each_within(_PROBE_SECONDS)
-        goals = (*self._argument.goals, *self._argument.lemmas)
+        encoding = self.task.settings.within(None if is_usual else _QUICK_SECONDS)
+        asking = self.task.settings.each_within(_PROBE_SECONDS)
         with suppress(Unsupported, OutOfTime), encoding.stopping():
-            return Solver(instance, goals, self._known, asking, action)
+            return Solver(instance, self._argument.claims, self._known, asking, action)
         return None
 
     def _with_example(self, induction: Induction, query: Query) -> Instance | None:
         """Look for a counterexample at other sizes, among them those that the solver suggests."""
 
         def instance(sizes: Mapping[str, int]) -> Proof | None:
-            declared = {each.name for each in self._proof.model.properties}
+            declared = {each.name for each in self.task.proof.model.properties}
             lemmas = (*induction.known, *induction.argument.lemmas)
             found = tuple(each for each in lemmas if each.name not in declared)
             return with_lemmas(self._samples.instances(sizes), sizes, found)
 
-        found = Examples(induction, instance).find(query, self._settings.within(_QUICK_SECONDS))
+        found = Examples(induction, instance).find(query, self.task.settings.within(_QUICK_SECONDS))
         return None if found is None else self._samples.instance(dict(found.sizes))
 
 

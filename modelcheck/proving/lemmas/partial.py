@@ -9,6 +9,7 @@ from textwrap import dedent
 
 from attrs import evolve
 
+from modelcheck.analysis.reachable import reachable
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, NoRuntimeErrors
 from modelcheck.model.stopping import OutOfTime
@@ -23,7 +24,6 @@ from modelcheck.results.proof import Counterexample, OpenLemma, PartialProof, Re
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.results.trace import Trace
 from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 
 _MOST_CANDIDATES = 30
@@ -59,7 +59,7 @@ def partial_proof(search: Search, name: str, settings: ProofOptions) -> PartialP
     if not proved:
         return PartialProof(None, None, open_lemma)
     lines = tuple(search.lemma_of[each].parts[0] for each in proved)
-    return PartialProof(name, declaration(Invariant(name, lines), search.proof), open_lemma)
+    return PartialProof(name, declaration(Invariant(name, lines), search.task.proof), open_lemma)
 
 
 # --- proved lemmas ---------------------------------------------------------------------
@@ -79,9 +79,7 @@ def _inductive(search: Search, settings: ProofOptions) -> list[Clause]:
             needs = {each: some for each, some in needs.items() if clause not in some}
         else:
             needs[clause] = [pool[index] for index in core]
-    kept = [each for each in relevant if each in needs]
-    for clause in kept:
-        kept += [each for each in needs[clause] if each not in kept]
+    kept = reachable((each for each in relevant if each in needs), needs.__getitem__)
     return [each for each in search.candidates if each in kept]
 
 
@@ -103,8 +101,7 @@ def _for_any_size(search: Search, clauses: list[Clause], settings: ProofOptions)
         named = {f"#{number}": each for number, each in enumerate(clauses)}
         lemmas = tuple(evolve(search.lemma_of[each], name=name) for name, each in named.items())
         failed: set[str] = set()
-        argument = Argument((), lemmas, "induction")
-        induction = Induction(search.proof, argument, search.known, memory=settings.memory)
+        induction = search.task.induction(Argument((), lemmas, "induction"), search.known)
         for query in induction.queries():
             settings.check_time()
             limited = settings.within(_QUERY_SECONDS)
@@ -161,10 +158,10 @@ def _sliced_step(search: Search, cti: Cti) -> Counterexample | None:
         states = before, cti.after
         line = first_false_line(semantics, goal, states, each) if each.after == cti.after else None
         if line is not None:
-            reachable = search.samples.states(cti.instance.sizes)
-            donors = Random(0).sample(reachable, min(len(reachable), _DONORS))
+            sampled = search.samples.states(cti.instance.sizes)
+            donors = Random(0).sample(sampled, min(len(sampled), _DONORS))
             variables = variables_of_step(model, before, each.step, goal.parts[line], donors)
-            shown = search.proof.shown(cti.instance.sizes)
+            shown = search.task.proof.shown(cti.instance.sizes)
             trace = Trace(states, (each.step,))
             return Counterexample(
                 shown, model, trace, goal.name, line, False, Reach.UNKNOWN, variables=variables
@@ -176,4 +173,4 @@ def _named(search: Search, goal: Goal) -> tuple[str | None, str | None]:
     """Return the name of a goal, or else the text of a candidate."""
     if goal.name or not isinstance(goal, Invariant):
         return goal.name, None
-    return None, dedent(declaration(goal, search.proof).partition("\n")[2])
+    return None, dedent(declaration(goal, search.task.proof).partition("\n")[2])

@@ -21,8 +21,11 @@ from functools import cached_property, partial
 from itertools import chain, islice, product
 from typing import TypeAlias
 
+from attrs import evolve
+
+from modelcheck.analysis.reachable import reachable
 from modelcheck.model.model import Invariant
-from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Goal, Instances, Proof
+from modelcheck.model.proof import NO_RUNTIME_ERRORS, Argument, Goal
 from modelcheck.model.stopping import spend
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
@@ -37,11 +40,11 @@ from modelcheck.proving.lemmas.sizes import Sizes
 from modelcheck.proving.lemmas.slices import Slices
 from modelcheck.proving.lemmas.solver import Cti, Solver
 from modelcheck.proving.lemmas.text import term_of
-from modelcheck.solver.certificate import Certificate
+from modelcheck.results.proof import GoalResult
 from modelcheck.solver.counterexample import Example, scopes
-from modelcheck.solver.engine import InductionResult
 from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.queries import ProofOptions, Query
+from modelcheck.solver.queries import Query
+from modelcheck.solver.task import Task
 
 _MOST_COST = 7
 """The maximum cost of a clause: for example three quantified elements and four literals."""
@@ -83,7 +86,6 @@ class Search:
     Raises OutOfTime at the deadline of the settings, and if the solver gives no answer.
 
     known        invariants that were proved before
-    on_progress  called with a short description of the current activity
     earlier      a search in the same proof, whose atoms and reachable states are used again
 
     After a failure, these tell how far it got:
@@ -96,31 +98,26 @@ class Search:
 
     def __init__(
         self,
-        proof: Proof,
+        task: Task,
         argument: Argument,
         known: tuple[Invariant, ...],
-        instances: Instances,
-        settings: ProofOptions,
-        on_progress: Callable[[str], None],
         earlier: Search | None = None,
     ) -> None:
-        self.proof = proof
+        self.task = task
+        proof = task.proof
         self.known = known
-        self.goals: list[Goal] = [*argument.goals, *(e for e in argument.lemmas if e not in known)]
+        self._argument = evolve(argument.without(known), k=1)
+        self.goals = self._argument.claims
         # A `limit` in one step may be what keeps a later step from leaving a range.
         with_limits = NO_RUNTIME_ERRORS in self.goals
         self.samples: Samples = (
-            earlier.samples if earlier else Samples(proof, instances, with_limits=with_limits)
+            earlier.samples if earlier else Samples(proof, task.instances, with_limits=with_limits)
         )
         self.solvers: list[Solver] = []
         self.lemma_of: dict[Clause, Invariant] = {}
         self.candidates: list[Clause] = []
         self.excluded: dict[Clause, tuple[Goal, Rows]] = {}
         self.stuck: Cti | tuple[Goal, Query] | None = None
-        self._instances = instances
-        self._settings = settings
-        self._on_progress = on_progress
-        self._argument = argument
         self._slices = {each.name: Slices(each) for each in proof.model.actions}
         self._unsupported: Unsupported | None = None
         """Why the last instance that could not be encoded was left out."""
@@ -132,15 +129,16 @@ class Search:
         """The candidates that keep steps from breaking a claim."""
         self._bad_states: deque[Rows] = deque(maxlen=_REMEMBERED)
 
-    def prove(self, name: str, certificate: Certificate | None = None) -> InductionResult | None:
+    def prove(self, name: str) -> GoalResult | None:
         """Prove the argument for any size with a lemma of this name; None if no clauses do.
 
         Raises Unsupported and Violated.
         """
         self._start()
-        any_size = AnySize(self.samples, self._argument, self.known, self._settings, certificate)
+        any_size = AnySize(self.task, self.samples, self._argument, self.known)
         sizes = self.samples.sizes
-        first = chain([sizes.uniform(2)], (each for each, _ in scopes(self.proof, self._instances)))
+        small = (each for each, _ in scopes(self.task.proof, self.task.instances))
+        first = chain([sizes.uniform(2)], small)
         if not any(self._solve_in(self.samples.instance(each)) for each in first):
             if self._unsupported is not None:
                 raise self._unsupported
@@ -151,15 +149,15 @@ class Search:
         for each in self.candidates:
             self._lemma(each)
         while (chosen := self._inductive()) is not None:
-            self._on_progress("looking for lemmas: trying them for any size")
+            self.task.on_progress("looking for lemmas: trying them for any size")
             lemmas = [self.lemma_of[each] for each in chosen]
             solved = [each.instance for each in self.solvers]
             refute = partial(self._refuted_by_samples, chosen)
             outcome = any_size.attempt(name, lemmas, solved, refute)
-            if isinstance(outcome, InductionResult):
+            if isinstance(outcome, GoalResult):
                 return outcome
             self.stuck = outcome.goal, outcome.query
-            self._settings.check_time()
+            self.task.settings.check_time()
             spend(_ATTEMPT_WORK * self._query_work)
             if self._solve_in(outcome.instance) or not set(self.candidates).issuperset(chosen):
                 continue
@@ -187,12 +185,8 @@ class Search:
 
     def wanted(self) -> list[Claim]:
         """List the goals, the candidates that they need, those that these need, and so on."""
-        wanted: list[Claim] = list(range(len(self.goals)))
-        seen = set(wanted)
-        for claim in wanted:
-            wanted += [each for each in self._needs.get(claim, ()) if each not in seen]
-            seen.update(self._needs.get(claim, ()))
-        return wanted
+        goals: list[Claim] = list(range(len(self.goals)))
+        return list(reachable(goals, lambda claim: self._needs.get(claim, ())))
 
     def rows(self, instance: Instance, state: State) -> Rows:
         """Prepare a state for the evaluation of candidates."""
@@ -210,9 +204,9 @@ class Search:
         return Separator(self.samples.vocabulary, self.samples.all())
 
     def _add_sample(self, sizes: Sizes) -> bool:
-        self._settings.check_time()
-        self._on_progress("looking for lemmas: running small instances")
-        is_new = self.samples.add(sizes, [each.name for each in self.goals], self._settings)
+        self.task.settings.check_time()
+        self.task.on_progress("looking for lemmas: running small instances")
+        is_new = self.samples.add(sizes, [each.name for each in self.goals], self.task.settings)
         spend(_RUN_WORK * self._query_work * is_new)
         return is_new
 
@@ -231,12 +225,12 @@ class Search:
         if not untested:
             return False
         self._tested.update(untested)
-        self._on_progress("looking for lemmas: testing them on random runs")
+        self.task.on_progress("looking for lemmas: testing them on random runs")
         spend(_RUN_WORK * self._query_work)
         lemmas = [self._lemma(each) for each in untested]
         before = len(self.candidates)
         for instance in filter(None, map(self.samples.instance, self.samples.sizes.tested(sizes))):
-            for state in instance.violations(lemmas, self._settings):
+            for state in instance.violations(lemmas, self.task.settings):
                 rows = self.rows(instance, state)
                 self._separator.assumed.append(rows)
                 self._keep(rows.allows)
@@ -258,7 +252,7 @@ class Search:
         if instance is None or any(instance is each.instance for each in self.solvers):
             return False
         try:
-            self.solvers.append(Solver(instance, self.goals, self.known, self._settings))
+            self.solvers.append(Solver(instance, self.goals, self.known, self.task.settings))
         except Unsupported as unsupported:
             self._unsupported = unsupported
             return False
@@ -281,7 +275,7 @@ class Search:
             claim = next((each for each in wanted if each not in self._needs), None)
             if claim is None:
                 return self._minimised(chosen)
-            self._on_progress(
+            self.task.on_progress(
                 f"looking for lemmas: {len(chosen)} of {len(self.lemma_of)} seem needed"
             )
             if not self._support(claim, chosen):
@@ -326,7 +320,7 @@ class Search:
 
         If they do not, return the solver that has such a step.
         """
-        self._settings.check_time()
+        self.task.settings.check_time()
         spend(self._query_work * len(self.solvers))
         goal = self._lemma(claim) if isinstance(claim, Clause) else self.goals[claim]
         lemmas = [self._lemma(each) for each in assumed]
@@ -340,7 +334,7 @@ class Search:
 
     def _lemma(self, clause: Clause) -> Invariant:
         if clause not in self.lemma_of:
-            term = term_of(clause, self.samples.vocabulary, self.proof.names)
+            term = term_of(clause, self.samples.vocabulary, self.task.proof.names)
             self.lemma_of[clause] = Invariant("", (term,), lemma=True)
         return self.lemma_of[clause]
 

@@ -19,6 +19,7 @@ class Unsupported(Exception):
     def __init__(self, what: str) -> None:
         super().__init__(what)
         self.what = what
+        self.reason = f"the solver does not support {what}"
 
 
 def value_of(term: Term) -> Any:

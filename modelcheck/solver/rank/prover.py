@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from typing import Literal
 
 from attrs import Factory, evolve
@@ -10,7 +10,7 @@ from attrs import Factory, evolve
 from modelcheck.analysis.members import is_unbounded
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Action, Invariant
-from modelcheck.model.proof import Instances, Proof
+from modelcheck.model.proof import Proof
 from modelcheck.model.rank import Condition, Ranking, Reliable
 from modelcheck.model.values import State
 from modelcheck.solver.counterexample import (
@@ -22,10 +22,10 @@ from modelcheck.solver.counterexample import (
 )
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.induction import Situation
 from modelcheck.solver.instances import with_capacities
-from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask
+from modelcheck.solver.queries import Answer, Effort, Query, ask
 from modelcheck.solver.rank.conditions import Conditions
+from modelcheck.solver.task import Task
 
 STUCK = Condition("stuck")
 
@@ -55,25 +55,21 @@ class Prover:
                 or why the solver cannot count on it
     """
 
-    proof: Proof
+    task: Task
     ranking: Ranking
     assumed: Sequence[Invariant]
-    instances: Instances
-    settings: ProofOptions
-    on_progress: Callable[[str], None]
     reliable: Reliable = ()
     answers: dict[Condition, tuple[Query, Answer]] = Factory(dict)
     needed: list[Condition] = Factory(list)
     unreliable: dict[str, Condition | str] = Factory(dict)
     _conditions: dict[Hashable, Conditions] = Factory(dict)
-    _examples: dict[tuple[Condition, Reliable], Example | None] = Factory(dict)
-    _tried: set[Hashable] = Factory(set)
+    _examples: dict[tuple[Condition, Reliable, bool], Example | None] = Factory(dict)
 
     def failed_condition(self) -> Condition | None:
         """Run the proof and return the first unproved condition, or None. Raises Unsupported."""
-        actions = self.proof.model.actions
+        actions = self.task.proof.model.actions
         parts = len(self.ranking.parts)
-        self._conditions[None] = Conditions(self.proof, self.ranking, self.assumed)
+        self._conditions[None] = Conditions(self.task.proof, self.ranking, self.assumed)
         first = [Condition(each.kind, i) for i, each in enumerate(self.ranking.demands)]
         first += [Condition("dropped", action=each.name) for each in actions]
         if (unproved := self._first_unproved(first)) is not None:
@@ -98,7 +94,7 @@ class Prover:
         return [name for name, e in conditions.items() if self._first_unproved([e], quickly=True)]
 
     def _unbounded(self) -> list[str]:
-        actions = self.proof.model.actions
+        actions = self.task.proof.model.actions
         return [each.name for each in actions if each.at_most is None and not each.has_open_budget]
 
     def _first_unproved(
@@ -115,11 +111,11 @@ class Prover:
         if query is None:
             self.answers.pop(condition, None)
             return True
-        self.on_progress(f"{self.ranking.name}: {query.about}")
+        self.task.on_progress(f"{self.ranking.name}: {query.about}")
         # Some queries are expected to fail, which a small instance shows sooner than the solver.
-        answer = ask(query, evolve(self.settings, effort=Effort.BOUNDED))
+        answer = ask(query, evolve(self.task.settings, effort=Effort.BOUNDED))
         if answer.status == "unknown" and not quickly and self.example(condition) is None:
-            answer = ask(query, self.settings)
+            answer = ask(query, self.task.settings)
         self.answers[condition] = query, answer
         return answer.status == "unsat"
 
@@ -128,12 +124,12 @@ class Prover:
 
         keeping  all actions but bounded faults that may leave the rank unchanged up to that level
         """
-        for action in self.proof.model.actions:
+        for action in self.task.proof.model.actions:
             if action.fairness is not None and action.name == action.fair_with[0]:
                 try:
                     why_not = self._why_unreliable(action, level, keeping)
                 except Unsupported as unsupported:
-                    why_not = f"the solver does not support {unsupported.what}"
+                    why_not = unsupported.reason
                 if why_not is None:
                     self.reliable += ((action.name, level),)
                 elif level == len(self.ranking.parts):
@@ -144,7 +140,7 @@ class Prover:
     ) -> Condition | str | None:
         assert action.fairness is not None
         fair = action.name
-        sharing = [each for each in self.proof.model.actions if each.name in action.fair_with]
+        sharing = [each for each in self.task.proof.model.actions if each.name in action.fair_with]
         in_vain = Condition("in vain", fair=fair, level=level)
         is_strong = action.fairness.strong and all(map(self._has_finitely_many_instances, sharing))
         if is_strong and self._first_unproved([in_vain]) is None:
@@ -159,7 +155,7 @@ class Prover:
         arguments, and strong fairness would force no step.
         """
         assert action.fairness is not None
-        if not any(is_unbounded(each.type) for each in self.proof.model.variables):
+        if not any(is_unbounded(each.type) for each in self.task.proof.model.variables):
             return True  # then a run has finitely many states
         return not any(is_unbounded(action.binders[i].type) for i in action.fairness.per)
 
@@ -171,26 +167,23 @@ class Prover:
 
     def example(self, condition: Condition) -> Example | None:
         """Find a counterexample to the condition in the smallest finite instance, or None."""
-        key = condition, self.reliable
-        if self._examples.get(key) is None and (key, self._status(condition)) not in self._tried:
-            self._tried.add((key, self._status(condition)))
+        key = condition, self.reliable, self._is_refuted(condition)
+        if key not in self._examples and not self.task.settings.deadline.has_expired:
             found = (self._in(condition, *each) for each in self._candidates(condition))
-            self._examples[key] = (
-                None if self.settings.deadline.has_expired else next(filter(None, found), None)
-            )
-        return self._examples[key]
+            self._examples[key] = next(filter(None, found), None)
+        return self._examples.get(key)
 
-    def _status(self, condition: Condition) -> str | None:
-        return self.answers[condition][1].status if condition in self.answers else None
+    def _is_refuted(self, condition: Condition) -> bool:
+        return condition in self.answers and self.answers[condition][1].status == "sat"
 
     def _candidates(self, condition: Condition) -> Iterator[tuple[dict[str, int], Proof]]:
         """Yield the small instances, then instances that fit the solver's own counterexample."""
-        small = list(scopes(self.proof, self.instances))
+        small = list(scopes(self.task.proof, self.task.instances))
         yield from small
-        if self._status(condition) != "sat":
+        if not self._is_refuted(condition):
             return
-        own = solvers_sizes(self.proof, self.answers[condition][0], self.settings)
-        if own is not None and (instance := self.instances(own)) is not None:
+        own = solvers_sizes(self.task.proof, self.answers[condition][0], self.task.settings)
+        if own is not None and (instance := self.task.instances(own)) is not None:
             small.insert(0, (own, instance))
             yield own, instance
         for least in LARGER_CAPACITIES:
@@ -205,7 +198,7 @@ class Prover:
                 self._conditions[key] = self._conditions_in(proof)
             there = self._conditions[key]
             query = there.query(condition, self.reliable)
-            solution = query and smallest(Situation(query, (there.state,), ()), self.settings)
+            solution = query and smallest(query, [there.state], self.task.settings)
             if solution is None:
                 return None
             state = Decoder(solution).state(there.proof.model, there.state)

@@ -10,7 +10,7 @@ from modelcheck import api
 from modelcheck.model.proof import Argument
 from modelcheck.model.settings import Settings
 from modelcheck.proving import non_vacuity, prove, rank, table, violations
-from modelcheck.results.proof import ProofResult
+from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
 from modelcheck.solver import engine, queries
 from modelcheck.solver.counterexample import Examples
 from modelcheck.solver.queries import ProofOptions
@@ -53,8 +53,8 @@ def without_inference(file: api.File, drawn: Drawn) -> ProofResult:
         return _prove(file, drawn, ProofOptions(suggest=False, self_check=False))
 
 
-def _nothing_found(_proof: object, argument: Argument, *_: object) -> engine.InductionResult:
-    return engine.InductionResult(argument, (), unknown="no lemmas were looked for")
+def _nothing_found(_task: object, argument: Argument, *_: object) -> tuple[GoalResult, None]:
+    return GoalResult(argument, ProofVerdict.UNKNOWN, (), reason="no lemmas were looked for"), None
 
 
 def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:

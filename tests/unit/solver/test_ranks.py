@@ -24,6 +24,7 @@ from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask
 from modelcheck.solver.rank.prover import Prover
+from modelcheck.solver.task import Task
 from modelcheck.source import Source
 from tests.differential.solver.cross_check import Agreement, Disagreement, cross_check
 from tests.fuzz.ranked import drawn, holds, judged, loaded, proved
@@ -443,7 +444,7 @@ def test_strong_fairness_forces_a_step_only_among_finitely_many_arguments(
     file = loaded(text)
     proof_ = open_proof(file.resolved, "Any")
     (ranking,) = proof_.arguments[0].rankings
-    prover = Prover(proof_, ranking, (), lambda _: None, ProofOptions(), lambda _: None)
+    prover = Prover(Task(proof_, lambda _: None, ProofOptions()), ranking, ())
     assert (prover.failed_condition() is None) == is_proved
 
 
