@@ -114,19 +114,20 @@ class Encoding:
 
 @define(eq=False)
 class Encoder:
-    """Collects the assertions of one query, and the axioms that its formulas need.
+    """Collects the consecutive states and the assertions of one query, and the axioms they need.
 
     The methods that encode raise Unsupported. Each hypothesis should be an assertion of its own,
     so that `Memory` can tell which ones an answer rests on.
     """
 
     encoding: Encoding
+    states: tuple[Point, ...] = ()
     _assertions: list[Expr] = Factory(list)
     _sets: dict[FiniteSets, None] = Factory(dict)
 
     def copy(self) -> Encoder:
         """Return an independent encoder that starts with what this one has collected."""
-        return Encoder(self.encoding, list(self._assertions), dict(self._sets))
+        return Encoder(self.encoding, self.states, list(self._assertions), dict(self._sets))
 
     def add(self, assertions: Iterable[Expr]) -> None:
         """Add assertions to the query."""
@@ -143,12 +144,13 @@ class Encoder:
 
     # --- states ---
 
-    def state(self, number: int) -> Point:
-        """Return the arbitrary state with this number in a run, and assert its types.
+    def add_state(self) -> Point:
+        """Append an arbitrary state to `states`, assert its types, and return it.
 
         The axioms read only what no step changes, so they are asserted of the first state alone.
         """
-        proof, name = self.encoding.proof, f"s{number or ''}"
+        proof, number = self.encoding.proof, len(self.states)
+        name = f"s{number or ''}"
         state = self._piece(name, None, lambda system: Point(name, system.state(name)))
 
         def allowed(system: System) -> list[Expr]:
@@ -161,6 +163,7 @@ class Encoder:
 
         code = digest(proof.axioms), digest(proof.numbers)
         self.add(self._piece(f"{name} allowed", code, allowed))
+        self.states += (state,)
         return state
 
     def is_initial(self, state: Point) -> Expr:
@@ -188,6 +191,10 @@ class Encoder:
             (state.origin, code),
             lambda system: system.holds((line,), state.values, assumed),
         )
+
+    def assume(self, lines: Iterable[Term]) -> None:
+        """Assert lines of invariants in the last state."""
+        self.add(self.holds(line, self.states[-1], assumed=True) for line in lines)
 
     # --- steps ---
 

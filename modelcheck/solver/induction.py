@@ -49,26 +49,6 @@ class Situation:
     ends: tuple[tuple[Expr, Transition], ...]
 
 
-@frozen(eq=False)
-class _Run:
-    """Consecutive symbolic states, with an encoder that has the assertions about them."""
-
-    encoder: Encoder
-    states: Sequence[Point]
-
-    def copy(self) -> _Run:
-        """Return a run of the same states that can get further assertions."""
-        return _Run(self.encoder.copy(), self.states)
-
-    def situation(
-        self, about: Subject, each: Goal, line: int, ends: Sequence[tuple[Expr, Step | None]]
-    ) -> Situation:
-        """Build the query whether one of the `ends` is possible: violations, with their steps."""
-        query = self.encoder.query(about, each.name, line, some(fails for fails, _ in ends))
-        steps = tuple((fails, step.transition) for fails, step in ends if step is not None)
-        return Situation(query, tuple(tuple(state.values) for state in self.states), steps)
-
-
 @define(eq=False)
 class Induction:
     """Builds the base-case and inductive-step queries for one argument of a proof.
@@ -85,7 +65,7 @@ class Induction:
     strict: bool = False
     memory: Memory | None = None
     slots: int | None = None
-    _stepping: dict[str, tuple[_Run, dict[Step, Expr]]] = field(factory=dict, init=False)
+    _stepping: dict[str, tuple[Encoder, dict[Step, Expr]]] = field(factory=dict, init=False)
 
     @property
     def invariants(self) -> tuple[Invariant, ...]:
@@ -161,29 +141,25 @@ class Induction:
         # The encoding keeps its proof alive, so the `id` is not reused.
         return self.memory.latest("encoding", (id(self.proof), self.strict), make)
 
-    def _run(self, steps: int, assumed: Sequence[Invariant] = ()) -> _Run:
+    def _run(self, steps: int, assumed: Sequence[Invariant] = ()) -> Encoder:
         """Create a run of so many steps, in whose states the `assumed` invariants hold."""
-        encoder = Encoder(self._encoding)
-        states: list[Point] = []
+        run = Encoder(self._encoding)
         for number in range(steps + 1):
-            state = encoder.state(number)
-            if states:
-                possible = _steps(encoder, self.proof.model.actions, states[-1])
+            state = run.add_state()
+            if number > 0:
+                possible = _steps(run, self.proof.model.actions, run.states[-2])
                 transitions = (each.transition for each in possible)
-                encoder.add(
-                    [some(both(e.taken, equals(e.after, state.values)) for e in transitions)]
-                )
-            encoder.add(encoder.holds(part, state, True) for e in assumed for part in e.parts)
-            states.append(state)
-        return _Run(encoder, states)
+                run.add([some(both(e.taken, equals(e.after, state.values)) for e in transitions)])
+            run.assume(_parts(assumed))
+        return run
 
-    def _from_initial(self, steps: int) -> _Run:
+    def _from_initial(self, steps: int) -> Encoder:
         run = self._run(steps)
-        run.encoder.add([run.encoder.is_initial(run.states[0])])
+        run.add([run.is_initial(run.states[0])])
         return run
 
     @cached_property
-    def _supposed(self) -> _Run:
+    def _supposed(self) -> Encoder:
         """The k consecutive states that satisfy the induction hypothesis."""
         return self._run(self.argument.k - 1, (*self.known, *self.invariants))
 
@@ -205,23 +181,22 @@ class Induction:
         """Build the query for a run of `steps` steps followed by a step that violates the line."""
         run, actions = self._from_initial(steps), self.proof.model.actions
         if isinstance(each, NoRuntimeErrors):
-            return run.situation(BaseStep(steps), each, line, _errors(run, actions))
-        encoder, last = run.encoder, run.states[-1]
-        encoder.add(encoder.holds(part, last, True) for e in self.known for part in e.parts)
-        possible = _steps(encoder, actions, last)
-        chosen = self._take_one_of(encoder, possible)
-        ends = [(both(chosen[e], _violates(encoder, e, each, line)), e) for e in possible]
-        return run.situation(BaseStep(steps), each, line, ends)
+            return _situation(run, BaseStep(steps), each, line, _errors(run, actions))
+        run.assume(_parts(self.known))
+        possible = _steps(run, actions, run.states[-1])
+        chosen = self._take_one_of(run, possible)
+        ends = [(both(chosen[e], _violates(run, e, each, line)), e) for e in possible]
+        return _situation(run, BaseStep(steps), each, line, ends)
 
     def _failing_init(self) -> Situation | None:
         """Build the query for a runtime error in a line of `init`; None if none is possible."""
         if not self.proof.model.init:
             return None
         run = self._run(0)
-        if (error := run.encoder.init_fails(run.states[0])) is False:
+        if (error := run.init_fails(run.states[0])) is False:
             return None
-        run.encoder.add([run.encoder.within_capacities(run.states[0])])
-        return run.situation(BaseCase(), NO_RUNTIME_ERRORS, 0, [(error, None)])
+        run.add([run.within_capacities(run.states[0])])
+        return _situation(run, BaseCase(), NO_RUNTIME_ERRORS, 0, [(error, None)])
 
     # --- a step ---
 
@@ -230,26 +205,26 @@ class Induction:
         about, run = InductiveStep(action.name), self._supposed.copy()
         if isinstance(each, NoRuntimeErrors):
             errors = _errors(run, [action])
-            return run.situation(about, each, line, errors) if errors else None
-        steps = suspects = _steps(run.encoder, [action], run.states[-1])
+            return _situation(run, about, each, line, errors) if errors else None
+        steps = suspects = _steps(run, [action], run.states[-1])
         if isinstance(each, Invariant):
             # The line is assumed before the step, so it still holds if it has not changed.
-            suspects = [step for step in steps if run.encoder.may_change(step, each.parts[line])]
+            suspects = [step for step in steps if run.may_change(step, each.parts[line])]
         if not suspects:
             return None
         if action.name not in self._stepping:
-            self._stepping[action.name] = run, self._take_one_of(run.encoder, steps)
+            self._stepping[action.name] = run, self._take_one_of(run, steps)
         run, chosen = self._stepping[action.name]
         run = run.copy()
-        violations = ((_violates(run.encoder, step, each, line), step) for step in suspects)
+        violations = ((_violates(run, step, each, line), step) for step in suspects)
         ends = [(both(chosen[e], fails), e) for fails, e in violations if fails is not False]
         if not ends:
             return None
         if isinstance(each, Invariant):
-            _assume_after(run.encoder, {e: chosen[e] for _, e in ends}, each.parts[:line])
-        return run.situation(about, each, line, ends)
+            _assume_after(run, {e: chosen[e] for _, e in ends}, each.parts[:line])
+        return _situation(run, about, each, line, ends)
 
-    def _take_one_of(self, encoder: Encoder, steps: Sequence[Step]) -> dict[Step, Expr]:
+    def _take_one_of(self, run: Encoder, steps: Sequence[Step]) -> dict[Step, Expr]:
         """Return for each step a formula that implies that it is taken.
 
         The invariants proved earlier then hold after it. They must be asserted before it.
@@ -258,62 +233,75 @@ class Induction:
             each: len(steps) == 1 or applied(f"{each.after.name} is taken", TRUTH, ())
             for each in steps
         }
-        encoder.add([every(implied(chosen[each], each.transition.taken) for each in steps)])
-        _assume_after(encoder, chosen, (part for each in self.known for part in each.parts))
+        run.add([every(implied(chosen[each], each.transition.taken) for each in steps)])
+        _assume_after(run, chosen, _parts(self.known))
         return chosen
+
+
+def _situation(
+    run: Encoder, about: Subject, each: Goal, line: int, ends: Sequence[tuple[Expr, Step | None]]
+) -> Situation:
+    """Build the query whether one of the `ends` is possible: violations, with their steps."""
+    query = run.query(about, each.name, line, some(fails for fails, _ in ends))
+    steps = tuple((fails, step.transition) for fails, step in ends if step is not None)
+    return Situation(query, tuple(tuple(state.values) for state in run.states), steps)
+
+
+def _parts(invariants: Iterable[Invariant]) -> Iterator[Term]:
+    return (part for each in invariants for part in each.parts)
 
 
 def _lines(goals: Iterable[Goal]) -> Iterator[tuple[Goal, int]]:
     return ((each, line) for each in goals for line in range(line_count(each)))
 
 
-def _steps(encoder: Encoder, actions: Iterable[Action], state: Point) -> list[Step]:
-    steps = (step for action in actions for step in encoder.steps(action, state))
+def _steps(run: Encoder, actions: Iterable[Action], state: Point) -> list[Step]:
+    steps = (step for action in actions for step in run.steps(action, state))
     return [each for each in steps if each.transition.taken is not False]
 
 
-def _assume_after(encoder: Encoder, chosen: dict[Step, Expr], lines: Iterable[Term]) -> None:
+def _assume_after(run: Encoder, chosen: dict[Step, Expr], lines: Iterable[Term]) -> None:
     """Assert that lines, which are asserted before the steps, hold after a chosen one."""
     for line in lines:
-        changing = (each for each in chosen if encoder.may_change(each, line))
-        encoder.add(
-            [every(implied(chosen[e], encoder.holds(line, e.after, True)) for e in changing)]
-        )
+        changing = (each for each in chosen if run.may_change(each, line))
+        run.add([every(implied(chosen[e], run.holds(line, e.after, True)) for e in changing)])
 
 
-def _violates(encoder: Encoder, step: Step, each: Invariant | StepProperty, line: int) -> Expr:
+def _violates(run: Encoder, step: Step, each: Invariant | StepProperty, line: int) -> Expr:
     if isinstance(each, Invariant):
-        return broken(encoder, each.parts[line], step.after)
-    fails: Expr = negated(encoder.step_holds(each, line, step))
+        return broken(run, each.parts[line], step.after)
+    fails: Expr = negated(run.step_holds(each, line, step))
     return fails
 
 
-def _errors(run: _Run, actions: Iterable[Action]) -> list[tuple[Expr, Step]]:
+def _errors(run: Encoder, actions: Iterable[Action]) -> list[tuple[Expr, Step]]:
     """List the steps after the run that may have a runtime error, each with its condition."""
-    encoder, last = run.encoder, run.states[-1]
-    steps = (step for action in actions for step in encoder.steps(action, last, strict=True))
+    last = run.states[-1]
+    steps = (step for action in actions for step in run.steps(action, last, strict=True))
     errors = ((runtime_error(step.transition.errors), step) for step in steps)
     possible = [(error, step) for error, step in errors if error is not False]
     if possible:
-        encoder.add([encoder.within_capacities(last)])
+        run.add([run.within_capacities(last)])
     return possible
 
 
-def _queries_at_end(about: Subject, run: _Run, invariants: Iterable[Invariant]) -> Iterator[Query]:
+def _queries_at_end(
+    about: Subject, run: Encoder, invariants: Iterable[Invariant]
+) -> Iterator[Query]:
     for each in invariants:
         for line in range(len(each.parts)):
             yield _false_at_end(about, run, each, line).query
 
 
-def _false_at_end(about: Subject, run: _Run, each: Invariant, line: int) -> Situation:
+def _false_at_end(about: Subject, run: Encoder, each: Invariant, line: int) -> Situation:
     """Build the query whether the line is the first that fails in the last state of the run."""
     run = run.copy()
-    encoder, last = run.encoder, run.states[-1]
-    encoder.add(encoder.holds(part, last, True) for part in each.parts[:line])
-    return run.situation(about, each, line, [(broken(encoder, each.parts[line], last), None)])
+    run.assume(each.parts[:line])
+    fails = broken(run, each.parts[line], run.states[-1])
+    return _situation(run, about, each, line, [(fails, None)])
 
 
-def broken(encoder: Encoder, line: Term, state: Point) -> Expr:
+def broken(run: Encoder, line: Term, state: Point) -> Expr:
     """Build the formula that a line is false or undefined in the state."""
-    fails: Expr = negated(encoder.holds(line, state))
+    fails: Expr = negated(run.holds(line, state))
     return fails
