@@ -52,16 +52,16 @@ constants, so a model in the main context would change the solver's work on all 
 
 
 class Effort(Enum):
-    """Which of the solver's strategies `ask` tries, as the start and end of a slice of them."""
+    """Which of the solver's strategies `ask` tries, by the names of their groups."""
 
-    LITTLE = 0, 14
-    """Those with a small limit on their work. Together they take under a second when they fail,
-    or a few seconds if the query has a filtered sequence."""
-    BOUNDED = 0, 21
-    """Those before the first long one. Together they take a few seconds when they fail."""
-    MORE = 14, 23
-    REST = 14, None
-    ALL = 0, None
+    LITTLE = ("quick",)
+    """Together they take under a second when they fail, or a few seconds if the query has a
+    filtered sequence."""
+    BOUNDED = "quick", "short"
+    """Together they take a few seconds when they fail."""
+    MORE = "short", "long"
+    REST = "short", "long", "last"
+    ALL = "quick", "short", "long", "last"
 
 
 @frozen
@@ -251,7 +251,7 @@ _SHARED = _Strategy(0.1, _shallow(5.0, 20.0, **_FEW_MODELS, rlimit=200_000), lea
 """The strategy of the solver that the queries about one action share."""
 
 # Strategies that answer quickly or never are bounded by Z3's deterministic work limit, `rlimit`.
-_STRATEGIES = (
+_QUICK = (
     _Strategy(0.1, {"rlimit": 100_000}),
     # The hardest query of `consensus/zab` needs about half of this, and gets more further down.
     *_for_filters(3_000_000),
@@ -264,12 +264,18 @@ _STRATEGIES = (
     *(_Strategy(0.1, {**each, "rlimit": 100_000}) for each in _DEPTHS),
     _Strategy(0.1, {**_MATCHING, "rlimit": 100_000}, costly=True),
     _Strategy(0.1, {"rlimit": 300_000}, bare=True),
+)
+_SHORT = (
     _Strategy(0.2, {}, order=True, at_most=0.3),
     *(_Strategy(0.2, {**each, "rlimit": 600_000}) for each in (*_DEPTHS, _shallow(7.0, 20.0))),
+)
+_LONG = (
     # The hardest queries of `consensus/raft` need about half of one of these two limits. The work
     # varies with the seed and with every change of the model: keep a wide margin.
     _Strategy(1.0, {"rlimit": 4_000_000}, long=True),
     _Strategy(1.0, _shallow(3.0, 8.0, rlimit=5_000_000), long=True),
+)
+_LAST = (
     _Strategy(0.2, {}, order=True),
     _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
     *(each._replace(long=True) for each in _for_filters(12_000_000)),
@@ -279,6 +285,7 @@ _STRATEGIES = (
     _Strategy(0.15, {**_MATCHING, "random_seed": 5, "phase_selection": 0}),
     _Strategy(0.2, {"random_seed": 101, "phase_selection": 5}, costly=True),
 )
+_STRATEGIES = {"quick": _QUICK, "short": _SHORT, "long": _LONG, "last": _LAST}
 
 
 class Incremental:
@@ -390,19 +397,19 @@ def ask(query: Query, settings: ProofOptions, dropped: Event | None = None) -> A
     The answer is "unknown" when the time is up, or soon after `dropped` is set.
     """
     is_shortcut = isinstance(query.about, Consequence)
-    allowed = _STRATEGIES[slice(*settings.effort.value)]
+    allowed = (each for group in settings.effort.value for each in _STRATEGIES[group])
     strategies = [each for each in allowed if not (each.long and is_shortcut)]
     return _ask(query, settings, strategies, dropped)
 
 
 def ask_briefly(query: Query, settings: ProofOptions) -> Answer:
     """Try to solve a query in one short attempt, bounded by Z3's resource limit."""
-    return _ask(query, settings, _STRATEGIES[:1], None)
+    return _ask(query, settings, _STRATEGIES["quick"][:1], None)
 
 
 def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
     """Try to solve a query in two short attempts, and in a third if it counts elements."""
-    return _ask(query, settings, [each for each in _STRATEGIES if not each.filters][:3], None)
+    return _ask(query, settings, [e for e in _STRATEGIES["quick"] if not e.filters][:3], None)
 
 
 def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:

@@ -66,7 +66,9 @@ def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
 @contextmanager
 def _without_instances() -> Iterator[None]:
     with ExitStack() as stack:
-        stack.enter_context(patch.object(queries, "_STRATEGIES", _STRATEGIES))
+        stack.enter_context(
+            patch.dict(queries._STRATEGIES, quick=_STRATEGIES, short=(), long=(), last=())
+        )
         stack.enter_context(patch.object(queries, "_SHARED", _SHARED))
         for module in (prove, rank, engine, prover, non_vacuity, violations):
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))

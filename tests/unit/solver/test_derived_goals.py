@@ -99,8 +99,9 @@ def test_a_lemma_that_does_not_follow_must_be_inductive(
     monkeypatch: pytest.MonkeyPatch, kind: str, lemma: str, is_true: bool
 ) -> None:
     """The goal follows from the earlier line. The false lemma holds in every small instance."""
-    strategies = [each for each in queries._STRATEGIES if getattr(each, kind)]
-    monkeypatch.setattr(queries, "_STRATEGIES", strategies)
+    groups = queries._STRATEGIES
+    only = [each for group in groups.values() for each in group if getattr(each, kind)]
+    monkeypatch.setattr(queries, "_STRATEGIES", dict.fromkeys(groups, ()) | {"quick": only})
     text = FILE.format(goal="v.x > -1", first=lemma, using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
     (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))

@@ -56,9 +56,8 @@ def test_nothing_lies_between_a_number_and_the_next(step: int, expected: Any) ->
 def test_an_example_that_lacks_numbers_is_no_answer(monkeypatch: pytest.MonkeyPatch) -> None:
     holes = [for_all([X], z3.And(has(X), X <= 7))]
     assert answer(ordered(holes)) == z3.sat
-    monkeypatch.setattr(
-        queries, "_STRATEGIES", sorted(queries._STRATEGIES, key=lambda strategy: not strategy.order)
-    )
+    first = [each for each in queries._LAST if each.order]
+    monkeypatch.setitem(queries._STRATEGIES, "quick", (*first, *queries._QUICK))
     assert ask(build_query("", "", 0, holes), ProofOptions()).status == "unsat"
 
 
