@@ -8,7 +8,7 @@ may stop.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from attrs import Factory
 
@@ -79,11 +79,13 @@ def explore(
     decided: Callable[[Exploration], bool],
     progress: Progress | None = None,
     deadline: Deadline | None = None,
+    runs: Sequence[Sequence[State]] | None = None,
 ) -> Exploration:
     """Search the reachable states breadth first within the limits, checking safety properties.
 
     decided   called after every level; the search stops if it returns true
     deadline  replaces `limits.seconds`, if the time began to run before this search
+    runs      if given, the search begins as these runs do, and checks and expands only their states
 
     A limit may end it in the middle of a state. That state has only some of its edges, and is not
     checked for deadlock; the exploration is then not `complete`.
@@ -91,7 +93,7 @@ def explore(
     safety = Safety(semantics)
     found = Exploration(semantics, Graph(), safety, enabled=[0] * len(semantics.model.actions))
     found.at_limits = [0] * semantics.model.limit_counts
-    search = _Search(found, limits, decided, progress, deadline or Deadline(limits.seconds))
+    search = _Search(found, limits, decided, progress, deadline or Deadline(limits.seconds), runs)
     try:
         with stopping_when(search.deadline.is_over):
             search.run()
@@ -108,7 +110,10 @@ class _Search:
         decided: Callable[[Exploration], bool],
         progress: Progress | None,
         deadline: Deadline,
+        runs: Sequence[Sequence[State]] | None,
     ) -> None:
+        self.starts = found.semantics.combinations() if runs is None else (e[0] for e in runs)
+        self.only = None if runs is None else {state for run in runs for state in run}
         self.found = found
         self.limits = limits
         self.memory = MemoryWatch(limits.memory)
@@ -142,7 +147,7 @@ class _Search:
     def _begin(self) -> bool:
         """Add the initial states to the graph; return false if a limit was reached first."""
         semantics, most = self.found.semantics, self.limits.states
-        for state in semantics.combinations():
+        for state in self.starts:
             if self._must_end():
                 return False
             try:
@@ -235,6 +240,9 @@ class _Search:
             return known
         graph = self.found.graph
         number = self.numbers[state] = graph.add(state, depth)
+        if self.only is not None and state not in self.only:
+            graph.inside[number] = False
+            return number
         try:
             graph.inside[number] = self.found.safety.see_constraint(graph, number)
             self.found.safety.see_state(graph, number)
