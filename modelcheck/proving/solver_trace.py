@@ -45,7 +45,7 @@ def replayed(proof: Proof, example: Example) -> Counterexample:
     is_error = example.name == NO_RUNTIME_ERRORS.name
     if is_error and example.action is None:
         return _with_failing_init(start, semantics)
-    if example.initial and not _is_initial(semantics, example.states[0]):
+    if example.initial and (example.states[0], None) not in semantics.initial_states():
         raise Disagreement("a state is initial for the solver only")
     if is_error:
         return _with_failing_step(start, semantics, example)
@@ -93,10 +93,6 @@ def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Coun
     kind, steps = failure.kind, len(trace.steps)
     result = PropertyResult(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
     return evolve(start, trace=trace, result=result)
-
-
-def _is_initial(semantics: Semantics, state: State) -> bool:
-    return any(s == state and failure is None for s, failure in semantics.initial_states())
 
 
 def _some_instance(semantics: Semantics, before: State, after: State) -> Instance:

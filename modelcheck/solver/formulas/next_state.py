@@ -55,7 +55,6 @@ from modelcheck.solver.formulas.symbols import (
     entries_of,
     is_small,
     is_value,
-    lift,
     members_by,
     members_of,
     merge,
@@ -459,7 +458,7 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
         return members_of(old.element, [*lists[0], *only_if(condition, lists[1])], is_listed=True)
     if is_small(old.element):
         table: dict[Any, Expr] = dict(old.table)
-        changes = value.table if is_small(value.element) else _membership_table(old.element, value)
+        changes = (value if is_small(value.element) else Members(old.element, value.weight)).table
         for element, bit in changes.items():
             if bit is False and element in table:
                 continue
@@ -470,10 +469,6 @@ def _changed_set(old: Members, operator: str, value: Members, condition: Expr) -
                 table[element] = both(table[element], negated(happens))
         return members_by(old.element, table)
     return _set_of_many(old, operator, condition, value, [])
-
-
-def _membership_table(element: Type, value: Members) -> dict[Any, Expr]:
-    return {v: value.has(lift(element, v)) for v in universe(element)}
 
 
 def _changed_bag(old: Counts, operator: str, value: Counts, condition: Expr) -> Counts:

@@ -8,7 +8,7 @@ are built only where an error is possible.
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from typing import Any, Final, Literal, TypeAlias
 
 from attrs import Factory
@@ -87,23 +87,18 @@ class PathCondition:
         return both(every(self.path), self.fine())
 
     @contextmanager
-    def under(self, condition: Expr) -> Iterator[None]:
-        """Open a block in which the condition is added to the path condition."""
+    def under(self, *conditions: Expr) -> Iterator[None]:
+        """Open a block in which the conditions are added to the path condition."""
         length = len(self.path)
-        self.path.append(condition)
+        self.path += conditions
         try:
             yield
         finally:
             del self.path[length:]
 
-    @contextmanager
-    def going_on(self) -> Iterator[None]:
+    def going_on(self) -> AbstractContextManager[None]:
         """Open a block at whose end the conditions added by `settle` are removed again."""
-        length = len(self.path)
-        try:
-            yield
-        finally:
-            del self.path[length:]
+        return self.under()
 
     def settle(self, condition: Expr) -> None:
         """Add a condition to the path condition for the evaluation that follows."""

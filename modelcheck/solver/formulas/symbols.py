@@ -215,12 +215,10 @@ def lift(type_: Type, value: Any) -> Sym:
         case Int() | Range() | Sort():
             return int(value)
         case Union(_, forms):
-            fields = tuple(
-                lift(f.type, v) for f, v in zip(forms[value[0]].fields, value[1:], strict=True)
-            )
-            return tagged(value[0], len(forms), fields)
+            fields = map(lift, field_types(type_, value[0]), value[1:])
+            return tagged(value[0], len(forms), tuple(fields))
         case Option(item):
-            return tagged(1, 2, (lift(item, value[0]),)) if value else tagged(0, 2, ())
+            return present(lift(item, value[0])) if value else ABSENT
         case Set(element):
             return members_of(element, [(True, lift(element, each)) for each in value])
         case Bag(element):
@@ -519,7 +517,7 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
     match then, otherwise:
         case Tagged(), Tagged():
             forms = tuple(
-                _merge_fields(condition, a, b)
+                None if a is None and b is None else _merge_slots(condition, a or (), b or ())
                 for a, b in zip(then.forms, otherwise.forms, strict=True)
             )
             return Tagged(choose(condition, then.tag, otherwise.tag), forms)
@@ -550,14 +548,6 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
             )
         case _:
             return choose(condition, scalar(then), scalar(otherwise))
-
-
-def _merge_fields(
-    condition: Expr, then: tuple[Sym, ...] | None, otherwise: tuple[Sym, ...] | None
-) -> tuple[Sym, ...] | None:
-    if then is None or otherwise is None:
-        return then if otherwise is None else otherwise
-    return tuple(merge(condition, a, b) for a, b in zip(then, otherwise, strict=True))
 
 
 def _merge_weights(condition: Expr, then: Unordered, otherwise: Unordered) -> Unordered:

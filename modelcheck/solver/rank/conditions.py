@@ -280,12 +280,8 @@ class Conditions:
                 ),
             )
             for each in steps
-            if (alike := self._alike(one, each)) is not False
+            if (alike := equals(one.instance, each.instance)) is not False
         )
-
-    def _alike(self, one: _Fair, other: _Fair) -> Expr:
-        pairs = zip(one.instance, other.instance, strict=True)
-        return every(same(a, b) for a, b in pairs)
 
     def _due(self, reliable: Sequence[tuple[str, int]]) -> Expr:
         return some(
@@ -327,7 +323,10 @@ class Conditions:
 
         def goes_on(one: _Fair) -> Expr:
             return some(
-                exists(each.step.variables, both(self._alike(one, each), each.helps[level]))
+                exists(
+                    each.step.variables,
+                    both(equals(one.instance, each.instance), each.helps[level]),
+                )
                 for each in later
             )
 

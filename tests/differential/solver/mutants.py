@@ -6,8 +6,7 @@ solver what it cannot answer, so a mutant is tried in a process of its own.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from attrs import evolve
@@ -149,9 +148,8 @@ def _second_failure_too(old: Callable[..., Any]) -> Callable[..., Any]:
     return lambda self: True
 
 
-@contextmanager
-def _no_condition(self: PathCondition, condition: Any) -> Iterator[None]:
-    yield
+def _no_condition(old: Callable[..., Any]) -> Callable[..., Any]:
+    return lambda self, *conditions: old(self)
 
 
 def _other_form(form: int, forms: int, fields: Any) -> Tagged:
@@ -284,7 +282,7 @@ MUTANTS = [
     Mutant(symbols, "_no_longer", _always(True), "values"),
     Mutant(symbols, "_same_tables", _always(True), "subsets"),
     Mutant(symbols, "merge", _arms_swapped, "numbers"),
-    Mutant(symbols, "_merge_fields", _arms_swapped, "members"),
+    Mutant(symbols, "_merge_slots", _arms_swapped, "members", "of fields"),
     Mutant(symbols, "_merge_weights", _arms_swapped, "sets"),
     Mutant(symbols, "_merge_slots", _arms_swapped, "sequences"),
     Mutant(symbols, "_merge_slots", _result(_without_last), "sequences", "without the last"),
@@ -308,7 +306,7 @@ MUTANTS = [
     Mutant(PathCondition, "fail", _no_path, "rest", "wherever it is"),
     Mutant(PathCondition, "fine", _second_failure_too, "rest"),
     Mutant(PathCondition, "here", _always(True), "rest"),
-    Mutant(PathCondition, "under", lambda _: _no_condition, "rest"),
+    Mutant(PathCondition, "under", _no_condition, "rest"),
     Mutant(PathCondition, "settle", _nothing, "rest"),
     # Majorities
     Mutant(space, "_more_than_half", _operand(0, _without_last), "around"),
