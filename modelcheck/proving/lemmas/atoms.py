@@ -20,6 +20,7 @@ from functools import cached_property
 from itertools import groupby
 from typing import Any, NamedTuple, TypeAlias
 
+import attrs
 from attrs import evolve
 
 from modelcheck.lazy_attrs import frozen
@@ -139,6 +140,7 @@ class Body(NamedTuple):
     threshold: Threshold | None
 
 
+@attrs.define(eq=False)  # with slots, because a vocabulary has up to 100,000 atoms
 class Atom:
     """An atomic condition of a candidate lemma, guarded so that it is always defined.
 
@@ -150,29 +152,14 @@ class Atom:
     seed      whether it is likely to hold always, so that it is a candidate from the start
     """
 
-    # Not an attrs class, because a vocabulary has up to 100,000 atoms.
-    __slots__ = ("body", "link", "operands", "parts", "polarity", "seed", "test", "weight")
-
-    def __init__(
-        self,
-        parts: tuple[Term, ...],
-        weight: int,
-        *,
-        link: bool = False,
-        operands: tuple[Operand, ...] = (),
-        test: Callable[..., bool] = bool,
-        polarity: bool = True,
-        body: Body | None = None,
-        seed: bool = False,
-    ) -> None:
-        self.parts = parts
-        self.weight = weight
-        self.link = link
-        self.operands = operands
-        self.test = test
-        self.polarity = polarity
-        self.body = body
-        self.seed = seed
+    parts: tuple[Term, ...]
+    weight: int
+    link: bool = False
+    operands: tuple[Operand, ...] = ()
+    test: Callable[..., bool] = bool
+    polarity: bool = True
+    body: Body | None = None
+    seed: bool = False
 
     @property
     def term(self) -> Term:

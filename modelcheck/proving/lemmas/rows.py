@@ -11,6 +11,7 @@ from typing import Any, TypeAlias
 from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.stopping import poll
+from modelcheck.model.terms import Binder
 from modelcheck.model.values import State
 from modelcheck.proving.lemmas.atoms import (
     Atom,
@@ -37,10 +38,18 @@ class States(ABC):
         self.instance = instance
         self.every = every
         self._vocabulary = vocabulary
+        self._elements: dict[int, list[tuple[int, Any]]] = {}
 
-    @abstractmethod
     def elements(self, kind: int) -> Sequence[tuple[int, Any]]:
         """List the elements of a kind, each with the states that have it."""
+        if kind not in self._elements:
+            binders = self.instance.instantiated(self._vocabulary.binders((0, kind)))
+            self._elements[kind] = list(self._bound_by(binders))
+        return self._elements[kind]
+
+    @abstractmethod
+    def _bound_by(self, binders: Sequence[Binder]) -> Iterator[tuple[int, Any]]:
+        """Yield the choices of the binders, each with the states that have it."""
 
     @abstractmethod
     def true(self, family: Family, atom: Atom, chosen: Chosen) -> int:
@@ -101,21 +110,14 @@ class Rows(States):
     def __init__(self, vocabulary: Vocabulary, instance: Instance, state: State) -> None:
         super().__init__(vocabulary, instance, 1)
         self.state = state
-        self._elements: dict[int, list[tuple[int, Any]]] = {}
         self._values: dict[tuple[Any, ...], Any] = {}
         self._families: dict[tuple[Family, Chosen], int] = {}
 
-    def elements(self, kind: int) -> Sequence[tuple[int, Any]]:
-        if kind not in self._elements:
-            self._elements[kind] = [(1, each) for each in self._of_kind(kind)]
-        return self._elements[kind]
-
-    def _of_kind(self, kind: int) -> Iterator[tuple[Any, ...]]:
-        binders = self.instance.instantiated(self._vocabulary.binders((0, kind)))
+    def _bound_by(self, binders: Sequence[Binder]) -> Iterator[tuple[int, Any]]:
         frame = Frame(self.state, {})
         with suppress(Failed):
             for _ in choices(binders, self.instance.evaluators.of)(frame):
-                yield tuple(frame.names[each.name] for each in binders)
+                yield 1, tuple(frame.names[each.name] for each in binders)
 
     def choices(self, kinds: Sequence[int]) -> Iterator[Chosen]:
         """Yield every choice of elements of these kinds."""
@@ -200,21 +202,15 @@ class Sample(States):
         self.columns = Columns(states, instance.evaluators)
         super().__init__(vocabulary, instance, self.columns.all)
         self.partial: set[Operand] = set()
-        self._elements: dict[int, list[tuple[int, Any]]] = {}
         self._operands: dict[tuple[Any, ...], Column] = {}
         self._tables: dict[tuple[Relation, Chosen], Column] = {}
         self._of_columns: dict[tuple[object, ...], Column] = {}
         self._true: dict[tuple[Atom, Chosen], int] = {}
         self._rows: dict[int, Rows] = {}
 
-    def elements(self, kind: int) -> Sequence[tuple[int, Any]]:
-        if kind not in self._elements:
-            binders = self.instance.instantiated(self._vocabulary.binders((0, kind)))
-            self._elements[kind] = [
-                (there, _Element(names[each.name] for each in binders))
-                for there, names in self.columns.choices(binders, {})
-            ]
-        return self._elements[kind]
+    def _bound_by(self, binders: Sequence[Binder]) -> Iterator[tuple[int, Any]]:
+        for there, names in self.columns.choices(binders, {}):
+            yield there, _Element(names[each.name] for each in binders)
 
     def nearest(self, shape: Shape, row: int, part: int) -> int | None:
         """Prefer a row that also agrees with `row` on many other bits."""

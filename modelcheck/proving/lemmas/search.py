@@ -37,7 +37,7 @@ from modelcheck.proving.lemmas.rows import Rows
 from modelcheck.proving.lemmas.samples import Samples
 from modelcheck.proving.lemmas.separate import ALL_VARIABLES, Separator
 from modelcheck.proving.lemmas.sizes import Sizes
-from modelcheck.proving.lemmas.slices import Slices
+from modelcheck.proving.lemmas.slices import slice_of
 from modelcheck.proving.lemmas.solver import Cti, Solver
 from modelcheck.proving.lemmas.text import term_of
 from modelcheck.results.proof import GoalResult
@@ -118,7 +118,7 @@ class Search:
         self.candidates: list[Clause] = []
         self.excluded: dict[Clause, tuple[Goal, Rows]] = {}
         self.stuck: Cti | tuple[Goal, Query] | None = None
-        self._slices = {each.name: Slices(each) for each in proof.model.actions}
+        self._actions = {each.name: each for each in proof.model.actions}
         self._unsupported: Unsupported | None = None
         """Why the last instance that could not be encoded was left out."""
         self._dropped: set[Clause] = set()
@@ -346,8 +346,7 @@ class Search:
         if cti.before is None:
             return False
         bad = self.rows(cti.instance, cti.before)
-        slices = self._slices.get(cti.action or "")
-        variables = slices.of(cti.goal) if slices else ALL_VARIABLES
+        variables = slice_of(self._actions[cti.action], cti.goal) if cti.action else ALL_VARIABLES
         level, ranked = self._excluding(bad, variables, range(_CHEAP_LEVEL + 1))
         if not ranked and self._refuted_by_runs(cti.instance.sizes):
             return True

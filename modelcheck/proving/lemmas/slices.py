@@ -17,25 +17,14 @@ def variables_read(part: object) -> int:
     return _mask(read_in(part))
 
 
-class Slices:
-    """The slices of one action."""
-
-    def __init__(self, action: Action) -> None:
-        self._guards = variables_read((action.binders, action.guards))
-        self._updates = [
-            (1 << update.place.variable.position, _mask(read))
-            for update, read in updates_of(action)
-            if isinstance(update, Assign | Change)
-        ]
-
-    def of(self, lemma: object) -> int:
-        """Return what the lemma and the guards read, and what flows into the lemma's variables."""
-        own = variables_read(lemma)
-        found = own | self._guards
-        for written, read in self._updates:
-            if written & own:
-                found |= read
-        return found
+def slice_of(action: Action, lemma: object) -> int:
+    """Return what the lemma and the guards read, and what flows into the lemma's variables."""
+    own = read_in(lemma)
+    found = own | read_in((action.binders, action.guards))
+    for update, read in updates_of(action):
+        if isinstance(update, Assign | Change) and update.place.variable.position in own:
+            found |= read
+    return _mask(found)
 
 
 def _mask(positions: set[int]) -> int:

@@ -26,7 +26,7 @@ from modelcheck.proving.lemmas.inequalities import decreasing_sums
 from modelcheck.proving.lemmas.operands import is_number
 from modelcheck.proving.lemmas.patterns import patterns, thresholds
 from modelcheck.proving.lemmas.sizes import InstanceSizes
-from modelcheck.proving.lemmas.slices import Slices
+from modelcheck.proving.lemmas.slices import slice_of
 from modelcheck.proving.lemmas.text import declaration
 from modelcheck.proving.lemmas.units import Units
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
@@ -124,7 +124,7 @@ def test_a_number_that_only_bounds_a_count_is_no_quorum() -> None:
 def test_a_slice_has_what_the_guards_read_and_what_flows_into_the_lemma() -> None:
     model = small(QUORUMS, False)[0].model
     answer = next(each for each in model.actions if each.name == "answer")
-    bits = Slices(answer).of(model.property("NoStaleRead"))
+    bits = slice_of(answer, model.property("NoStaleRead"))
     names = {each.name for each in model.variables if bits >> each.position & 1}
     assert names == {"reading", "heard", "best", "floor", "version"}
 
