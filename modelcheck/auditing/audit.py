@@ -40,7 +40,7 @@ from modelcheck.auditing.progress import AuditProgress, Monitor
 from modelcheck.auditing.queue import Queue
 from modelcheck.auditing.result import Audit, Section
 from modelcheck.auditing.settings import AuditSettings
-from modelcheck.auditing.tolerance.search import tolerance_of
+from modelcheck.auditing.tolerance.search import BudgetSearch, faults_to_vary
 from modelcheck.checking.allowance import COMPILING, Allowance, stored_states
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.diagnostics import Diagnostic, SpecError
@@ -159,19 +159,14 @@ class _Stages:
 
     def _with_tolerances(self, audit: Audit, checks: Collection[str]) -> Audit:
         settings, tolerances = self.settings, []
-        for outcome in (each for each in audit.outcomes if each.check.name in checks):
+        for outcome in (e for e in audit.outcomes if e.check.name in checks and faults_to_vary(e)):
             name = outcome.check.name
             self.monitor.so_far = AuditProgress(f"faults of {name}", 0, None)
-            tolerance = tolerance_of(
-                self.searcher,
-                outcome,
-                self.bounds[name],
-                _allowance_for_assumptions(outcome, settings),
-                max_faults=settings.max_faults,
-                states=settings.states_per_instance,
-            )
-            tolerances.append(tolerance)
-        return evolve(audit, tolerances=tuple(filter(None, tolerances)))
+            allowance = _allowance_for_assumptions(outcome, settings)
+            limits = allowance, settings.max_faults, settings.states_per_instance
+            search = BudgetSearch(self.searcher, outcome, self.bounds[name], *limits)
+            tolerances.append(search.tolerance())
+        return evolve(audit, tolerances=tuple(tolerances))
 
     def _with_fairness(self, audit: Audit, checks: Collection[str]) -> Audit:
         """Add the fairness that these checks need, unless that is beyond the allowance."""

@@ -14,7 +14,7 @@ from enum import Enum
 from attrs import evolve, field
 
 from modelcheck.auditing.mutation.observers import Observers
-from modelcheck.auditing.mutation.separation import Separated
+from modelcheck.auditing.mutation.separation import Separated, is_limit
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms
 from modelcheck.model.model import Model
@@ -256,7 +256,7 @@ class _Finder:
                     yield Mutation.DURABILITY, each, volatile, f"with `{each.name.name}` volatile"
 
     def _changes(self, node: tree.Node, *, in_conjunction: bool = False) -> Iterator[_Change]:
-        if self.observers.only_observes(node) or (isinstance(node, tree.When) and node.limit):
+        if self.observers.only_observes(node) or is_limit(node):
             return
         match node:
             case tree.And() if not in_conjunction:

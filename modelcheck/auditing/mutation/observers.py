@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TypeGuard
 
-from modelcheck.auditing.mutation.separation import Separated
+from modelcheck.analysis.reachable import reachable
+from modelcheck.auditing.mutation.separation import Separated, is_limit, names_in
 from modelcheck.model.model import Model
 from modelcheck.model.statements import Assign, Change
 from modelcheck.model.visit import walk
@@ -90,21 +91,15 @@ class Observers:
         self, names: set[str], lets: Sequence[tree.Let | tree.LocalLet]
     ) -> set[str]:
         """Add the names that the definitions of these names read, directly or not."""
-        while True:
-            values = (each.value for each in lets if each.name.name in names)
-            more = {name for value in values for name in self._read(value)}
-            if more <= names:
-                return names
-            names = names | more
 
-    def _read(self, node: tree.Node) -> Iterator[str]:
-        """Yield the names that a node reads outside of local `let`s, limits and ghost updates."""
-        is_limit = isinstance(node, tree.When) and node.limit
-        if is_limit or self._is_definition(node) or self._observes(node, histories=False):
-            return
-        if isinstance(node, tree.Name):
-            yield node.name
-        elif isinstance(node, tree.Call):
-            yield node.function.name
-        for child in tree.children(node):
-            yield from self._read(child)
+        def read_by(name: str) -> Iterator[str]:
+            return (e for let in lets if let.name.name == name for e in self._read(let.value))
+
+        return set(reachable(names, read_by))
+
+    def _read(self, node: tree.Node) -> Iterable[str]:
+        """Return the names that a node reads outside of local `let`s, limits and ghost updates."""
+        return () if self._is_skipped(node) else names_in(node, self._is_skipped)
+
+    def _is_skipped(self, node: tree.Node) -> bool:
+        return is_limit(node) or self._is_definition(node) or self._observes(node, histories=False)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from attrs import evolve
@@ -40,13 +40,13 @@ def separated(file: tree.File) -> Separated:
     kept = [each for each in file.declarations if not isinstance(each, tree.Proof)]
     lets = {each.name.name: each for each in kept if isinstance(each, tree.Let)}
     behaviour = [each for each in kept if isinstance(each, _BEHAVIOUR)]
-    limits = [each for each in tree.nodes(tuple(behaviour)) if _is_limit(each)]
+    limits = [each for each in tree.nodes(tuple(behaviour)) if is_limit(each)]
     others = [each for each in kept if not isinstance(each, _BEHAVIOUR | tree.Let)]
     in_protocol = _used_lets(behaviour, lets)
     shared = in_protocol & _used_lets([*others, *limits], lets)
 
     def rename(old: tree.Node, new: Any) -> tree.Node:
-        if _is_limit(old):
+        if is_limit(old):
             return old
         if isinstance(new, tree.Name) and new.name in shared:
             return evolve(new, name=_COPY.format(new.name))
@@ -75,7 +75,8 @@ def _copy_of(name: tree.Identifier) -> tree.Identifier:
     return evolve(name, name=_COPY.format(name.name))
 
 
-def _is_limit(node: tree.Node) -> bool:
+def is_limit(node: tree.Node) -> bool:
+    """Return true for a `limit` line."""
     return isinstance(node, tree.When) and node.limit
 
 
@@ -85,15 +86,15 @@ def _used_lets(roots: Iterable[tree.Node], lets: dict[str, tree.Let]) -> set[str
     return set(reachable(named, lambda name: lets.keys() & names_in(lets[name])))
 
 
-def names_in(node: tree.Node) -> Iterator[str]:
-    """Yield the lower-case names that a node reads or calls, except in a `limit`."""
+def names_in(node: tree.Node, is_skipped: Callable[[tree.Node], bool] = is_limit) -> Iterator[str]:
+    """Yield the lower-case names that a node reads or calls, except in its skipped parts."""
     if isinstance(node, tree.Name):
         yield node.name
     elif isinstance(node, tree.Call):
         yield node.function.name
     for child in tree.children(node):
-        if not _is_limit(child):
-            yield from names_in(child)
+        if not is_skipped(child):
+            yield from names_in(child, is_skipped)
 
 
 def _declaring_rules(file: tree.File) -> tree.Let:

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
 from modelcheck.auditing.mutation.observers import Observers
 from modelcheck.auditing.mutation.polarity import Polarity, joins_tests, with_polarities
-from modelcheck.auditing.mutation.separation import Separated, names_in
+from modelcheck.auditing.mutation.separation import Separated, is_limit, names_in
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.names import Module, TemplateEntity
@@ -73,7 +73,7 @@ class _Finder:
 
         is_tested  the node is a part of a condition that a mutant replaces as a whole
         """
-        if self.observers.serves_ghosts(node) or (isinstance(node, tree.When) and node.limit):
+        if self.observers.serves_ghosts(node) or is_limit(node):
             return
         is_tested = is_tested or self._is_dropped(node)
         if _is_boolean(node) and not (is_tested or self._has_mutant(node)):

@@ -43,28 +43,7 @@ _NOT_CUT_OFF = "not cut off"
 """The name, in the lattice, of the property that no `limit` or constraint cuts off a run."""
 
 
-def tolerance_of(
-    searcher: Searcher,
-    base: Outcome,
-    bounds: Bounds,
-    allowance: Allowance,
-    *,
-    max_faults: int,
-    states: int,
-) -> Tolerance | None:
-    """Find the frontiers of a check that has been searched; None if it has no faults.
-
-    bounds      the sizes of the inferred bounds that the check needs
-    allowance   is spent by the searches. What it does not cover is unknown in the result
-    max_faults  each budget from 0 to this number is tried, besides the check's own and any number
-    states      one search is given up after this many states, or twice those of the check
-    """
-    if not _faults_to_vary(base):
-        return None
-    return _BudgetSearch(searcher, base, bounds, allowance, max_faults, states).tolerance()
-
-
-def _faults_to_vary(base: Outcome) -> list[Action]:
+def faults_to_vary(base: Outcome) -> list[Action]:
     """Choose the faults whose budgets are varied.
 
     If there are too many, those of modules that had a budget and never happened are left out. The
@@ -77,8 +56,15 @@ def _faults_to_vary(base: Outcome) -> list[Action]:
     return faults[:_MOST_FAULTS]
 
 
-class _BudgetSearch(FrontierSearch):
-    """Searches one check with other fault budgets. `tolerance_of` describes the arguments."""
+class BudgetSearch(FrontierSearch):
+    """Searches one check with other fault budgets. It must have `faults_to_vary`.
+
+    base        the outcome of the check as it is written
+    bounds      the sizes of the inferred bounds that the check needs
+    allowance   is spent by the searches. What it does not cover is unknown in the result
+    max_faults  each budget from 0 to this number is tried, besides the check's own and any number
+    states      one search is given up after this many states, or twice those of the check
+    """
 
     def __init__(
         self,
@@ -93,7 +79,7 @@ class _BudgetSearch(FrontierSearch):
         self.base = base
         self.bounds = bounds
         model = base.check.model
-        self.faults = _faults_to_vary(base)
+        self.faults = faults_to_vary(base)
         varied = {each.name for each in self.faults}
         self.fixed = [each for each in model.actions if each.fault and each.name not in varied]
         parts = separated(searcher.file.syntax)

@@ -15,7 +15,7 @@ from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.auditing.tolerance import occurrences
 from modelcheck.auditing.tolerance.result import Tolerance
-from modelcheck.auditing.tolerance.search import tolerance_of
+from modelcheck.auditing.tolerance.search import BudgetSearch
 from modelcheck.checking.allowance import Allowance
 from modelcheck.checking.faults.frontiers import budget_settings
 from modelcheck.checking.faults.lattice import Lattice
@@ -67,9 +67,8 @@ def test_the_lattice_finds_the_frontier_of_random_monotone_properties(limited):
 def tolerance_alone(file, check: str, max_faults: int = 3) -> Tolerance:
     """Find the fault tolerance of a check, without the rest of an audit."""
     base = modelcheck.check(file[check], unexpected_only=True, threads=1)
-    return tolerance_of(
-        Searcher(file, lambda: False), base, {}, Allowance(), max_faults=max_faults, states=200_000
-    )
+    searcher = Searcher(file, lambda: False)
+    return BudgetSearch(searcher, base, {}, Allowance(), max_faults, 200_000).tolerance()
 
 
 def by_reference_engine(check: Check) -> Outcome:
