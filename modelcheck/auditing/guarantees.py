@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 
-from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import (
     AlwaysPossible,
     Liveness,
@@ -37,22 +36,12 @@ def violated(outcomes: Iterable[Outcome]) -> set[str]:
     return {result.name for result in results if result.verdict in VIOLATED}
 
 
-@frozen
-class MustFail:
-    """The properties that some mutant must violate, in groups of which one member is enough."""
-
-    groups: tuple[tuple[str, ...], ...] = ()
-
-    def unbroken(self, broken: Collection[str]) -> list[str]:
-        """Return the members of the groups that have none among the `broken` properties."""
-        waiting = (group for group in self.groups if not any(name in broken for name in group))
-        return [name for group in waiting for name in group]
-
-
 def must_fail(
     outcomes: Sequence[Outcome], names: Sequence[str], known: Collection[str], *, strict: bool
-) -> MustFail:
+) -> list[list[str]]:
     """Decide which of the named properties are `never-broken` if no mutant violates them.
+
+    They are returned in groups, of which one violated member is enough.
 
     known   the properties that need no mutant, because they fail in a check or have a finding
     strict  if true, each property must fail. Otherwise only the guarantees must, and one of a
@@ -68,8 +57,7 @@ def must_fail(
             groups[name].append(name)
         elif is_guarantee(properties[name]) and use.partition(".")[0] not in modules:
             groups[use or name, is_safety(properties[name])].append(name)
-    unknown = (group for group in groups.values() if not any(name in known for name in group))
-    return MustFail(tuple(map(tuple, unknown)))
+    return [group for group in groups.values() if not any(name in known for name in group)]
 
 
 def _modules(model: Model) -> set[str]:

@@ -8,12 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from enum import Enum, IntEnum, auto
-from itertools import islice
+from itertools import chain, islice
 from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck.auditing import guarantees
 from modelcheck.auditing.findings import missing_properties
 from modelcheck.auditing.findings.declarations import declaration_of
 from modelcheck.auditing.mutation.controls import has_control
@@ -84,12 +83,12 @@ class PossibleFindings:
     """The findings that depend on mutants, and that the evidence may still confirm or rule out.
 
     audit      has the checks and the properties, but no mutants yet
-    must_fail  the properties that are a finding unless a mutant violates them
+    must_fail  groups of properties, which are findings unless a mutant violates one of a group
     made       the searches that the queue has made; none is awaited twice
     """
 
     def __init__(
-        self, audit: Audit, targets: Targets, must_fail: guarantees.MustFail, evidence: Evidence
+        self, audit: Audit, targets: Targets, must_fail: list[list[str]], evidence: Evidence
     ) -> None:
         self.evidence = evidence
         self.made: set[Search] = set()
@@ -103,7 +102,7 @@ class PossibleFindings:
         self._accepted = {e for e in mutants if acceptance_of(e.finding, e.span)}
         self._accepted_properties = {
             name
-            for name in must_fail.unbroken(())
+            for name in chain(*must_fail)
             if acceptance_of("never-broken", declaration_of(audit, name))
         }
         self._decisive = (
@@ -135,7 +134,8 @@ class PossibleFindings:
 
     def unbroken(self) -> list[str]:
         """Return the properties that a mutant must violate, and that none has violated yet."""
-        return self._must_fail.unbroken(self.evidence.violated())
+        broken = self.evidence.violated()
+        return [name for group in self._must_fail if broken.isdisjoint(group) for name in group]
 
     def audited_mutants(self) -> list[int]:
         """Return the mutants that the audit searches and reports, other than those of constants.

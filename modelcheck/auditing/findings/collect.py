@@ -15,6 +15,7 @@ from attrs import evolve
 from modelcheck import api
 from modelcheck.auditing.findings.declarations import (
     declaration_of,
+    finding,
     included_at,
     never_lost,
     single_members,
@@ -199,16 +200,9 @@ def _unneeded_rules(audit: Audit, idle: Collection[object]) -> Iterator[Diagnost
 
 
 def _unneeded(rule: str, at: Span, why: str) -> Diagnostic:
-    return Diagnostic(
-        "unneeded-rule",
-        f"no property depends on the named rule `{rule}`",
-        Label(one_line(at)),
-        notes=(f"without it, {why}",),
-        help=(
-            "add the property that the rule protects, or the fault that it is for",
-            "or accept it with `# audit(unneeded-rule): REASON`",
-        ),
-    )
+    headline = f"no property depends on the named rule `{rule}`"
+    help = "add the property that the rule protects, or the fault that it is for"
+    return finding("unneeded-rule", headline, at, [f"without it, {why}"], help)
 
 
 def _by_acceptance(id: str, results: Iterable[MutantResult]) -> Iterable[list[MutantResult]]:

@@ -1,11 +1,12 @@
 """Finds declarations that no check exercises: unused `volatile`, and sorts with one member.
 
-It also locates the declaration of a property, at which findings about it are reported.
+It also builds findings, and locates the declaration of a property, at which those about it are
+reported.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck.auditing.result import Audit
 from modelcheck.diagnostics import Diagnostic, Label
@@ -14,6 +15,12 @@ from modelcheck.model.statements import Lose
 from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.source import Span, one_line
+
+
+def finding(id: str, headline: str, at: Span, notes: Iterable[str], help: str) -> Diagnostic:
+    """Build a finding whose help ends with the comment that would accept it."""
+    accept = f"or accept it with `# audit({id}): REASON`"
+    return Diagnostic(id, headline, Label(one_line(at)), notes=tuple(notes), help=(help, accept))
 
 
 def declaration_of(audit: Audit, name: str) -> Span:

@@ -12,6 +12,7 @@ from itertools import islice
 from attrs import evolve
 
 from modelcheck import api
+from modelcheck.auditing.findings.declarations import finding
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.searcher import Searcher
@@ -78,20 +79,13 @@ def hidden_deadlock(searcher: Searcher, audit: Audit) -> tuple[list[Diagnostic],
             is_undecided |= isinstance(result.reason, Stopped)
             continue
         steps = ", ".join(step.action.call(step.arguments) for step in result.trace.steps)
-        found = Diagnostic(
-            "missing-property",
-            f"{headline}, and no property demands progress",
-            label,
-            notes=(
-                "the protocol can return to its initial state, so it seems meant to go on",
-                f"in `{name}`, it is stuck without any fault after {clipped(steps, 400)}",
-            ),
-            help=(
-                "remove this line to see the deadlock, or say in it which states are final",
-                "or accept it with `# audit(missing-property): REASON`",
-            ),
+        notes = (
+            "the protocol can return to its initial state, so it seems meant to go on",
+            f"in `{name}`, it is stuck without any fault after {clipped(steps, 400)}",
         )
-        return [found], []
+        help = "remove this line to see the deadlock, or say in it which states are final"
+        headline += ", and no property demands progress"
+        return [finding("missing-property", headline, stops.span, notes, help)], []
     return [], [Diagnostic("missing-property", headline, label)] if is_undecided else []
 
 

@@ -6,17 +6,18 @@ or that another line covers. It is evidence if a whole part of the design is uns
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from functools import partial
 from textwrap import indent
 
 from modelcheck.analysis.dependencies import Influence, read_by, read_in
 from modelcheck.auditing import guarantees
-from modelcheck.auditing.findings.declarations import declaration_of
+from modelcheck.auditing.findings import declarations
 from modelcheck.auditing.findings.main_effect import LostEffect
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
 from modelcheck.auditing.mutation.result import MutantResult, MutantVerdict
 from modelcheck.auditing.result import Audit
-from modelcheck.diagnostics import Diagnostic, Label
+from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
 from modelcheck.lint.accepted import acceptance_of
 from modelcheck.model.model import (
@@ -32,10 +33,12 @@ from modelcheck.model.visit import walk
 from modelcheck.parse import tree
 from modelcheck.results.expectations import matters
 from modelcheck.results.outcome import Outcome, declared
-from modelcheck.source import Source, Span, one_line
+from modelcheck.source import Source, Span
 
 _MAX_EXAMPLES = 3
 _NO_TESTS = (Mutation.UPDATE, Mutation.CONSTANT, Mutation.FAIRNESS)
+
+_finding = partial(declarations.finding, "missing-property")
 
 
 def missing_properties(audit: Audit, lost: LostEffect | None) -> list[Diagnostic]:
@@ -105,13 +108,6 @@ def awaited_by_protocol(audit: Audit) -> set[Mutant]:
     return {result.mutant for group in groups for result in group if result.is_open}
 
 
-def _finding(headline: str, at: Span, notes: Iterable[str], help: str) -> Diagnostic:
-    accept = "or accept it with `# audit(missing-property): REASON`"
-    return Diagnostic(
-        "missing-property", headline, Label(one_line(at)), notes=tuple(notes), help=(help, accept)
-    )
-
-
 def _examples(missed: Sequence[MutantResult]) -> Iterator[str]:
     for result in missed[:_MAX_EXAMPLES]:
         overflow = "; a value only overflows" if result.only_overflows else ""
@@ -153,7 +149,7 @@ def _unchecked(audit: Audit) -> Iterator[Diagnostic]:
         else:
             continue
         note = "every check would pass whether it holds or not"
-        at = declaration_of(audit, name)
+        at = declarations.declaration_of(audit, name)
         yield _finding(f"no check expects anything of `{name}`", at, [note], help)
 
 

@@ -23,9 +23,10 @@ from attrs import evolve
 
 from modelcheck import api
 from modelcheck.auditing.bounds import with_fixed_bounds
+from modelcheck.auditing.findings.declarations import finding
 from modelcheck.auditing.mutation.trials import Target
 from modelcheck.auditing.searcher import Searcher
-from modelcheck.diagnostics import Diagnostic, Label, SpecError
+from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import frozen
 from modelcheck.lint.accepted import acceptance_of
 from modelcheck.model.capacities import AMPLE
@@ -287,14 +288,8 @@ def _implication(weak: tree.Temporal, strong: tree.Temporal) -> tree.Term:
 
 
 def _finding(copy: _Stronger) -> Diagnostic:
-    return Diagnostic(
-        "weak-property",
-        f"`{copy.original}` also holds {copy.change.description}",
-        Label(one_line(copy.change.span)),
-        notes=("the property permits something that happens in no check",),
-        help=(
-            "strengthen the property, or add a check that needs it as it is",
-            "or accept it with `# audit(weak-property): REASON`",
-        ),
-        subject=copy.original,
-    )
+    headline = f"`{copy.original}` also holds {copy.change.description}"
+    note = "the property permits something that happens in no check"
+    help = "strengthen the property, or add a check that needs it as it is"
+    found = finding("weak-property", headline, copy.change.span, [note], help)
+    return evolve(found, subject=copy.original)

@@ -6,7 +6,6 @@ The mutants drop each operand of `and`. But `not (a or b)` is a conjunction too,
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from enum import Enum
 
 from modelcheck.parse import tree
@@ -28,13 +27,8 @@ class Polarity(Enum):
         return Polarity(-self.value)
 
 
-def with_polarities(node: tree.Node, own: Polarity) -> Iterator[tuple[tree.Node, Polarity]]:
-    """Yield the children of a node, each with its polarity."""
-    for child in tree.children(node):
-        yield child, _of_child(node, child, own)
-
-
-def _of_child(node: tree.Node, child: tree.Node, own: Polarity) -> Polarity:
+def polarity_of(child: tree.Node, node: tree.Node, own: Polarity) -> Polarity:
+    """Return the polarity of a child of a node that has the polarity `own`."""
     match node:
         case tree.When() | tree.IfStatement() | tree.Branch():
             return Polarity.POSITIVE

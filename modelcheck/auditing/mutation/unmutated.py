@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
 from modelcheck.auditing.mutation.observers import Observers
-from modelcheck.auditing.mutation.polarity import Polarity, joins_tests, with_polarities
+from modelcheck.auditing.mutation.polarity import Polarity, joins_tests, polarity_of
 from modelcheck.auditing.mutation.separation import Separated, is_limit, names_in
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree
@@ -84,10 +84,11 @@ class _Finder:
             yield Unmutated(node.span, "tests that are not dropped one by one")
             return
         decisions = {id(term): what for term, what in self._decisions(node)}
-        for child, own in with_polarities(node, polarity):
+        for child in tree.children(node):
             if id(child) in decisions:
                 yield Unmutated(child.span, decisions[id(child)])
             else:
+                own = polarity_of(child, node, polarity)
                 yield from self.inside(child, own, is_tested=is_tested)
 
     def _decisions(self, node: tree.Node) -> Iterator[tuple[tree.Node, str]]:
