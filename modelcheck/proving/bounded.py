@@ -17,7 +17,6 @@ from modelcheck.model.model import (
     Model,
     Property,
 )
-from modelcheck.model.values import State
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.verdicts import Case, find_all
@@ -37,9 +36,9 @@ class NotARun(Exception):
     reason  the end of the error message
     """
 
-    def __init__(self, name: str, states: tuple[State, ...], reason: str) -> None:
+    def __init__(self, name: str, reason: str) -> None:
         super().__init__(f"the solver's run to `{name}` {reason}")
-        self.name, self.states, self.reason = name, states, reason
+        self.name, self.reason = name, reason
 
 
 def check(
@@ -103,7 +102,7 @@ def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResu
     semantics = Semantics(evolve(model, properties=tuple(properties)))
     for name, each in met.items():
         if semantics.solved(each.states[0]) not in semantics.combinations():
-            raise NotARun(name, each.states, "does not begin with the declared initial values")
+            raise NotARun(name, "does not begin with the declared initial values")
     # The search follows only real steps, so it misses the violation at the end of a wrong run.
     runs = [each.states for each in met.values()]
     seen = explore(semantics, Limits(), lambda _: False, runs=runs)
@@ -113,5 +112,5 @@ def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResu
         steps = replayed[name].steps if name in replayed else None
         if steps != each.steps:
             came = "has no violation" if steps is None else f"has the violation after {steps} steps"
-            raise NotARun(name, each.states, f"of {each.steps} steps {came}")
+            raise NotARun(name, f"of {each.steps} steps {came}")
     return {name: replayed[name] for name in met}

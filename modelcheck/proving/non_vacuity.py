@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from itertools import islice
+from itertools import chain, islice
 
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.reference.semantics import Semantics
-from modelcheck.solver import engine
-from modelcheck.solver.counterexample import SMALL, scopes
+from modelcheck.results.query_subject import NonVacuity
+from modelcheck.solver.counterexample import LARGER_CAPACITIES, SMALL, scopes
+from modelcheck.solver.formulas.algebra import some
+from modelcheck.solver.formulas.symbols import Unsupported
+from modelcheck.solver.formulas.system import System
+from modelcheck.solver.instances import with_capacities
+from modelcheck.solver.queries import ask, build_query
 from modelcheck.solver.task import Task
 
 _MOST_CANDIDATES = 200
@@ -27,11 +32,11 @@ def live_instance(task: Task) -> dict[str, int] | None:
     """
     sizes = _by_interpreter(task.within(_SECONDS))
     if sizes is None:
-        return engine.alive(task)
+        return _by_solver(task)
     if task.certificate is not None:
         briefly = task.within(_SECONDS)
         with suppress(OutOfTime), briefly.settings.stopping():
-            engine.alive(briefly)
+            _by_solver(briefly)
     return sizes
 
 
@@ -51,3 +56,25 @@ def _can_step(semantics: Semantics) -> bool:
             if any(step.after is not None for step in steps):
                 return True
     return False
+
+
+def _by_solver(task: Task) -> dict[str, int] | None:
+    """Find the smallest instance with a first step, and add the query to the certificate."""
+    for sizes, smallest in scopes(task.proof, task.instances):
+        larger = LARGER_CAPACITIES if smallest.capacities else ()
+        for instance in chain([smallest], (with_capacities(smallest, each) for each in larger)):
+            if task.settings.deadline.has_expired:
+                return None
+            system = System(instance.model)
+            state = system.state("s")
+            try:
+                initial, _ = system.initial(state)
+                steps = some(step.taken for step in system.steps(state))
+            except Unsupported:
+                continue
+            query = build_query(NonVacuity(), "", 0, (system.typed(state), initial, steps))
+            if ask(query, task.settings).status == "sat":
+                if task.certificate is not None:
+                    task.certificate.add(query, "sat")
+                return sizes
+    return None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from itertools import chain, starmap
+from itertools import starmap
 
 from attrs import evolve
 
@@ -11,18 +11,16 @@ from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Proof
 from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.results.proof import GoalResult, ProofVerdict, QueryResult, RejectedInstance
-from modelcheck.results.query_subject import BaseCase, InitialValue, NonVacuity
+from modelcheck.results.query_subject import BaseCase, InitialValue
 from modelcheck.solver import initial_values
 from modelcheck.solver.counterexample import (
-    LARGER_CAPACITIES,
-    scopes,
     solvers_sizes,
 )
-from modelcheck.solver.formulas.algebra import equal, some
+from modelcheck.solver.formulas.algebra import equal
 from modelcheck.solver.formulas.scalars import value_of
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.formulas.system import System
-from modelcheck.solver.instances import allowed_state, with_capacities
+from modelcheck.solver.instances import allowed_state
 from modelcheck.solver.queries import (
     Answer,
     ProofOptions,
@@ -102,32 +100,6 @@ def open_result(query: Query, answer: Answer, *, is_refuted: bool) -> QueryResul
         "the solver has a counterexample, but no instance that was tried has one"
     )
     return QueryResult(query.about, query.name, query.line, "unknown", answer.seconds, reason)
-
-
-def alive(task: Task) -> dict[str, int] | None:
-    """Show that a proof is not vacuous: find an instance in which a first step can be taken.
-
-    Return the sizes of the smallest such instance that satisfies the axioms; None if none was
-    found.
-    """
-    for sizes, smallest in scopes(task.proof, task.instances):
-        larger = LARGER_CAPACITIES if smallest.capacities else ()
-        for instance in chain([smallest], (with_capacities(smallest, each) for each in larger)):
-            if task.settings.deadline.has_expired:
-                return None
-            system = System(instance.model)
-            state = system.state("s")
-            try:
-                initial, _ = system.initial(state)
-                steps = some(step.taken for step in system.steps(state))
-            except Unsupported:
-                continue
-            query = build_query(NonVacuity(), "", 0, (system.typed(state), initial, steps))
-            if ask(query, task.settings).status == "sat":
-                if task.certificate is not None:
-                    task.certificate.add(query, "sat")
-                return sizes
-    return None
 
 
 def refutes_initial_state(proof: Proof, sizes: Mapping[str, int], settings: ProofOptions) -> bool:

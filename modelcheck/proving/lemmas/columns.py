@@ -302,12 +302,7 @@ class Columns:
             after = self.of(term.body, {**inner, term.name: result})
             if term.until_stable and after == result:
                 break
-            result = _merged(
-                [
-                    *((value, where & ~there) for value, where in result.items()),
-                    *((value, where & there) for value, where in after.items()),
-                ]
-            )
+            result = _updated(result, there, after)
         return result
 
     def _folded(
@@ -317,10 +312,7 @@ class Columns:
         for there, item in items:
             chosen = {value: where & there for value, where in item.items()}
             further = self.applied(lambda pair: step(*pair), [result, chosen])
-            rest = self.all ^ sum(further.values())
-            result = _merged(
-                [*((v, where & rest) for v, where in result.items()), *further.items()]
-            )
+            result = _updated(result, sum(further.values()), further)
         return result
 
 
@@ -352,6 +344,12 @@ def _merged(pairs: Iterable[tuple[Any, int]]) -> Column:
         if where:
             column[value] = column.get(value, 0) | where
     return column
+
+
+def _updated(old: Column, there: int, new: Column) -> Column:
+    """Return the column that is `new` in some states, and `old` in the others."""
+    kept = ((value, where & ~there) for value, where in old.items())
+    return _merged([*kept, *((value, where & there) for value, where in new.items())])
 
 
 def _listed(column: Column, states: int) -> list[Any]:

@@ -28,9 +28,7 @@ from modelcheck.model.values import State, Value, make_bag, make_set
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr
 from modelcheck.solver.formulas.symbols import (
-    Counts,
     Entries,
-    Members,
     Slots,
     Sym,
     Tagged,
@@ -88,16 +86,14 @@ class Decoder:
                 form = int(self.truth(sym.tag)) if len(sym.forms) == 2 else self.number(sym.tag)
                 fields = tuple(map(self.value, field_types(type_, form), sym.forms[form] or ()))
                 return (form, *fields) if isinstance(type_, Union) else fields
-            case Set(element) | Bag(element) if isinstance(sym, Unordered) and sym.is_listed:
-                used = (value for there, value in sym.items or () if self.truth(there))
+            case Set(element) | Bag(element):
+                assert isinstance(sym, Unordered)
                 make = make_set if isinstance(type_, Set) else make_bag
-                return make(self.value(element, each) for each in used)
-            case Set():
-                assert isinstance(sym, Members)
-                return make_set(v for v, bit in sym.table.items() if self.truth(bit))
-            case Bag():
-                assert isinstance(sym, Counts)
-                return make_bag(v for v, n in sym.table.items() for _ in range(self.number(n)))
+                if sym.is_listed:
+                    used = (value for there, value in sym.items or () if self.truth(there))
+                    return make(self.value(element, each) for each in used)
+                copies = self.truth if isinstance(type_, Set) else self.number
+                return make(v for v, weight in sym.table.items() for _ in range(copies(weight)))
             case Seq(element):
                 assert isinstance(sym, Slots)
                 length = self.number(sym.length)

@@ -174,17 +174,9 @@ class System:
 
     # --- terms ---
 
-    def frame(
-        self,
-        state: Sequence[Sym],
-        after: Sequence[Sym] | None = None,
-        names: dict[str, Sym] | None = None,
-        result: tuple[Expr, Sym] | None = None,
-    ) -> Frame:
+    def frame(self, state: Sequence[Sym], after: Sequence[Sym] | None = None) -> Frame:
         """Create the environment for evaluating expressions about a state or a step."""
-        return Frame(
-            evaluate, self.space, PathCondition(self.strict), state, names or {}, after, result
-        )
+        return Frame(evaluate, self.space, PathCondition(self.strict), state, after=after)
 
     def lines(self, parts: Sequence[Term], frame: Frame) -> Expr:
         """Build the formula that all lines are defined and true, evaluating them in order."""

@@ -287,7 +287,9 @@ def typed(type_: Type, sym: Sym) -> Expr:
     """
     match type_:
         case Set() | Bag() if isinstance(sym, Unordered) and sym.is_listed:
-            return _typed_list(type_, sym)
+            # The capacity is left out. That of a variable limits its slots.
+            items = sym.items or ()
+            return every(implied(there, typed(type_.element, value)) for there, value in items)
         case Bool() | Range() | Int() | Sort():
             return in_bounds(type_, sym)
         case Union() | Option():
@@ -327,12 +329,6 @@ def typed(type_: Type, sym: Sym) -> Expr:
             return True
         case _:
             assert_never(type_)
-
-
-def _typed_list(type_: Set | Bag, sym: Unordered) -> Expr:
-    """Like `typed`, but the capacity is left out. That of a variable limits its slots."""
-    assert sym.items is not None
-    return every(implied(there, typed(type_.element, value)) for there, value in sym.items)
 
 
 def has_unseen_capacity(type_: Type) -> bool:

@@ -172,7 +172,7 @@ class Conditions:
 
         bound  the variables that the states depend on, and that a quantifier will bind
         """
-        frame = self.certain.frame(state, after, dict(self.names))
+        frame = self.certain.frame(state, after).inside(dict(self.names))
         frame.reach.bound += bound
         return self.certain.lines((term,), frame)
 

@@ -70,7 +70,7 @@ def _without_instances() -> Iterator[None]:
             patch.dict(queries._STRATEGIES, quick=_STRATEGIES, short=(), long=(), last=())
         )
         stack.enter_context(patch.object(queries, "_SHARED", _SHARED))
-        for module in (prove, rank, engine, prover, non_vacuity, violations):
+        for module in (prove, rank, prover, non_vacuity, violations):
             stack.enter_context(patch.object(module, "scopes", lambda *_, **__: iter(())))
         for module in (engine, prover, table):
             stack.enter_context(patch.object(module, "solvers_sizes", lambda *_: None))
