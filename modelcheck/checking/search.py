@@ -36,7 +36,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.results.conclude import broken_off, conclude, outgrown
 from modelcheck.results.outcome import Outcome, PropertyResult, Stats
 from modelcheck.results.progress import Progress, Snapshot
-from modelcheck.results.reasons import NotAStep, NoTimeForTrace, NotInitial
+from modelcheck.results.reasons import NoTimeForTrace, NotInitial
 
 _MANY_BYTES = 1 << 25
 
@@ -140,9 +140,7 @@ def _all_results(
             assert checker is not None
             answer = checker.results[each.name]
             if isinstance(each, Refinement):
-                answer = _with_abstract_states(
-                    run, each, answer, checker.ends_in_step.get(each.name)
-                )
+                answer = _with_abstract_states(run, each, answer)
         yield answer
     yield run.deadlock()
     for kind in ERROR_KINDS:
@@ -159,11 +157,8 @@ def liveness_choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, 
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 
 
-def _with_abstract_states(
-    run: Run, each: Refinement, result: PropertyResult, ends_in_step: bool | None
-) -> PropertyResult:
+def _with_abstract_states(run: Run, each: Refinement, result: PropertyResult) -> PropertyResult:
     """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
-    name = each.abstract.name
     if result.trace is None:
         return result
     states = result.trace.states
@@ -175,8 +170,6 @@ def _with_abstract_states(
     if (mapped := run.in_time(map_states)) is None:
         return evolve(result, trace=None, reason=NoTimeForTrace())
     result = evolve(result, trace=evolve(result.trace, mapped=mapped))
-    if ends_in_step is None:
-        return result
-    if not ends_in_step:
-        return evolve(result, reason=mapped_misfit(each.abstract, mapped[-1]) or NotInitial(name))
-    return evolve(result, reason=NotAStep(name))
+    if isinstance(result.reason, NotInitial):
+        return evolve(result, reason=mapped_misfit(each.abstract, mapped[-1]) or result.reason)
+    return result

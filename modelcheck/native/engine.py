@@ -10,19 +10,17 @@ import itertools
 import sys
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing
-from copy import copy
 from functools import cached_property
 from pathlib import Path
 from typing import TypeAlias, TypeVar
 
 from attrs import evolve
 
-from modelcheck.analysis.members import Member
 from modelcheck.analysis.possible_errors import errors_that_hide_each_other
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.failure import Failure
-from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
+from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.model import (
     ERROR_KINDS,
     AlwaysPossible,
@@ -54,7 +52,6 @@ from modelcheck.native.search.breadth_first import (
     NEVER,
     Explored,
     Search,
-    explore,
     memory_allowed,
 )
 from modelcheck.native.search.checkpoint import Checkpoint, discard
@@ -171,7 +168,7 @@ class Run:
         self.trace_cut: tuple[Stop, ...] = ()
         self.prepared = self._prepare(self.options.tuning, symmetry)
         self.events: Events = self.prepared.lowered.events
-        self._steppers = list[Stepper]()  # at most one, which the copies from `pinning` share
+        self._steppers = list[Stepper]()  # at most one, which copies of this run share
         with ExitStack() as self._opened:
             self.explored = self._explore()
             self._so_far = self.explored.snapshot
@@ -216,8 +213,8 @@ class Run:
         shared = self.options.shared
         return make(self.model) if shared is None else shared.compiled(self.model, what, make)
 
-    def _combinations(self) -> Combinations:
-        """The candidate initial states. Raises OutOfTime."""
+    def combinations(self) -> Combinations:
+        """Return the candidate initial states. Raises OutOfTime."""
         lowered, shared = self.prepared.lowered, self.options.shared
         found = combinations(lowered, self.prepared.program.native)
         return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
@@ -228,7 +225,7 @@ class Run:
         checkpoint = None
         try:
             with stopping_when(self._interruptible.is_over):
-                initial = self._combinations()
+                initial = self.combinations()
         except OutOfTime:
             raise NotCompiled(self._interruptible.reason) from None
         if options.checkpoint is not None:
@@ -282,23 +279,6 @@ class Run:
         if is_cut or self.options.shared is None:  # shared code serves the next search too
             stop_optimising(keep=not (is_cut or self.exceeded))
         self._opened.close()
-
-    def pinning(
-        self, members: Collection[Member], seconds: float | None, progress: Progress
-    ) -> Run:
-        """Search all states again, with symmetry reduction leaving `members` unrenamed."""
-        program = self.prepared.program
-        other = copy(self)
-        other.explored = explore(
-            program,
-            self._combinations(),
-            Limits(seconds=seconds, memory=self.store.lend()),
-            decided=lambda _: False,
-            threads=self.options.threads,
-            progress=progress,
-            pinned=members,
-        )
-        return other
 
     def _exceeded(self, errors: Collection[ErrorKind]) -> tuple[Inferred, ...]:
         if INTERRUPTION in self.explored.limits:  # no other search will follow
@@ -462,6 +442,13 @@ class Run:
         if self.options.traced is not None:
             return name not in self.options.traced
         return self.options.unexpected_only and foresees(self.check, name, steps, verdict)
+
+    def is_unseen(self, name: str, steps: int | None, verdict: Verdict) -> bool:
+        """Return true if nothing needs the trace to a state or loop that misses a goal."""
+        # The trace shows whether a `limit` may be the cause: see `diagnose/limit_notes.py`.
+        if any(self.stats.at_limits) and matters(self.check, name):
+            return False
+        return self.is_foreseen(name, steps, verdict)
 
     def _why_undecided(self, number: int) -> Reason | None:
         return Undecided.NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
@@ -634,7 +621,7 @@ class Run:
 
     def _no_initial(self, kind: ErrorKind) -> tuple[State, Failure]:
         """Return the first candidate initial state in which `init` fails, and the failure."""
-        for code in self._combinations():
+        for code in self.combinations():
             _, seen = self.stepper.accept(code)
             for each in seen:
                 if each.failure is not None and each.failure.kind == kind:

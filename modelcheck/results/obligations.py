@@ -1,4 +1,4 @@
-"""The results of checking liveness obligations, the same for every engine."""
+"""The results of checking liveness obligations with the reference engine."""
 
 from __future__ import annotations
 
@@ -17,17 +17,13 @@ from modelcheck.results.trace import Trace
 
 @frozen(eq=False)
 class Broken:
-    """A violated liveness obligation, with its counterexample trace.
-
-    shortest  false if other obligations of the property were not searched for a shorter trace
-    """
+    """A violated liveness obligation, with its counterexample trace."""
 
     verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
     steps: int
     trace: Trace
     obligation: Obligation
     binding: Binding
-    shortest: bool = True
 
     def length(self) -> tuple[int, int]:
         """Return the key for choosing the shortest lasso: (steps before the loop, all steps)."""
@@ -37,7 +33,7 @@ class Broken:
     def result(self, name: str, kind: PropertyKind) -> PropertyResult:
         """Build the result of the property that has this obligation."""
         found = PropertyResult(name, kind, self.verdict, self.steps, self.trace)
-        return evolve(found, part=self.obligation, binding=self.binding, shortest=self.shortest)
+        return evolve(found, part=self.obligation, binding=self.binding)
 
 
 def liveness_result(

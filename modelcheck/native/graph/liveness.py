@@ -17,23 +17,21 @@ pinned, that is, never renamed.
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import ExitStack, closing
+from copy import copy
 from functools import cache, cached_property, partial, reduce
 from operator import or_
-from typing import Literal, TypeAlias
 
 from attrs import evolve
 
 from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Model
-from modelcheck.model.values import cardinality
-from modelcheck.native.budget import OutOfMemory
+from modelcheck.model.model import Liveness, Model
 from modelcheck.native.engine import MOST_STEPS, Run
 from modelcheck.native.graph.claims import BoundObligation, Family, families
 from modelcheck.native.graph.loop_search import LoopBuilder, TooFar
-from modelcheck.native.graph.pending import Stem, shortest_pending
+from modelcheck.native.graph.pending import Stem, search_again, shortest_pending
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.lower.claims import (
     Predicate,
@@ -41,7 +39,7 @@ from modelcheck.native.lower.claims import (
     key_words,
     lower_claims,
 )
-from modelcheck.native.passes.components import ComponentFinder, Components, stepping_place
+from modelcheck.native.passes.components import ComponentFinder, stepping_place
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap, Passes
 from modelcheck.native.passes.possible import (
@@ -52,65 +50,23 @@ from modelcheck.native.passes.possible import (
 from modelcheck.native.passes.predicates import PassCode, Truths
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
-from modelcheck.results.obligations import Broken
-from modelcheck.results.outcome import Coverage, Verdict
+from modelcheck.results.expectations import matters
+from modelcheck.results.outcome import Coverage, PropertyResult, Verdict
+from modelcheck.results.reasons import TraceTooLong, Undecided
 from modelcheck.results.trace import Trace
 
 _STACK_WORDS = 1 << 15
-_FEW_STATES = 5_000_000
-"""The largest state space that is searched again without symmetry reduction to save work."""
 
 
-@frozen
-class TraceOmitted:
-    """A liveness violation without a trace, with its length if known.
+def order(violation: PropertyResult) -> tuple[bool, bool, int, int]:
+    """Return a sort key for liveness violations: blocking before livelock, then shortest first.
 
-    too_long  true if the trace was wanted, but is too long to build
+    The steps before the loop count first. A trace that is too long to build comes last.
     """
-
-    verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
-    steps: int | None
-    too_long: bool = False
-
-    def length(self) -> tuple[int, int]:
-        """Return the key for choosing the shortest violation, as `Broken.length` does."""
-        return (self.steps or 0,) * 2
-
-
-Violation: TypeAlias = Broken | TraceOmitted
-
-
-@frozen(eq=False)
-class TraceNeeds:
-    """What the trace of one property's violation is needed for.
-
-    is_unseen  says whether nobody will see the trace, given the verdict and the length, if known
-    confirms   true if even an unseen livelock needs a loop, whose fairness the reference engine
-               then verifies. Any loop will do for that
-    """
-
-    is_unseen: Callable[[Verdict, int | None], bool]
-    confirms: bool
-
-
-@frozen(eq=False)
-class LivenessResult:
-    """The result of checking the claims of one liveness property.
-
-    broken    the claim that blocks soonest or, if none blocks, the one that livelocks soonest
-    unclear   true if a predicate is undefined in some state
-    coverage  the coverage of each line, if no claim is violated
-    """
-
-    broken: Violation | None
-    unclear: bool = False
-    coverage: tuple[Coverage, ...] = ()
-
-
-def order(broken: Violation) -> tuple[bool, bool, tuple[int, int]]:
-    """Return a sort key for liveness violations: blocking before livelock, then shortest first."""
-    is_too_long = isinstance(broken, TraceOmitted) and broken.too_long
-    return broken.verdict is Verdict.LIVELOCKS, is_too_long, broken.length()
+    steps = violation.steps or 0
+    stem = steps if violation.trace is None else violation.trace.loop or 0
+    is_too_long = isinstance(violation.reason, TraceTooLong)
+    return violation.verdict is Verdict.LIVELOCKS, is_too_long, stem, steps
 
 
 @frozen(eq=False)
@@ -161,15 +117,14 @@ class FairRuns:
             make_indexed(passes)
             return truths
 
-    def pinning(self, members: Sequence[Member]) -> FairRuns:
+    def pinning(self, members: Sequence[Member], memory: ExitStack) -> FairRuns:
         """Return a copy based on a new search in which symmetry does not rename `members`.
 
-        Raises OutOfTime, OutOfMemory.
+        `memory` frees the states of that search. Raises OutOfTime, OutOfMemory.
         """
-        run = self.run.pinning(members, self.monitor.deadline.remaining(), self.monitor.report)
-        if not run.explored.complete:
-            self.monitor.check()
-            raise OutOfMemory("not enough memory to check liveness for one `forall` value")
+        run = copy(self.run)
+        program, initial = run.prepared.program, run.combinations()
+        run.explored = search_again(run, program, initial, members, self.monitor, memory)
         return evolve(self, run=run)
 
 
@@ -196,30 +151,35 @@ class Obligations:
         self._memory.close()
 
     def answer(
-        self, lines: int, claims: Sequence[BoundObligation], needs: TraceNeeds
-    ) -> LivenessResult:
-        """Check the claims of one liveness property, which has `lines` lines."""
+        self, each: Liveness, claims: Sequence[BoundObligation], expected_as: str
+    ) -> PropertyResult:
+        """Check the claims of one liveness property.
+
+        A violation is that of the claim that blocks soonest or, if none blocks, livelocks soonest.
+
+        expected_as  the name under which the check's expectations refer to the property
+        """
+        result = partial(PropertyResult, each.name, "liveness")
         if any({claim.goal, claim.premise} & self.truths.unclear for claim in claims):
-            return LivenessResult(None, unclear=True)
-        best: Violation | None = None
-        settled, looping = set[Family](), set[Family]()
+            return result(Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        best: PropertyResult | None = None
+        settled = set[Family]()
         for claim in claims:
             if self._families[claim] in settled:
                 continue
-            found = self._checker_for(claim, looping).broken(claim, best, needs)
-            if found and (best is None or order(found) < order(best)):
+            found = self.broken(claim, best, expected_as)
+            if found is not None and (best is None or order(found) < order(best)):
                 best = found
             # Only the length of the loop that is drawn may differ within a family.
-            loops = isinstance(found, Broken) and found.steps != found.trace.loop
-            if loops and not needs.is_unseen(Verdict.LIVELOCKS, None):
-                looping.add(self._families[claim])
-            else:
+            loops = (
+                found is not None and found.trace is not None and found.steps != found.trace.loop
+            )
+            if not loops or self.run.is_unseen(expected_as, None, Verdict.LIVELOCKS):
                 settled.add(self._families[claim])
         if best is not None:
-            return LivenessResult(best)
-        return LivenessResult(
-            None, coverage=tuple(self._coverage(line, claims) for line in range(lines))
-        )
+            return evolve(best, name=each.name)
+        lines = range(len(each.obligations))
+        return result(Verdict.HOLDS, coverage=tuple(self._coverage(n, claims) for n in lines))
 
     def _coverage(self, line: int, claims: Sequence[BoundObligation]) -> Coverage:
         """Return the coverage of one line of a property: see `analysis/antecedent.py`."""
@@ -309,18 +269,19 @@ class Obligations:
         roots, pending = self._roots, self._pending_any(self.claims)
         if len(set(self._families.values())) == 1:
             return pending
-        found = self._finder.components(self._bitmap(pending), roots, None, self.runs.monitor)
-        with closing(found):
-            return found.fair.bits
+        fair = self._finder.components(self._bitmap(pending), roots, None, self.runs.monitor)
+        with closing(fair):
+            return fair.bits
 
     # --- for one claim ---
 
     def broken(
-        self, claim: BoundObligation, best: Violation | None, needs: TraceNeeds
-    ) -> Violation | None:
+        self, claim: BoundObligation, best: PropertyResult | None, name: str
+    ) -> PropertyResult | None:
         """Return the violation of one liveness claim, or None if the claim holds.
 
         It may also be None if neither this claim nor another of its family can replace `best`.
+        `name` is the `expected_as` of `answer`, and says whether a trace is needed.
         """
         family = self._families[claim].members
         allowed = self._fair & self._pending_any(family)
@@ -331,59 +292,40 @@ class Obligations:
         with ExitStack() as memory:
             within = self._bitmap(allowed, memory)
             must = self._bitmap(open_, memory)
-            found = self._finder.components(within, self._roots, must, self.runs.monitor)
-            if not memory.enter_context(closing(found)).fair:
+            fair = self._finder.components(within, self._roots, must, self.runs.monitor)
+            if not memory.enter_context(closing(fair)):
                 return None
             if family[claim]:
-                alone = self._pinning(family[claim], [claim], memory)
-                return alone.broken(claim, best, needs)
+                runs = self.runs.pinning(family[claim], memory)
+                alone = memory.enter_context(closing(Obligations(runs, runs.truths(), [claim])))
+                return alone.broken(claim, best, name)
             blocked = self._blocked(claim, memory)
-            verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
             verdict = Verdict.BLOCKS if blocked else Verdict.LIVELOCKS
+            violation = partial(PropertyResult, name, "liveness", verdict)
             # A result line gives the number of steps for a property that blocks, and only then.
-            any_will_do = not blocked and needs.is_unseen(verdict, None)
+            any_will_do = not blocked and self.run.is_unseen(name, None, verdict)
             if not blocked and best is not None and (any_will_do or best.verdict is Verdict.BLOCKS):
                 return None
-            if not self.run.options.liveness_traces or (any_will_do and not needs.confirms):
-                return TraceOmitted(verdict, None)
-            stem = self._stem(claim, must, blocked or found.fair, memory)
-            at_best = TraceOmitted(verdict, stem.steps)  # a loop can only add steps
+            # Even an unseen livelock needs some loop if it matters: the reference engine verifies
+            # the fairness of that loop.
+            needs_trace = not any_will_do or matters(self.run.check, name)
+            if not (needs_trace and self.run.options.liveness_traces):
+                return violation()
+            stem = self._stem(claim, must, blocked or fair, memory)
+            at_best = violation(stem.steps)  # a loop can only add steps
             if best is not None and order(best) <= order(at_best):
                 return None
-            if blocked and needs.is_unseen(verdict, stem.steps):
+            if blocked and self.run.is_unseen(name, stem.steps, verdict):
                 return at_best
             if stem.steps > MOST_STEPS:
-                return evolve(at_best, too_long=True)
+                return violation(stem.steps, reason=TraceTooLong(stem.steps))
             trace = evolve(stem.trace(), loop=stem.steps)  # it stutters in its last state
             try:
-                trace = trace if blocked else self._lasso(trace, found, must)
+                trace = trace if blocked else self._lasso(trace, fair, must)
             except TooFar:
-                return TraceOmitted(verdict, None, too_long=True)
+                return violation(reason=TraceTooLong(None))
         steps = max(stem.steps, len(trace.steps) - 1)  # not the step that closes the loop
-        return Broken(verdict, steps, trace, claim.obligation, claim.binding, not any_will_do)
-
-    def _pinning(
-        self, members: Sequence[Member], claims: Sequence[BoundObligation], memory: ExitStack
-    ) -> Obligations:
-        runs = self.runs.pinning(members)
-        memory.callback(runs.run.store.close)
-        return memory.enter_context(closing(Obligations(runs, runs.truths(), claims)))
-
-    @cached_property
-    def _unreduced(self) -> Obligations:
-        members = [(s, m) for s in self.run.shape.symmetry.sorts for m in range(cardinality(s))]
-        return self._pinning(members, self.claims, self._memory)
-
-    def _checker_for(self, claim: BoundObligation, looping: Collection[Family]) -> Obligations:
-        """Return the checker to use for a claim: this one, or one without symmetry reduction.
-
-        If each claim of a family needs its own loop, one unreduced search may be cheaper than a
-        pinned search per claim.
-        """
-        family = self._families[claim]
-        full = self.run.explored.counts.distinct
-        one_each = len(family.members) * (len(family.members) - 1) * self.run.store.inside
-        return self._unreduced if family in looping and full < min(one_each, _FEW_STATES) else self
+        return violation(steps, trace, claim.obligation, claim.binding, shortest=not any_will_do)
 
     def _blocked(self, claim: BoundObligation, memory: ExitStack) -> Bitmap:
         """Return the states where the claim is pending and no fault-free path reaches its goal."""
@@ -409,9 +351,9 @@ class Obligations:
         is_target = Test(self.runs.code.code.native.function("is_set", 3), targets.address)
         return Stem(steps, lambda: self.run.path_to(Goal(steps, state=is_target)).trace)
 
-    def _lasso(self, stem: Trace, found: Components, open_: Bitmap) -> Trace:
+    def _lasso(self, stem: Trace, fair: Bitmap, open_: Bitmap) -> Trace:
         """Extend the stem by a fair loop that visits a state in which the goal is false."""
-        loop = self.runs.loops.loop(self.run, found, open_, stem.states[-1])
+        loop = self.runs.loops.loop(self.run, fair, self._finder.marks, open_, stem.states[-1])
         states = (*stem.states, *(state for _, state in loop))
         return Trace(states, (*stem.steps, *(step for step, _ in loop)), len(stem.steps))
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Sequence
 from typing import NamedTuple
 
 from modelcheck.model.values import State
@@ -14,15 +13,14 @@ from modelcheck.native.graph.labels import Labels
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.link import kernel_alone
-from modelcheck.native.memory import Words, as_bytes, available_memory, state_words
-from modelcheck.native.passes.components import Components
+from modelcheck.native.memory import Region, Words, as_bytes, available_memory, state_words
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap
 from modelcheck.native.record import joined
 from modelcheck.native.stuttering import ghost_bits
 from modelcheck.native.threads import stoppable
 from modelcheck.native.tier_up import TierUp
-from modelcheck.results.lasso import Demands, FairInstance, loop_in
+from modelcheck.results.lasso import Demands, loop_in
 from modelcheck.results.trace import Step
 
 MOST_BYTES = 1 << 30
@@ -54,21 +52,21 @@ class LoopBuilder:
         self._graph: UnreducedGraph | None = None
 
     def loop(
-        self, run: Run, found: Components, must: Bitmap, entry: State
+        self, run: Run, fair: Bitmap, marks: Region, must: Bitmap, entry: State
     ) -> list[tuple[Step, State]]:
         """Return the steps of a fair loop through `entry`, each with the state after it.
 
-        found  the fair components among the states of `run`, one of which contains `entry`
+        fair   the states of `run` in fair components, one of which contains `entry`
+        marks  tells these components apart: see `ComponentFinder`
         must   the loop visits one of these states
 
         Raises OutOfTime, TooFar.
         """
         # A graph whose search raises is half changed, so it is kept only afterwards.
         graph, self._graph = self._graph or UnreducedGraph(run, self._monitor), None
-        code = run.prepared.lowered.layout.pack(entry)
         try:
-            start = graph.number(code)
-            hops = loop_in(_Component(graph, run, found, must, code), start)
+            start = graph.enter(run, fair, marks, must, run.prepared.lowered.layout.pack(entry))
+            hops = loop_in(graph, start)
         except OutOfMemory:  # the verdict stands
             raise TooFar from None
         if len(hops) > MOST_STEPS:
@@ -85,6 +83,8 @@ class UnreducedGraph:
     Its states are numbered as they are met, without symmetry reduction. Like all memory for traces,
     it does not count against the limit of the search. The methods raise OutOfTime, OutOfMemory.
 
+    After `enter`, it is the `Component` in which `results/lasso.py` builds a loop.
+
     Memory: 44 bytes for each state beside the state itself, 8 for each edge, and spare capacity.
     """
 
@@ -96,6 +96,7 @@ class UnreducedGraph:
         self._arrays = dict[tuple[int, str], Words]()
         self._enabled = dict[int, frozenset[int]]()
         self.labels = Labels(run.model)
+        self.instances = self.labels.instances
         program = stepper.program
         self._states = struct("Numbering", words=program.layout.words)
         self._labels = struct("Numbering", words=1 + program.argument_words)
@@ -126,40 +127,76 @@ class UnreducedGraph:
 
     # --- states and steps ---
 
-    def number(self, code: int) -> int:
-        """Return the number of a packed state, which is added to the graph if it is new."""
-        self._ensure_capacity(1)
-        words = state_words(code, self._states.words)
-        return self.kernel("number_key", 2)(self._states.address, ctypes.addressof(words))
+    def enter(self, run: Run, fair: Bitmap, marks: Region, must: Bitmap, code: int) -> int:
+        """Confine the searches to the component of a packed state, and return that state's number.
 
-    def code(self, state: int) -> int:
+        The other arguments are those of `LoopBuilder.loop`.
+        """
+        self._store, self._must = run.store, must
+        self._ensure_capacity(1)
+        c = self.c
+        c.find = run.store.program.native.address("find")
+        c.store = run.store.c.address
+        c.marks = marks.address
+        c.mark = ctypes.c_uint32.from_address(marks.address + 4 * run.store.index_of(code)).value
+        c.fair = fair.address
+        c.must = must.address
+        self._kernel("forget_places", 1)(c.address)
+        words = state_words(code, self._states.words)
+        return self._kernel("number_key", 2)(self._states.address, ctypes.addressof(words))
+
+    def _code(self, state: int) -> int:
         """Return the packed state that has this number."""
         return joined(self._key(self._states, state))
 
     def enabled_in(self, state: int) -> frozenset[int]:
         """Return the numbers of the fairness instances that are enabled in a state."""
         if state not in self._enabled:
-            hops = self.hops("list_edges", state)
+            hops = self._hops("list_edges", state)
             instances = frozenset(self.labels.instance_of[hop.label] for hop in hops)
             self._enabled[state] = instances - {-1}
         return self._enabled[state]
 
+    def is_required(self, state: int) -> bool:
+        """Return true for the states of which a loop must visit one."""
+        return self._must[self._store.index_of(self._code(state))]
+
+    def nearest(self, start: int, demands: Demands) -> list[tuple[Hop, int | None]]:
+        """Return the first shortest path that meets one of the demands. Raises TooFar."""
+        c, labels = self.c, self.labels
+        for instance in demands.instances:
+            labels.demands[instance] = C.STRONG_DEMAND
+        for instance in demands.weak:
+            labels.demands[instance] = C.WEAK_DEMAND
+        c.weak_demands = len(demands.weak)
+        c.must_visit = demands.visit
+        c.home = -1 if demands.state is None else demands.state
+        self._kernel("begin_path", 2)(c.address, start)
+        hops = self._hops("find_path")
+        for instance in demands.instances:
+            labels.demands[instance] = C.NO_DEMAND
+        assert hops, "in a fair component every demand can be met"
+        if len(hops) > MOST_STEPS:
+            raise TooFar
+        takers = (labels.instance_of[hop.label] for hop in hops)
+        return [(hop, None if at < 0 else at) for hop, at in zip(hops, takers, strict=True)]
+
     def decode(self, source: int, hop: Hop) -> tuple[Step, State]:
         """Return an edge as a step, with its process and result, and the state after it."""
-        seen = self._stepper.taken(self.code(source), *self.labels.calls[hop.label])
+        seen = self._stepper.taken(self._code(source), *self.labels.calls[hop.label])
         assert seen.after is not None
         return self._stepper.step_of(seen), seen.after
 
     # --- calling the kernel ---
 
-    def kernel(self, name: str, arguments: int) -> NativeFunction:
+    def _kernel(self, name: str, arguments: int) -> NativeFunction:
         """Return a function of `kernel/lasso.c`."""
         return self._native.function(name, arguments)
 
-    def hops(self, name: str, *arguments: int) -> list[Hop]:
+    def _hops(self, name: str, *arguments: int) -> list[Hop]:
         """Call a kernel function until it is done, and return the edges that are its result."""
         c, polls = self.c, self._stepper.program.module.polls
-        function = stoppable(self.kernel(name, 1 + len(arguments)), polls=polls)
+        function = stoppable(self._kernel(name, 1 + len(arguments)), polls=polls)
         tiers = self._stepper.tiers
         tier_up = TierUp(self._memory, [tiers])
         while True:
@@ -207,7 +244,7 @@ class UnreducedGraph:
         self._enlarge(numbering, "keys", numbering.capacity * numbering.words + 1)
         self._arrays.pop((numbering.address, "slots"), None)  # the new table begins empty
         self._enlarge(numbering, "slots", numbering.capacity)
-        self.kernel("index_keys", 1)(numbering.address)
+        self._kernel("index_keys", 1)(numbering.address)
 
     def _enlarge(self, owner: Struct, field: str, words: int) -> None:
         """Replace an array of a struct by a longer one that begins with the same words."""
@@ -219,61 +256,6 @@ class UnreducedGraph:
         new = self._arrays[owner.address, field] = owner.allocate(field, words)
         if old is not None:
             ctypes.memmove(new, old, ctypes.sizeof(old))
-
-
-class _Component:
-    """The fair component of a packed state, as a `Component` for `results/lasso.py`.
-
-    It is valid until the next one is made for the same graph.
-    """
-
-    def __init__(
-        self, graph: UnreducedGraph, run: Run, found: Components, must: Bitmap, entry: int
-    ) -> None:
-        self._graph = graph
-        self._run = run
-        self._must = must
-        c = graph.c
-        c.find = run.store.program.native.address("find")
-        c.store = run.store.c.address
-        c.marks = found.marks.address
-        c.mark = found.mark(run.store.index_of(entry))
-        c.fair = found.fair.address
-        c.must = must.address
-        graph.kernel("forget_places", 1)(c.address)
-
-    @property
-    def instances(self) -> Sequence[FairInstance]:
-        """The fairness instances encountered so far, indexed by their numbers."""
-        return self._graph.labels.instances
-
-    def enabled_in(self, state: int) -> frozenset[int]:
-        """Return the numbers of the fairness instances that are enabled in a state."""
-        return self._graph.enabled_in(state)
-
-    def is_required(self, state: int) -> bool:
-        """Return true for the states of which a loop must visit one."""
-        return self._must[self._run.store.index_of(self._graph.code(state))]
-
-    def nearest(self, start: int, demands: Demands) -> list[tuple[Hop, int | None]]:
-        """Return the first shortest path that meets one of the demands. Raises TooFar."""
-        graph, c, labels = self._graph, self._graph.c, self._graph.labels
-        for instance in demands.instances:
-            labels.demands[instance] = C.STRONG_DEMAND
-        for instance in demands.weak:
-            labels.demands[instance] = C.WEAK_DEMAND
-        c.weak_demands = len(demands.weak)
-        c.must_visit = demands.visit
-        c.home = -1 if demands.state is None else demands.state
-        graph.kernel("begin_path", 2)(c.address, start)
-        hops = graph.hops("find_path")
-        for instance in demands.instances:
-            labels.demands[instance] = C.NO_DEMAND
-        assert hops, "in a fair component every demand can be met"
-        if len(hops) > MOST_STEPS:
-            raise TooFar
-        takers = (labels.instance_of[hop.label] for hop in hops)
-        return [(hop, None if at < 0 else at) for hop, at in zip(hops, takers, strict=True)]
 
 
 def _capacity_for(count: int) -> int:

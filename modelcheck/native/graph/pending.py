@@ -1,13 +1,14 @@
-"""Finds the shortest trace to a state in which a liveness obligation is pending."""
+"""The further searches of liveness, such as for the nearest state in which a goal is pending."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import ExitStack
+from collections.abc import Callable, Collection, Sequence
+from contextlib import ExitStack, closing
 from functools import partial
 
 from attrs import evolve
 
+from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.native.budget import OutOfMemory
@@ -15,7 +16,8 @@ from modelcheck.native.engine import Run
 from modelcheck.native.lower.pending import SearchAddresses, lower_pending
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap
-from modelcheck.native.search.breadth_first import NEVER, explore
+from modelcheck.native.search.breadth_first import NEVER, Explored, Search
+from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.marks import Goal
 from modelcheck.native.search.prepare import (
     combinations,
@@ -23,6 +25,7 @@ from modelcheck.native.search.prepare import (
 )
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.trace import Backtracker
+from modelcheck.native.tier_up import TieredCode
 from modelcheck.results.trace import Trace
 
 
@@ -32,6 +35,36 @@ class Stem:
 
     steps: int
     trace: Callable[[], Trace]
+
+
+def search_again(
+    run: Run,
+    program: TieredCode,
+    initial: Combinations,
+    pinned: Collection[Member],
+    monitor: PassMonitor,
+    memory: ExitStack,
+    until: int | None = None,
+) -> Explored:
+    """Run a further search within the limits that `run` has left. Raises OutOfTime, OutOfMemory.
+
+    pinned  members that symmetry reduction must not rename
+    memory  frees the states of the new search
+    until   an event that occurs, and ends the search; by default all states are searched
+    """
+
+    def decided(first_hit: Sequence[int]) -> bool:
+        return until is not None and first_hit[until] != NEVER
+
+    limits = Limits(seconds=monitor.deadline.remaining(), memory=run.store.lend())
+    with closing(Search(program, limits, decided, run.options.threads, monitor.report)) as search:
+        explored = search.run(initial, pinned)
+    if not (explored.complete or decided(explored.first_hit)):
+        monitor.check()
+        raise OutOfMemory("not enough memory for a second search")
+    assert explored.store is not None
+    memory.callback(explored.store.close)
+    return explored
 
 
 def shortest_pending(
@@ -76,21 +109,8 @@ def shortest_pending(
     if premise is None:
         pending_bit = 1 << lowered.layout.entries[-1].offset
         initial = evolve(initial, base=initial.base | pending_bit)
-    limits = Limits(seconds=monitor.deadline.remaining(), memory=store.lend())
-    explored = explore(
-        program,
-        initial,
-        limits,
-        decided=lambda first_hit: first_hit[0] != NEVER,
-        threads=options.threads,
-        progress=monitor.report,
-        pinned=store.group.pinned,
-    )
-    if explored.first_hit[0] == NEVER:
-        monitor.check()
-        raise OutOfMemory("not enough memory to search for a loop")
-    assert explored.store is not None
-    memory.callback(explored.store.close)
+    pinned = store.group.pinned
+    explored = search_again(run, program, initial, pinned, monitor, memory, until=0)
     goal = Goal(max(0, explored.first_hit[0] + 1), checking=0)
 
     def build() -> Trace:

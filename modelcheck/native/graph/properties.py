@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Sequence
-from contextlib import closing
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, contextmanager
 from functools import cached_property, partial
 from itertools import chain
+from typing import TypeAlias
 
 from attrs import evolve
 
@@ -23,14 +24,7 @@ from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.engine import Run
 from modelcheck.native.graph.claims import BoundObligation, Choices, claims_of
-from modelcheck.native.graph.liveness import (
-    FairRuns,
-    LivenessResult,
-    Obligations,
-    TraceNeeds,
-    TraceOmitted,
-    order,
-)
+from modelcheck.native.graph.liveness import FairRuns, Obligations, order
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.passes.monitor import PassMonitor
@@ -42,15 +36,15 @@ from modelcheck.native.search.store import Stopped
 from modelcheck.native.search.trace import Backtracker
 from modelcheck.native.tier_up import stop_optimising
 from modelcheck.results import reasons
-from modelcheck.results.expectations import matters
-from modelcheck.results.obligations import Broken, liveness_result, refined_liveness_result
 from modelcheck.results.outcome import KINDS, VIOLATED, PropertyResult, Verdict
 from modelcheck.results.progress import ANY_VIOLATION, Reports
 from modelcheck.results.reasons import (
     IN_INIT,
     AbstractLiveness,
     Evaluated,
+    NotAStep,
     NoTimeForTrace,
+    NotInitial,
     Reason,
     TraceLost,
     TraceTooLong,
@@ -62,6 +56,8 @@ from modelcheck.results.trace import Trace
 
 _LEAST_SECONDS = 0.3
 """The time that these checks still get after the search has used up the time limit."""
+
+_Late: TypeAlias = AlwaysPossible | Refinement | Liveness
 
 
 class GraphChecker:
@@ -80,17 +76,15 @@ class GraphChecker:
         self.model = run.model
         self._choices = choices
         self.results: dict[str, PropertyResult] = {}
-        self.ends_in_step: dict[str, bool] = {}
-        """For each refinement whose trace ends in a wrong step or state: true for a step."""
         self.errors: dict[ErrorKind, int] = {}
         """For each kind of runtime error that these checks met, its least depth."""
         self.cut: Reason | None = None
         """The reason why some check did not finish, if any."""
         self._unseen: dict[str, frozenset[ErrorKind]] = {}
         """For each property not yet evaluated in every state, the runtime errors it could raise."""
-        self._broken: set[str] = set()
-        """The names of the liveness properties known so far to be violated."""
-        self._evaluated: list[tuple[Predicate, Where]] = []
+        self._properties = [each for each in self.model.properties if isinstance(each, _Late)]
+        self._evaluated = {each.name: list[tuple[Predicate, Where]]() for each in self._properties}
+        """For each property, the predicates that may have raised runtime errors."""
         self._mappings: list[str] = []
         began = time.monotonic()
         deadline = run.deadline.at_least(_LEAST_SECONDS)
@@ -99,49 +93,27 @@ class GraphChecker:
         self.seconds = time.monotonic() - began
 
     def _check_all(self) -> None:
-        run = self.run
-        late = [
-            p
-            for p in self.model.properties
-            if isinstance(p, AlwaysPossible | Refinement | Liveness)
-        ]
-        if run.explored.store is None:
-            assert run.why_open is not None
-            for each in late:
-                self._undecided(each, run.why_open)
+        if self.run.explored.store is None:
+            assert self.run.why_open is not None
+            self._undecided(self.run.why_open, *self._properties)
             return
-        possible = [p for p in self.model.properties if isinstance(p, AlwaysPossible)]
+        possible = [each for each in self._properties if isinstance(each, AlwaysPossible)]
         if possible and not self._lacks_graph(*possible):
-            self._possible(possible)
-        liveness_predicates = self._check_liveness(
-            [p for p in self.model.properties if isinstance(p, Liveness)]
-        )
-        for each in late:
-            match each:
-                case AlwaysPossible() if self._lacks_graph():
-                    pass
-                case AlwaysPossible():
-                    self._evaluated.append((Predicate(as_invariant(each)), in_property(each.name)))
-                case Refinement() if self._is_enough():
-                    self._undecided(each, Undecided.ENDED_EARLY)
-                    self._unseen[each.name] = frozenset(ERROR_KINDS)
-                    self.cut = Undecided.ENDED_EARLY
-                case Refinement():
-                    where = Where(Evaluated.MAPPING, each.name)
-                    self._evaluated.append((Predicate(evaluated(each)), where))
-                    self._mappings.append(each.name)
-                    self._refined(each)
-                    self._check_abstract_liveness(each)
-                case Liveness():
-                    self._evaluated += [
-                        (p, in_property(each.name)) for p in liveness_predicates.get(each.name, ())
-                    ]
+            self._within_limits(possible, partial(self._possible, possible))
+        liveness = [each for each in self._properties if isinstance(each, Liveness)]
+        if liveness and not self._lacks_runs(*liveness):
+            liveness.sort(key=lambda each: each.name not in self.run.options.until)
+            self._within_limits(liveness, partial(self._liveness, liveness))
+        for each in self._properties:
+            if isinstance(each, Refinement):
+                self._check_refinement(each)
 
-    def _undecided(self, each: AlwaysPossible | Refinement | Liveness, reason: Reason) -> None:
-        result = PropertyResult(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
-        self.results[each.name] = result
+    def _undecided(self, reason: Reason, *properties: _Late) -> None:
+        for each in properties:
+            result = PropertyResult(each.name, KINDS[type(each)], Verdict.UNDECIDED, reason=reason)
+            self.results[each.name] = result
 
-    def _lacks_graph(self, *properties: AlwaysPossible | Refinement | Liveness) -> bool:
+    def _lacks_graph(self, *properties: _Late) -> bool:
         """Return true if the graph is incomplete, on disk or on other machines.
 
         In that case, record the given properties as undecided.
@@ -153,18 +125,15 @@ class GraphChecker:
             for each in properties:
                 self.cut = reason
                 self._unseen[each.name] = frozenset(ERROR_KINDS)
-        if reason is None:
-            return False
-        for each in properties:
-            self._undecided(each, reason)
-        return True
+        if reason is not None:
+            self._undecided(reason, *properties)
+        return reason is not None
 
     def _lacks_runs(self, *properties: Refinement | Liveness) -> bool:
         """Do as `_lacks_graph`, but also if the constraint has cut off runs."""
         if not self.run.explored.counts.outside:
             return self._lacks_graph(*properties)
-        for each in properties:
-            self._undecided(each, Undecided.CONSTRAINED)
+        self._undecided(Undecided.CONSTRAINED, *properties)
         return True
 
     def _is_enough(self) -> bool:
@@ -173,36 +142,22 @@ class GraphChecker:
         return bool(wanted) and ANY_VIOLATION not in wanted and all(map(self._is_violated, wanted))
 
     def _is_violated(self, name: str) -> bool:
-        if name in self._broken or self.run.is_seen(name):
-            return True
-        return name in self.results and self.results[name].verdict in VIOLATED
+        is_violated = name in self.results and self.results[name].verdict in VIOLATED
+        return is_violated or self.run.is_seen(name)
 
-    def _is_unseen(self, name: str, verdict: Verdict, steps: int | None) -> bool:
-        """Return true if nothing needs the trace to a state or loop that misses a goal."""
-        run = self.run
-        # The trace shows whether a `limit` may be the cause: see `diagnose/limit_notes.py`.
-        if any(run.stats.at_limits) and matters(run.check, name):
-            return False
-        return run.is_foreseen(name, steps, verdict)
-
-    def _needs(self, name: str) -> TraceNeeds:
-        return TraceNeeds(partial(self._is_unseen, name), confirms=matters(self.run.check, name))
-
-    def _within_limits(self, about: str, run_check: Callable[[], None]) -> Reason | None:
-        """Run a check under the time and memory limits; return why it stopped early, or None.
-
-        `about` names the property, or the first of several that are checked together.
+    def _within_limits(self, properties: Sequence[_Late], run_check: Callable[[], None]) -> None:
+        """Check properties together. If a limit ends that, those without a result are undecided.
 
         No progress is reported while code is compiled, so the user may interrupt at that point.
         """
-        self._monitor.about = about
+        self._monitor.about = about = properties[0].name
         self._unseen[about] = frozenset(ERROR_KINDS)
         try:
             self._monitor.check()
             budget = Budget(self._monitor.deadline, self.run.store.budget)
             with budget.applied(), stopping_when(self._monitor.is_over):
                 run_check()
-            return None
+            return
         except (OutOfTime, Stopped):
             stop = self._monitor.stop
         except OutOfMemory:
@@ -216,45 +171,7 @@ class GraphChecker:
         if stop == INTERRUPTION:
             stop_optimising(keep=False)
         self.cut = reasons.Stopped((stop,))
-        return self.cut
-
-    # --- always possible ---
-
-    def _possible(self, properties: list[AlwaysPossible]) -> None:
-        run, name = self.run, properties[0].name
-        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
-
-        def run_check() -> None:
-            code = run.compiled(
-                ("always possible", shape, threads),
-                lambda model: compile_possible(model, properties, shape, threads, lender),
-            )
-            self._unseen[name] = code.program.may_meet
-            with code.passes(run.store, self._monitor) as passes:
-                truths = code.truths(run.explored, passes)
-                self._met(name, truths.errors)
-                for number, each in enumerate(properties):
-                    if number in truths.unclear:
-                        self._undecided(each, Undecided.NO_VALUE)
-                    else:
-                        goals = truths.maps[number]
-                        conclude(each, nearest_dead_end(run.explored.levels, goals, passes))
-
-        def conclude(each: AlwaysPossible, goal: Goal | None) -> None:
-            result = PropertyResult(each.name, "always possible", Verdict.HOLDS)
-            if goal is not None:
-                is_unseen = self._is_unseen(each.name, Verdict.FAILS, goal.steps)
-                trace = None if is_unseen else run.path_to(goal).trace
-                result = evolve(result, verdict=Verdict.FAILS, steps=goal.steps, trace=trace)
-            elif run.explored.counts.outside:
-                result = evolve(result, verdict=Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
-            self.results[each.name] = result
-
-        reason = self._within_limits(name, run_check)
-        if reason is not None:
-            for each in properties:
-                if each.name not in self.results:
-                    self._undecided(each, reason)
+        self._undecided(self.cut, *(each for each in properties if each.name not in self.results))
 
     def _met(self, name: str, errors: dict[ErrorKind, int]) -> None:
         """Record that a property was evaluated in every state, and the runtime errors it raised."""
@@ -263,127 +180,137 @@ class GraphChecker:
         for kind, steps in errors.items():
             self.errors[kind] = min(steps, self.errors.get(kind, steps))
 
+    # --- always possible ---
+
+    def _possible(self, properties: list[AlwaysPossible]) -> None:
+        run, name = self.run, properties[0].name
+        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
+        for each in properties:
+            self._evaluated[each.name] = [(Predicate(as_invariant(each)), in_property(each.name))]
+        code = run.compiled(
+            ("always possible", shape, threads),
+            lambda model: compile_possible(model, properties, shape, threads, lender),
+        )
+        self._unseen[name] = code.program.may_meet
+        with code.passes(run.store, self._monitor) as passes:
+            truths = code.truths(run.explored, passes)
+            self._met(name, truths.errors)
+            for number, each in enumerate(properties):
+                result = partial(PropertyResult, each.name, "always possible")
+                if number in truths.unclear:
+                    self._undecided(Undecided.NO_VALUE, each)
+                elif goal := nearest_dead_end(run.explored.levels, truths.maps[number], passes):
+                    is_unseen = run.is_unseen(each.name, goal.steps, Verdict.FAILS)
+                    trace = None if is_unseen else run.path_to(goal).trace
+                    self.results[each.name] = result(Verdict.FAILS, goal.steps, trace)
+                elif run.explored.counts.outside:
+                    self._undecided(Undecided.CONSTRAINED, each)
+                else:
+                    self.results[each.name] = result(Verdict.HOLDS)
+
     # --- refines ---
 
-    def _refined(self, each: Refinement) -> None:
+    def _check_refinement(self, each: Refinement) -> None:
+        if self._is_enough():
+            self._undecided(Undecided.ENDED_EARLY, each)
+            self._unseen[each.name] = frozenset(ERROR_KINDS)
+            self.cut = Undecided.ENDED_EARLY
+            return
+        self._within_limits([each], partial(self._mapped_steps, each))
+        has_valid_steps = self.results[each.name].verdict is Verdict.HOLDS
+        if has_valid_steps and each.liveness and not self._lacks_runs(each):
+            claimed = (e for e in each.abstract.properties if isinstance(e, Liveness))
+            if liveness := [evolve(e, name=f"{each.name}.{e.name}") for e in claimed]:
+                del self.results[each.name]
+                self._within_limits([each], partial(self._abstract_liveness, each, liveness))
+
+    def _mapped_steps(self, each: Refinement) -> None:
         run = self.run
         shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
-
-        def run_check() -> None:
-            code = run.compiled(
-                ("refines", each.name, shape, threads),
-                lambda model: RefinementChecker(model, each, shape, threads, lender),
-            )
-            self._unseen[each.name] = code.mapped.program.may_meet
-            with code.passes(run.store, self._monitor) as passes:
-                refined = code.check(run.explored, passes)
-            self._met(each.name, refined.errors)
-            failed = partial(PropertyResult, each.name, "refines", Verdict.FAILS)
-            if refined.errors:
-                self._undecided(each, Undecided.NO_VALUE)
-            elif refined.initial is not None:
-                state = run.unpack(run.explored.initial_state(refined.initial))
-                self.results[each.name] = failed(0, Trace((state,), ()))
-                self.ends_in_step[each.name] = False
-            elif refined.goal is not None and run.is_foreseen(each.name, refined.goal.steps):
-                self.results[each.name] = failed(refined.goal.steps)
-            elif refined.goal is not None:
-                self.results[each.name], path = run.traced(failed(refined.goal.steps), refined.goal)
-                if path is not None:
-                    self.ends_in_step[each.name] = path.end is not None
-            elif run.why_open is not None:
-                self._undecided(each, run.why_open)
-            else:
-                self.results[each.name] = PropertyResult(each.name, "refines", Verdict.HOLDS)
-
-        reason = self._within_limits(each.name, run_check)
-        if reason is not None:
-            self._undecided(each, reason)
+        where = Where(Evaluated.MAPPING, each.name)
+        self._evaluated[each.name] = [(Predicate(evaluated(each)), where)]
+        self._mappings.append(each.name)
+        code = run.compiled(
+            ("refines", each.name, shape, threads),
+            lambda model: RefinementChecker(model, each, shape, threads, lender),
+        )
+        self._unseen[each.name] = code.mapped.program.may_meet
+        with code.passes(run.store, self._monitor) as passes:
+            refined = code.check(run.explored, passes)
+        self._met(each.name, refined.errors)
+        failed = partial(PropertyResult, each.name, "refines", Verdict.FAILS)
+        # The interpreter finds out later whether a wrong state is in fact outside its types.
+        wrong_state, wrong_step = NotInitial(each.abstract.name), NotAStep(each.abstract.name)
+        if refined.errors:
+            self._undecided(Undecided.NO_VALUE, each)
+        elif refined.initial is not None:
+            state = run.unpack(run.explored.initial_state(refined.initial))
+            self.results[each.name] = failed(0, Trace((state,), ()), reason=wrong_state)
+        elif refined.goal is not None and run.is_foreseen(each.name, refined.goal.steps):
+            self.results[each.name] = failed(refined.goal.steps)
+        elif refined.goal is not None:
+            result, path = run.traced(failed(refined.goal.steps), refined.goal)
+            if path is not None:
+                result = evolve(result, reason=wrong_state if path.end is None else wrong_step)
+            self.results[each.name] = result
+        elif run.why_open is not None:
+            self._undecided(run.why_open, each)
+        else:
+            self.results[each.name] = PropertyResult(each.name, "refines", Verdict.HOLDS)
 
     # --- liveness ---
 
-    def _check_liveness(self, properties: list[Liveness]) -> dict[str, list[Predicate]]:
-        """Check all liveness properties, and return the predicates of each by its name."""
-        if self._lacks_runs(*properties):
-            return {}
-        wanted = self.run.options.until
-        first = sorted(properties, key=lambda each: each.name not in wanted)
-        answers, reason, predicates = self._check_obligations(first)
-        for each in properties:
-            answer = answers.get(each.name)
-            if answer is not None:
-                self.results[each.name] = _liveness_result(each, answer)
-            else:
-                self._undecided(each, reason or Undecided.ENDED_EARLY)
-        return predicates
+    def _liveness(self, properties: list[Liveness]) -> None:
+        with self._obligations(properties) as answer:
+            for each in properties:
+                if self._is_enough():
+                    self._undecided(Undecided.ENDED_EARLY, each)
+                    continue
+                result = answer(each)
+                has_lines = len(each.obligations) > 1
+                self.results[each.name] = result if has_lines else evolve(result, part=None)
 
-    def _check_abstract_liveness(self, each: Refinement) -> None:
-        """Check the abstract model's liveness properties, if the refinement's steps are valid."""
-        late = self.results.get(each.name)
-        if not each.liveness or late is None or late.verdict is not Verdict.HOLDS:
-            return
-        if self._lacks_runs(each):
-            return
-        claimed = (e for e in each.abstract.properties if isinstance(e, Liveness))
-        groups = [evolve(e, name=f"{each.name}.{e.name}") for e in claimed]
-        answers, reason, predicates = self._check_obligations(groups, each)
-        for name, own in predicates.items():
-            self._evaluated += [(predicate, in_property(name)) for predicate in own]
-        if reason is not None:
-            self._undecided(each, reason)
-            return
-        if any(answer.unclear for answer in answers.values()):
-            self._undecided(each, Undecided.NO_VALUE)
-            return
-        broken = [(name, a.broken) for name, a in answers.items() if a.broken is not None]
-        name, omitted = min(broken, key=lambda named: order(named[1])) if broken else ("", None)
-        if isinstance(omitted, TraceOmitted):
-            reason = AbstractLiveness(name, omitted.verdict is Verdict.BLOCKS, omitted.too_long)
-            result = PropertyResult(
-                each.name, "refines", omitted.verdict, omitted.steps, reason=reason
-            )
+    def _abstract_liveness(self, each: Refinement, properties: list[Liveness]) -> None:
+        """Check the liveness properties of the abstract model of a refinement with valid steps."""
+        with self._obligations(properties, each) as answer:
+            results = list(map(answer, properties))
+        if any(result.verdict is Verdict.UNDECIDED for result in results):
+            self._undecided(Undecided.NO_VALUE, each)
+        elif violations := [result for result in results if result.verdict in VIOLATED]:
+            first = min(violations, key=order)
+            too_long = isinstance(first.reason, TraceTooLong)
+            reason = AbstractLiveness(first.name, first.verdict is Verdict.BLOCKS, too_long)
+            self.results[each.name] = evolve(first, name=each.name, kind="refines", reason=reason)
         else:
-            with_traces = [(name, b) for name, b in broken if isinstance(b, Broken)]
-            result = refined_liveness_result(each, with_traces)
-        self.results[each.name] = result
+            self.results[each.name] = PropertyResult(each.name, "refines", Verdict.HOLDS)
 
-    def _check_obligations(
-        self, groups: Sequence[Liveness], through: Refinement | None = None
-    ) -> tuple[dict[str, LivenessResult], Reason | None, dict[str, list[Predicate]]]:
-        """Check liveness properties together: those of the abstract model of `through`, if given.
+    @contextmanager
+    def _obligations(
+        self, properties: Sequence[Liveness], through: Refinement | None = None
+    ) -> Iterator[Callable[[Liveness], PropertyResult]]:
+        """Evaluate the predicates of liveness properties, and give a function that decides one.
 
-        Returns the results by name, the reason why any are missing, and the predicates by name.
+        through  the refinement whose abstract model has the properties, if any
         """
         predicates = list[Predicate]()
-        own = dict[str, list[Predicate]]()
         claims = dict[str, tuple[BoundObligation, ...]]()
-        answers: dict[str, LivenessResult] = {}
-        if not groups:
-            return answers, None, own
-        name = groups[0].name
+        for each in properties:
+            first = len(predicates)
+            claims[each.name] = claims_of(each, self.model, self._choices, predicates, through)
+            where = in_property(each.name)
+            self._evaluated[(through or each).name] += [(p, where) for p in predicates[first:]]
+        name = (through or properties[0]).name
+        runs = FairRuns.of(self.run, tuple(claims), tuple(predicates), self._monitor)
+        self._unseen[name] = runs.code.program.may_meet
+        truths = runs.truths()
+        self._met(name, truths.errors)
 
-        def run_check() -> None:
-            for each in groups:
-                first = len(predicates)
-                claims[each.name] = claims_of(each, self.model, self._choices, predicates, through)
-                own[each.name] = predicates[first:]
-            runs = FairRuns.of(self.run, tuple(own), tuple(predicates), self._monitor)
-            self._unseen[name] = runs.code.program.may_meet
-            truths = runs.truths()
-            self._met(name, truths.errors)
-            with closing(Obligations(runs, truths, list(chain(*claims.values())))) as checker:
-                for each in groups:
-                    if self._is_enough():
-                        return
-                    self._monitor.about = each.name
-                    needs = self._needs((through or each).name)
-                    answer = checker.answer(len(each.obligations), claims[each.name], needs)
-                    answers[each.name] = answer
-                    if answer.broken is not None:
-                        self._broken.add(each.name)
+        def answer(each: Liveness) -> PropertyResult:
+            self._monitor.about = each.name
+            return checker.answer(each, claims[each.name], (through or each).name)
 
-        reason = self._within_limits(name, run_check)
-        return answers, reason, own
+        with closing(Obligations(runs, truths, list(chain(*claims.values())))) as checker:
+            yield answer
 
     # --- errors ---
 
@@ -415,8 +342,9 @@ class GraphChecker:
         except StatesLost:
             return PropertyResult(kind, kind, Verdict.FAILS, late, reason=TraceLost())
         own = len(self.model.properties)
+        places = [where for _, where in chain(*self._evaluated.values())]
         later = [
-            (each, self._evaluated[each.number - own][1])
+            (each, places[each.number - own])
             for each in stepper.check(path.last)
             if each.what == record.STATE_PROPERTY and each.number >= own
         ]
@@ -435,16 +363,6 @@ class GraphChecker:
     @cached_property
     def _stepper(self) -> Stepper:
         """A stepper that also evaluates the predicates and mappings checked here."""
-        predicates = tuple(predicate for predicate, _ in self._evaluated)
+        predicates = tuple(predicate for predicate, _ in chain(*self._evaluated.values()))
         write = partial(lower_claims, self.model, predicates, detailed=True)
         return Stepper(self.model, self.run.shape, write)
-
-
-def _liveness_result(each: Liveness, answer: LivenessResult) -> PropertyResult:
-    if answer.unclear:
-        return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
-    if isinstance(answer.broken, TraceOmitted):
-        verdict, steps = answer.broken.verdict, answer.broken.steps
-        reason = TraceTooLong(steps) if answer.broken.too_long else None
-        return PropertyResult(each.name, "liveness", verdict, steps, reason=reason)
-    return liveness_result(each, answer.broken, answer.coverage)

@@ -6,9 +6,6 @@ import ctypes
 from contextlib import ExitStack, closing
 from functools import partial
 
-from attrs import field
-
-from modelcheck.lazy_attrs import frozen
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import C, Status
 from modelcheck.native.lower.claims import key_words
@@ -29,26 +26,6 @@ MOST_STATES = 1 << 30
 
 _LAST_LABEL = (1 << 32) - 1
 """Labels of components count down from here; the numbers of states count up from 1."""
-
-
-@frozen(eq=False)
-class Components:
-    """The fair strongly connected components that one walk over the stored states found.
-
-    fair   the states that belong to a fair component
-    marks  a u32 for each state, which is the same within a component; valid until the next walk
-    """
-
-    fair: Bitmap
-    marks: Region = field(repr=False)
-
-    def mark(self, index: int) -> int:
-        """Return the mark of the component that contains the state at `index`."""
-        return ctypes.c_uint32.from_address(self.marks.address + 4 * index).value
-
-    def close(self) -> None:
-        """Free the bitmap of the states in fair components."""
-        self.fair.close()
 
 
 def stepping_place(program: Program, edges: KeptEdges) -> Pass:
@@ -73,6 +50,7 @@ class ComponentFinder:
 
     compiled  includes the kernel's `components`
     edges     the edges that a sweep may keep for the walks
+    marks     a u32 for each state, which is the same within a component of the last walk
 
     Memory: 4 bytes per state, and up to 12 more during a walk, depending on the length of its path.
     Symmetry adds 4 bytes per state, and one per state and sort member. Time: each state is expanded
@@ -88,12 +66,12 @@ class ComponentFinder:
         self._key_words = key_words(program.model)
         self.edges = KeptEdges(store, program)
         self._memory = ExitStack()
-        self._marks = self._region(4 * self.size)
+        self.marks = self._region(4 * self.size)
         self._path = self._region(8 * self.size)
         self._unvisited = self._region(4 * self.size)
         self.c = c = stepping_place(program, self.edges).c
         c.store = store.c.address
-        c.marks = self._marks.address
+        c.marks = self.marks.address
         c.frames = self._path.address
         c.stack = self._path.address + self._path.size
         c.unvisited = self._unvisited.address
@@ -131,8 +109,8 @@ class ComponentFinder:
 
     def components(
         self, allowed: Bitmap, roots: Bitmap, must: Bitmap | None, monitor: PassMonitor
-    ) -> Components:
-        """Find the fair components among the `allowed` states that are reachable from `roots`.
+    ) -> Bitmap:
+        """Return the states in the fair components of `allowed` that are reachable from `roots`.
 
         must  if given, a component must contain one of these states
 
@@ -140,7 +118,7 @@ class ComponentFinder:
         """
         c, store = self.c, self.store
         fair = Bitmap(store, self.size)
-        ctypes.memset(self._marks.address, 0, self._marks.size)
+        ctypes.memset(self.marks.address, 0, self.marks.size)
         c.label = _LAST_LABEL
         c.fair = fair.address
         c.must = 0 if must is None else must.address
@@ -162,7 +140,7 @@ class ComponentFinder:
                 before.close()
             if not left:
                 left.close()
-                return Components(fair, self._marks)
+                return fair
             self.code.native.function("forget", 1)(c.address)
             allowed = roots = before = left
 

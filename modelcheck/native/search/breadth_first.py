@@ -11,7 +11,6 @@ import ctypes
 import time
 from array import array
 from collections.abc import Callable, Collection, Iterable, Sequence
-from contextlib import closing
 from functools import partial
 from itertools import accumulate
 from typing import TypeAlias
@@ -144,24 +143,6 @@ class Explored:
             stored=self.levels.states,
             disk=0 if self.file is None else self.file.bytes,
         )
-
-
-def explore(
-    program: TieredCode,
-    initial: Combinations,
-    limits: Limits,
-    *,
-    decided: Decided,
-    threads: int = 1,
-    progress: Progress | None = None,
-    pinned: Collection[Member] = (),
-) -> Explored:
-    """Search the reachable states breadth first, within the limits: see `Search`.
-
-    pinned  members that symmetry reduction must not rename
-    """
-    with closing(Search(program, limits, decided, threads, progress)) as search:
-        return search.run(initial, pinned)
 
 
 def memory_allowed(limits: Limits) -> int:

@@ -16,6 +16,7 @@ from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.graph import liveness, loop_search
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.passes import components
+from modelcheck.native.passes.passes import Bitmap
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import TraceTooLong
 from tests.markers import nightly_after
@@ -126,7 +127,7 @@ def test_without_room_for_unvisited_successors_they_are_looked_up_again(
 ) -> None:
     whole = components.ComponentFinder.components
 
-    def cramped(self: components.ComponentFinder, *arguments: object) -> components.Components:
+    def cramped(self: components.ComponentFinder, *arguments: object) -> Bitmap:
         self.c.unvisited_capacity = 1
         return whole(self, *arguments)  # type: ignore[arg-type]
 

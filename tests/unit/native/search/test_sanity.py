@@ -6,6 +6,7 @@ successors, blocks of two indices, segments of eight states.
 
 from __future__ import annotations
 
+from contextlib import closing
 from pathlib import Path
 from typing import Any
 
@@ -13,7 +14,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.model.limits import Limits
-from modelcheck.native.search.breadth_first import Explored, explore
+from modelcheck.native.search.breadth_first import Explored, Search
 from modelcheck.native.search.prepare import Prepared, combinations, prepare
 from modelcheck.native.shape import Tuning
 from tests import corpus
@@ -40,9 +41,8 @@ SMALL = [
 
 def searched(prepared: Prepared, threads: int) -> Explored:
     first = combinations(prepared.lowered, prepared.program.native)
-    return explore(
-        prepared.program, first, Limits(), decided=lambda first_hit: False, threads=threads
-    )
+    with closing(Search(prepared.program, Limits(), lambda _: False, threads, None)) as search:
+        return search.run(first)
 
 
 def seen(explored: Explored) -> tuple[Any, ...]:

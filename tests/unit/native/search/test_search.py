@@ -7,6 +7,7 @@ import cProfile
 import itertools
 import threading
 from collections.abc import Sequence
+from contextlib import closing
 from functools import cache
 
 import pytest
@@ -15,14 +16,14 @@ from attrs import evolve
 from modelcheck.model.limits import Limits
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.record import joined
-from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, explore
+from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, Search
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import Store
 from modelcheck.native.shape import Tuning
 from modelcheck.native.threads import ThreadPool
 from modelcheck.native.tier_up import TieredCode
 from modelcheck.report.reasons import stop_texts
-from modelcheck.results.progress import Snapshot
+from modelcheck.results.progress import Progress, Snapshot
 from tests.markers import nightly_after, nightly_if, release_after
 from tests.tuning import SANITY
 
@@ -84,14 +85,11 @@ def explored(
     threads: int = 1,
     limits: Limits | None = None,
     decided: Decided = lambda first_hit: False,
+    progress: Progress | None = None,
 ) -> Explored:
-    return explore(
-        program(model, tuning),
-        model.initial,
-        limits or Limits(),
-        decided=decided,
-        threads=threads,
-    )
+    search = Search(program(model, tuning), limits or Limits(), decided, threads, progress)
+    with closing(search):
+        return search.run(model.initial)
 
 
 def level_states(found: Explored, depth: int) -> list[int]:
@@ -323,14 +321,11 @@ def test_an_interruption_stops_the_threads(threads: int, interruptible: None) ->
     timer = threading.Timer(0.3, _thread.interrupt_main)
     compiled = program(two_phase(11), PLAIN)
     timer.start()
-    with pytest.raises(KeyboardInterrupt):
-        explore(
-            compiled,
-            Combinations(0),
-            Limits(memory=2 << 30),
-            decided=lambda first_hit: False,
-            threads=threads,
-        )
+    with (
+        pytest.raises(KeyboardInterrupt),
+        closing(Search(compiled, Limits(memory=2 << 30), lambda _: False, threads, None)) as search,
+    ):
+        search.run(Combinations(0))
     timer.join()
     assert threading.active_count() == before
 
@@ -338,13 +333,7 @@ def test_an_interruption_stops_the_threads(threads: int, interruptible: None) ->
 def test_progress_is_reported_while_a_level_is_expanded() -> None:
     model = two_phase(9)
     seen: list[Snapshot] = []
-    explore(
-        program(model, PLAIN),
-        model.initial,
-        Limits(),
-        decided=lambda first_hit: False,
-        progress=lambda so_far: seen.append(so_far) or len(seen) >= 3,
-    )
+    explored(model, progress=lambda so_far: seen.append(so_far) or len(seen) >= 3)
     assert len(seen) >= 3
     assert all(a.distinct <= b.distinct for a, b in itertools.pairwise(seen))
     assert all(0 <= each.expanded <= each.frontier for each in seen)
