@@ -42,6 +42,7 @@ from modelcheck.native.search.checkpoint import (
     reason,
 )
 from modelcheck.native.search.marks import Goal, Marked, Marker
+from modelcheck.native.search.packets import own_packer
 from modelcheck.native.search.prepare import Prepared, prepare
 from modelcheck.native.search.searcher import Counts, Searcher
 from modelcheck.native.search.stepper import Stepper
@@ -232,7 +233,7 @@ class Part(Searcher):
 
     def _empty(self, box: Struct) -> list[tuple[int, bytes]]:
         """Drain an outbox into packets, each paired with the number of the receiving part."""
-        packer, ends = self.packers.own, allocate(self.place.workers)
+        packer, ends = own_packer(self.program.shape.words), allocate(self.place.workers)
         states = allocate(box.count * packer.words)
         start, stride = ctypes.addressof(states), 8 * packer.words
         self._kernel("sort_by_owner", box.address, start, ctypes.addressof(ends), len(ends))

@@ -189,7 +189,7 @@ class Search(Searcher):
         self._not_stepped = self.exact
         """What this store's threads never counted: loaded levels, and skipped initial states."""
         super().__init__(program, threads, memory_allowed(limits), beside)
-        self.writer = Writer(checkpoint, self.pool.size, self.packers) if checkpoint else None
+        self.writer = Writer(checkpoint, self.pool.size) if checkpoint else None
 
     def close(self) -> None:
         """Stop the checkpoint writer and the search threads. The stored states remain."""

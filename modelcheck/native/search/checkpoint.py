@@ -32,7 +32,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.histories import Histories
 from modelcheck.native.search.levels import Range
-from modelcheck.native.search.packets import Packers, packed
+from modelcheck.native.search.packets import packed
 from modelcheck.native.search.searcher import Counts
 from modelcheck.native.search.store import Store
 from modelcheck.native.threads import ThreadPool, start_threads
@@ -317,9 +317,8 @@ class Writer:
     grows. Nothing else may change the checkpoint during a write.
     """
 
-    def __init__(self, checkpoint: Checkpoint, threads: int, packers: Packers) -> None:
+    def __init__(self, checkpoint: Checkpoint, threads: int) -> None:
         self._checkpoint = checkpoint
-        self._packers = packers
         self._thread, _ = start_threads(1, "checkpoint")
         self._pool = ThreadPool(threads)
         self._writing: Future[None] | None = None
@@ -353,7 +352,7 @@ class Writer:
         packets = (
             packet
             for ranges in batches
-            for packet in packed(store, ranges, self._pool, self._packers, in_order=in_order)
+            for packet in packed(store, ranges, self._pool, in_order=in_order)
         )
         try:
             wanted = takewhile(lambda _: not self._closing, packets)

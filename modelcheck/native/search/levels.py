@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from operator import sub
 from typing import TypeAlias
 
@@ -120,6 +120,13 @@ def chunks(ranges: Iterable[Range], size: int) -> Iterator[Range]:
             stop = min(end, first - first % size + size)
             yield first, stop
             first = stop
+
+
+def without(ranges: Sequence[Range], holes: Sequence[Range]) -> list[Range]:
+    """Remove disjoint holes, each within one of the disjoint ranges; return the rest, ascending."""
+    firsts = sorted([*(first for first, _ in ranges), *(end for _, end in holes)])
+    ends = sorted([*(end for _, end in ranges), *(first for first, _ in holes)])
+    return [(first, end) for first, end in zip(firsts, ends, strict=True) if first < end]
 
 
 def length(ranges: Iterable[Range]) -> int:

@@ -19,8 +19,8 @@ from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.limits import Stop
 from modelcheck.model.stopping import poll
 from modelcheck.native.jit import NativeFunction
-from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.memory import as_bytes, state_words
+from modelcheck.native.kernel.abi import struct
+from modelcheck.native.memory import allocate, as_bytes, state_words
 from modelcheck.native.search.levels import Levels, Range, chunks
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.native.search.store import Store
@@ -149,6 +149,8 @@ class Marker:
         self.collective = [least or is_collective(each) for each in stepper.model.actions]
         self._chunk = _CHUNK_WORDS // (self.columns + 1) + 1
         self._next = struct("Marks", store=store.c.address)
+        self._next.allocate("collective", len(self.faults))[:] = self.collective
+        self._next.allocate("faults", len(self.faults))[:] = self.faults
         self._local = threading.local()
 
     def mark(self, goal: Goal, after: Marked) -> Marked:
@@ -208,29 +210,22 @@ class Marker:
             return joined(pool.map(self._mark_chunk, in_turn()))
 
     def _mark_chunk(self, chunk: Range, *, polls: bool = False) -> Marked:
-        stepper, c, indices, rows = self._own()
-        for name in _OF_THE_LEVEL:
-            setattr(c, name, getattr(self._next, name))
+        own = self._local
+        if not hasattr(own, "rows"):
+            own.stepper, own.marks = self.stepper.new_struct(), struct("Marks")
+            own.stepper.marks = own.marks.address
+            own.indices = allocate(self._chunk)
+            own.rows = allocate(self._chunk * (self.columns + 1))
+        # Each thread has a copy of the goal and the next level, and its own arrays for the result.
+        c = own.marks
+        ctypes.memmove(c.address, self._next.address, ctypes.sizeof(c))
+        indices, rows = c.point("indices", own.indices), c.point("rows", own.rows)
         mark = self.stepper.tiers.native.function("mark", 3)
-        stoppable(mark, polls=polls)(stepper.address, *chunk)
+        stoppable(mark, polls=polls)(own.stepper.address, *chunk)
         marked = Marked(c.count)
-        marked.indices.frombytes(indices[: 8 * c.count])
-        marked.rows.frombytes(rows[: 8 * c.count * (self.columns + 1)])
+        marked.indices.frombytes(as_bytes(indices)[: 8 * c.count])
+        marked.rows.frombytes(as_bytes(rows)[: 8 * c.count * (self.columns + 1)])
         return marked
-
-    def _own(self) -> tuple[Struct, Struct, memoryview, memoryview]:
-        """Return this thread's kernel `Stepper` and `Marks`, and their two output buffers."""
-        if not hasattr(self._local, "own"):
-            stepper = self.stepper.new_struct()
-            c = struct("Marks", store=self.store.c.address)
-            stepper.marks = c.address
-            c.allocate("collective", len(self.faults))[:] = self.collective
-            c.allocate("faults", len(self.faults))[:] = self.faults
-            indices = as_bytes(c.allocate("indices", self._chunk))
-            rows = as_bytes(c.allocate("rows", self._chunk * (self.columns + 1)))
-            self._local.own = stepper, c, indices, rows
-        own: tuple[Struct, Struct, memoryview, memoryview] = self._local.own
-        return own
 
     def look_among(self, marked: Marked) -> None:
         """Index the marked states for lookups by `find`. The caller must keep `marked` alive."""
@@ -262,12 +257,6 @@ class Marker:
         for row, index in enumerate(marked.indices):
             self.store.copy_states(index, index + 1, start + 8 * words * row)
         return Marked(marked.count, marked.rows, states=states)
-
-
-_OF_THE_LEVEL: Sequence[str] = (
-    *("checking", "expanding", "stepping", "state_test", "state_data", "step_test", "step_data"),
-    *("next_count", "next_indices", "next_states", "next_rows", "table", "mask"),
-)
 
 
 def joined(several: Iterable[Marked]) -> Marked:

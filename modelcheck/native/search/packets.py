@@ -7,18 +7,19 @@ from __future__ import annotations
 
 import ctypes
 import threading
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 
 from modelcheck.native.jit import NativeFunction
 from modelcheck.native.kernel.abi import Status, struct
 from modelcheck.native.link import kernel_alone
 from modelcheck.native.memory import allocate
-from modelcheck.native.search.levels import Range, length
+from modelcheck.native.search.levels import Range, chunks
 from modelcheck.native.search.store import Store, Worker
 from modelcheck.native.threads import ThreadPool, stoppable
 
 PACKET_WORDS = 1 << 16
-_WORD_BYTES = 8
+
+_local = threading.local()
 
 
 def bytes_address(data: bytes) -> int:
@@ -59,53 +60,27 @@ class Packer:
         )
 
 
-class Packers:
-    """Thread-local `Packer` objects, each created on first use."""
-
-    def __init__(self, words: int) -> None:
-        self._words = words
-        self._local = threading.local()
-
-    @property
-    def own(self) -> Packer:
-        """The calling thread's `Packer`."""
-        if not hasattr(self._local, "packer"):
-            self._local.packer = Packer(self._words)
-        packer: Packer = self._local.packer
-        return packer
+def own_packer(words: int) -> Packer:
+    """Return the `Packer` of the calling thread, which must belong to the pool of one search."""
+    if not hasattr(_local, "packer"):
+        _local.packer = Packer(words)
+    packer: Packer = _local.packer
+    assert packer.words == words
+    return packer
 
 
 def packed(
-    store: Store, ranges: Sequence[Range], pool: ThreadPool, packers: Packers, *, in_order: bool
+    store: Store, ranges: Iterable[Range], pool: ThreadPool, *, in_order: bool = False
 ) -> Iterator[bytes]:
     """Pack the stored states in the given arena ranges into packets, in parallel."""
+    words = store.shape.words
 
-    def pack(share: Sequence[Range]) -> bytes:
-        packer, count = packers.own, 0
-        for first, end in share:
-            store.copy_states(first, end, packer.states + count * packer.words * _WORD_BYTES)
-            count += end - first
-        return packer.pack(packer.states, count, in_order=in_order)
+    def pack(chunk: Range) -> bytes:
+        packer, (first, end) = own_packer(words), chunk
+        store.copy_states(first, end, packer.states)
+        return packer.pack(packer.states, end - first, in_order=in_order)
 
-    return pool.map(pack, _divided(ranges, most_states(store.shape.words), pool.size))
-
-
-def _divided(ranges: Sequence[Range], most: int, threads: int) -> Iterator[list[Range]]:
-    """Split ranges into packets of about equal size, equally many for each thread."""
-    total = length(ranges)
-    count = -(-total // most)
-    size = most if count <= 1 else -(-total // (count + -count % threads))
-    share, free = list[Range](), size
-    for first, end in ranges:
-        while first < end:
-            some = min(end - first, free)
-            share.append((first, first + some))
-            first, free = first + some, free - some
-            if not free:
-                yield share
-                share, free = [], size
-    if share:
-        yield share
+    return pool.map(pack, chunks(ranges, most_states(words)))
 
 
 class Absorbing:

@@ -17,8 +17,8 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import Status
 from modelcheck.native.memory import Words
 from modelcheck.native.record import joined
-from modelcheck.native.search.levels import Levels, Range, length
-from modelcheck.native.search.packets import Absorbing, Packers, packed
+from modelcheck.native.search.levels import Levels, Range, length, without
+from modelcheck.native.search.packets import Absorbing, packed
 from modelcheck.native.search.store import Stopped, Store, job_of
 from modelcheck.native.threads import ThreadPool, stoppable
 from modelcheck.native.tier_up import TieredCode, TierUp, stop_optimising
@@ -87,7 +87,6 @@ class Searcher:
         self.tier_up = TierUp(budget, [program], self._stop)  # the next call has the new code
         self.store: Store | None = None
         self.levels = Levels()
-        self.packers = Packers(program.shape.words)
         self.job = job_of([], 1)
         self.cut: tuple[Stop, ...] = ()
         self.growing = False
@@ -118,29 +117,16 @@ class Searcher:
     def _begin_level(self) -> None:
         """From here on, new states belong to the next level."""
         store = self._store
-        self._blocks = [(w.c.next, w.c.block_end) for w in store.workers]
+        self._blocks = store.unused()
         self._unreserved = store.c.next
 
     def _place_level(self) -> None:
         """Record in `levels` the arena ranges of the states found since the level began."""
-        store, begun = self._store, self._unreserved
-        rests, found = [], []
-        for (next_, end), worker in zip(self._blocks, store.workers, strict=True):
-            now, now_end = worker.c.next, worker.c.block_end
-            if now_end == end:
-                found.append((next_, now))
-            else:
-                found.append((next_, end))
-                rests.append((now, now_end))
-        for first, end in sorted(rests):
-            found.append((begun, first))
-            begun = end
-        found.append((begun, store.c.next))
-        count = self.levels.states
-        for first, end in sorted(found):
-            if first < end:
-                self.levels.add_piece(count, first)
-                count += end - first
+        store, count = self._store, self.levels.states
+        free_before = [*self._blocks, (self._unreserved, store.c.next)]
+        for first, end in without(free_before, store.unused()):
+            self.levels.add_piece(count, first)
+            count += end - first
         assert count == store.inserted
 
     def _expanding(self) -> list[Callable[[], int]]:
@@ -161,8 +147,7 @@ class Searcher:
 
     def _packed(self, first: int, end: int) -> Iterable[bytes]:
         """Pack the states of the levels in `range(first, end)`."""
-        ranges = self.levels.spanning(first, end)
-        return packed(self._store, ranges, self.pool, self.packers, in_order=False)
+        return packed(self._store, self.levels.spanning(first, end), self.pool)
 
     # --- counts ---
 

@@ -21,7 +21,7 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.compression import GROUPS, NUMBER_BITS
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
 from modelcheck.native.memory import Region, Words, address_space_is_limited, allocate, state_words
-from modelcheck.native.search.levels import Range
+from modelcheck.native.search.levels import Range, without
 from modelcheck.native.shape import Shape
 from modelcheck.native.symmetry import Group
 from modelcheck.native.threads import ThreadPool
@@ -186,16 +186,13 @@ class Store:
         """The fraction of the hash table's slots that are in use."""
         return self.inserted / self.slots if self.lines else 0.0
 
+    def unused(self) -> list[Range]:
+        """Return the ends of the threads' blocks in the arena, which have no states yet."""
+        return [(w.c.next, w.c.block_end) for w in self.workers if w.c.next < w.c.block_end]
+
     def used(self) -> list[Range]:
-        """Return the arena ranges that hold states, without the unused ends of thread blocks."""
-        rests = sorted((w.c.next, w.c.block_end) for w in self.workers)
-        found, start = [], self._kept
-        for first, end in rests:
-            if first < end:
-                found.append((start, first))
-                start = end
-        found.append((start, self.c.next))
-        return [(first, end) for first, end in found if first < end]
+        """Return the arena ranges that hold states."""
+        return without([(self._kept, self.c.next)], self.unused())
 
     def state(self, index: int) -> int:
         """Return the stored state at `index`, packed."""

@@ -10,7 +10,8 @@ import pytest
 
 from modelcheck.native.kernel.abi import C
 from modelcheck.native.link import kernel_alone
-from modelcheck.native.search.packets import Packer, _divided, bytes_address, most_states
+from modelcheck.native.search.levels import without
+from modelcheck.native.search.packets import Packer, bytes_address, most_states
 
 
 def round_trip(words: list[int], width: int, *, in_order: bool) -> tuple[list[int], int]:
@@ -44,12 +45,6 @@ def test_neighbours_take_a_byte_each() -> None:
     assert round_trip(words, 1, in_order=False)[1] < 5020
 
 
-@pytest.mark.parametrize("threads", [1, 2, 5])
-def test_ranges_are_divided_without_loss(threads: int) -> None:
-    for size in range(30):
-        ranges = [(3, 3 + size), (50, 51), (40, 47)]
-        shares = [
-            [i for a, b in each for i in range(a, b)] for each in _divided(ranges, 8, threads)
-        ]
-        assert all(0 < len(each) <= 8 for each in shares)
-        assert [i for each in shares for i in each] == [i for a, b in ranges for i in range(a, b)]
+def test_holes_are_removed_from_ranges() -> None:
+    ranges, holes = [(40, 47), (3, 9), (9, 20), (50, 50)], [(15, 20), (5, 9), (40, 47), (9, 11)]
+    assert without(ranges, holes) == [(3, 5), (11, 15)]
