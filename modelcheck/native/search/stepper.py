@@ -211,7 +211,7 @@ class Stepper:
         """Return true if a state satisfies `init`, and the record of any runtime error."""
         return self._collect("list_init", state)
 
-    def inside(self, state: State | int) -> bool:
+    def inside(self, state: State | int | bytes) -> bool:
         """Return true if the state satisfies the model's constraint. `hits` is left unchanged."""
         hits = bytes(self.hits)
         inside = self.call("is_inside", state)

@@ -138,7 +138,7 @@ def lasso_of(graph: RunGraph, claim: BoundObligation, path: Path) -> Lasso | Non
     for position in range(len(path), path.states.index(last, since) - 1, -1):
         poll()
         state = path.states[position]
-        if not graph.replayer.is_inside(state) or graph.bounds.hide_steps(state):
+        if not graph.replayer.stepper.inside(state) or graph.bounds.hide_steps(state):
             return None
         enabled = graph.enabled_in(_number(state))
         always = enabled if always is None else always & enabled

@@ -65,10 +65,6 @@ class Replayer:
         """Add work that was done elsewhere to `work`."""
         self._filter.work += work
 
-    def is_inside(self, state: bytes) -> bool:
-        """Return true if a packed state satisfies the model's constraint."""
-        return self.model.constraint is None or bool(self.stepper.call("is_inside", state))
-
     def unpack(self, state: bytes) -> State:
         """Convert a packed state to its tuple of values."""
         return self.program.layout.unpack(int.from_bytes(state, "little"))
@@ -102,13 +98,12 @@ class Replayer:
         after = slice(self.program.record_words, self.program.record_words + len(state) // 8)
         return [
             (self._label_of(words), array("q", words[after]).tobytes())
-            for words in self._all("list_steps", state, (record.TAKEN,))
+            for words in self._all(state, (record.TAKEN,))
         ]
 
     def failures(self, event: int, state: bytes) -> list[Failure]:
         """Return all the runtime errors that make a state report an event."""
-        whats, kind = self.records_of(event)
-        entries = self._all(_LISTS.get(whats[0], "list_steps"), state, whats, kind)
+        entries = self._all(state, *self.records_of(event))
         failures = (self.stepper.decode(words).failure for words in entries)
         return [each for each in failures if each is not None]
 
@@ -185,14 +180,12 @@ class Replayer:
         c.label = 0
         c.taken = 0
 
-    def _all(
-        self, function: str, state: bytes, whats: Sequence[int], kind: int = -1
-    ) -> list[list[int]]:
+    def _all(self, state: bytes, whats: Sequence[int], kind: int = -1) -> list[list[int]]:
         """Return the words of all selected records of a state, however many there are."""
         stepper = self.stepper
         while True:
             self._select(whats, kind=kind)
-            stepper.call(function, state)
+            stepper.call(_LISTS.get(whats[0], "list_steps"), state)
             if stepper.c.count <= stepper.c.capacity:
                 break
             stepper.ensure_capacity(stepper.c.count)

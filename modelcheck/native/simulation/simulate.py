@@ -19,7 +19,7 @@ from typing import TypeAlias
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.deadline import Deadline
-from modelcheck.model.model import ERROR_KINDS, Check, ExpectError, ExpectProperty, Reachable
+from modelcheck.model.model import ERROR_KINDS, Check, Reachable
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.native.cancellation import Cancellation
 from modelcheck.native.histories import histories_of
@@ -40,7 +40,7 @@ from modelcheck.native.simulation.walker import (
 from modelcheck.native.simulation.walks import Walks
 from modelcheck.native.threads import start_threads
 from modelcheck.native.tier_up import TierUp
-from modelcheck.results.expectations import all_decided, matters
+from modelcheck.results.expectations import all_decided, expected_failures, should_hold
 
 RUNS, SEED, STEPS = 10_000, 0, 1000
 
@@ -310,18 +310,14 @@ class Simulation:
     def _finish_series(self, walker: Walker) -> None:
         self._finished[walker.c.first] = walker.tally()
         # Once all earlier series are finished, no later event can move the end into this one.
-        while (first := self._counted_runs) in self._finished and not self._ends_before(
-            first + SERIES
-        ):
+        until = inf if self.end is None else self.end.run
+        while (first := self._counted_runs) in self._finished and first + SERIES <= until:
             self._counted += self._finished.pop(first)
             self._counted_runs += SERIES
         if self._has_series():
             self._assign(walker)
         else:
             self._busy.remove(walker)
-
-    def _ends_before(self, run: int) -> bool:
-        return self.end is not None and self.end.run < run
 
     def _note_events(self, walker: Walker) -> None:
         exceeded = set[Inferred]()
@@ -394,15 +390,9 @@ class Simulation:
             each.name == name and isinstance(each, Reachable)
             for each in self.check.model.properties
         )
-        for each in self.check.expectations:
-            match each:
-                case ExpectProperty(other, verdict) if other == name:
-                    return (verdict == "holds") == reachable
-                case ExpectError(kind) if kind == name:
-                    return True
-                case _:
-                    pass
-        return reachable or not matters(self.check, name)
+        if reachable:
+            return name not in expected_failures(self.check.expectations)
+        return not should_hold(self.check, name)
 
     # --- afterwards ---
 
@@ -420,6 +410,7 @@ class Simulation:
         walker = self._walker()
         walker.use_starts(array("q") if self._starts is None else self._starts)
         log = walker.retrace(met.legs)
+        assert len(log) == met.legs[-1].steps + 1, "a run depends only on its number and start"
         return log if met.outside is None else [*log, (met.outside, met.state)]
 
     def some_starts(self) -> list[bytes]:

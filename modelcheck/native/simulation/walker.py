@@ -5,7 +5,7 @@ from __future__ import annotations
 import ctypes
 import time
 from array import array
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from modelcheck.lazy_attrs import frozen
@@ -305,21 +305,15 @@ class Walker:
     def states_of(self, run: int) -> list[bytes]:
         """Execute one random run and return its packed states; [] if it finds no initial state."""
         self.use_starts(array("q"))
-        log = self._logged([Leg(run, self.most_steps)])
+        log = self.retrace([Leg(run, self.most_steps)])
         return [] if self.c.lost else [state for _, state in log]
 
-    def retrace(self, legs: Iterable[Leg]) -> list[tuple[int, bytes]]:
+    def retrace(self, legs: Sequence[Leg]) -> list[tuple[int, bytes]]:
         """Repeat the runs that lead to a state, and return the log of the path.
 
         Each entry has the position of the chosen step among the previous state's successors, and
         the packed state. The first entry is for the initial state.
         """
-        legs = list(legs)
-        log = self._logged(legs)
-        assert len(log) == legs[-1].steps + 1, "a run depends only on its number and start"
-        return log
-
-    def _logged(self, legs: list[Leg]) -> list[tuple[int, bytes]]:
         c, words = self.c, self.shape.words + 1
         log = c.allocate("log", (legs[-1].steps + 1) * words)
         self.ignore(range(self.shape.hits))
