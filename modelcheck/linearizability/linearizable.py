@@ -31,7 +31,7 @@ from typing import NamedTuple, TypeAlias, TypeVar
 
 from modelcheck.analysis.members import Member, renamed
 from modelcheck.analysis.reachable import reachable
-from modelcheck.linearizability.sequential import Effects
+from modelcheck.linearizability.sequential import Sequential
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
 from modelcheck.model.model import Claim, Linearizable
 from modelcheck.model.subtypes import agree
@@ -110,14 +110,13 @@ class Orders:
 
     def __init__(self, claim: Claim) -> None:
         self.object = claim.object
-        self.effects = Effects(claim)
+        self._sequential = Sequential(claim)
         self.in_time = isinstance(claim, Linearizable)
         """True for linearizability, where operations must take effect before they return."""
-        self._writes = [self.effects.object.writes(i) for i in range(len(self.object.operations))]
 
     def first(self) -> Possible:
         """Return the object's possible configurations before any operation is called."""
-        states = self.effects.object.first()
+        states = self._sequential.first()
         return Possible((), frozenset(Configuration(state, (), ()) for state in states))
 
     # --- events ---
@@ -128,9 +127,6 @@ class Orders:
         Raises Failed if evaluating an operation raises a runtime error.
         """
         caller = event.caller
-        if not before.configurations:
-            lanes = (*before.lanes, Lane(caller, (), True))
-            return Possible(tuple(sorted(lanes, key=lambda lane: lane.caller)), frozenset())
         call = Call(event.operation, event.arguments)
         callers = [lane.caller for lane in before.lanes]
         if caller in callers:
@@ -194,7 +190,7 @@ class Orders:
         if not before.configurations:
             return Possible(_without(before.lanes, at), frozenset())
         # An abandoned read-only operation has no observable effect, so it can be dropped.
-        matters = self._writes[lane.queue[-1].operation]
+        matters = self._sequential.writes[lane.queue[-1].operation]
         lane = Lane(lane.caller, lane.queue if matters else lane.queue[:-1], False)
 
         def without(each: Configuration) -> Configuration:
@@ -263,7 +259,7 @@ class Orders:
             lane = lanes[at]
             call = lane.queue[-left]
             assert call.arguments is not None, "what has to take effect has its arguments"
-            effect = self.effects.of(call.operation, call.arguments, here.state)
+            effect = self._sequential.effect(call.operation, call.arguments, here.state)
             if effect is None:
                 continue
             state, answer = effect
@@ -272,7 +268,7 @@ class Orders:
             elif answer == call.answer:
                 yield _released(lane, at, left - 1, here._replace(state=state))
         for at, (operation, arguments) in enumerate(here.adrift):
-            effect = self.effects.of(operation, arguments, here.state)
+            effect = self._sequential.effect(operation, arguments, here.state)
             if effect is not None:
                 yield Configuration(effect[0], here.progress, _without(here.adrift, at))
 
@@ -333,7 +329,7 @@ class Orders:
             left = _left(progress)
             while left > lane.is_open:
                 call = lane.queue[-left]
-                if call.answer is None or self._writes[call.operation]:
+                if call.answer is None or self._sequential.writes[call.operation]:
                     break
                 left -= 1
             after.append(left if isinstance(progress, int) else progress)

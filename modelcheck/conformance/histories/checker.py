@@ -24,7 +24,7 @@ from modelcheck.conformance.records.translation import Translate, by_function, b
 from modelcheck.conformance.records.unread_fields import unread_assumptions
 from modelcheck.conformance.tracking.patterns import UNKNOWN, StoredNames, ValuePatterns, is_value
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
-from modelcheck.linearizability.sequential import Effects
+from modelcheck.linearizability.sequential import Sequential
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.memory_watch import MemoryWatch
@@ -98,7 +98,7 @@ class HistoryChecker:
         self._skew = as_skew(skew)
         self._claim = claim
         self._limits = limits
-        self._effects = Effects(claim)
+        self._object = Sequential(claim)
         self._names = StoredNames()
         self._waivers = tuple(waivers)
         self._memory = MemoryWatch(limits.memory)
@@ -162,7 +162,7 @@ class HistoryChecker:
         """
         started = time.monotonic()
         operations = [each for file in files for each in file.operations]
-        keys = Keys(self._effects, self._limits.states or MAX_STATES)
+        keys = Keys(self._object, self._limits.states or MAX_STATES)
         deadline = deadline or Deadline(self._limits.seconds)
         if progress is not None:
             total = sum(each.returned is not None for each in operations)

@@ -9,7 +9,7 @@ from contextlib import suppress
 from operator import attrgetter
 from typing import TypeAlias
 
-from modelcheck.conformance.histories.merging import conflict, needs_merging
+from modelcheck.conformance.histories.merging import conflict
 from modelcheck.conformance.histories.objects import library_name
 from modelcheck.conformance.histories.operations import Event, Operation, in_caller_order
 from modelcheck.conformance.histories.prefixes import by_prefixes
@@ -18,7 +18,7 @@ from modelcheck.conformance.histories.result import Violation
 from modelcheck.conformance.histories.search import Search
 from modelcheck.conformance.records.times import Time
 from modelcheck.interpreter.frame import Failed
-from modelcheck.linearizability.sequential import Effects, Sequential
+from modelcheck.linearizability.sequential import Sequential
 from modelcheck.model.events import Answer
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop, StopReason
@@ -40,10 +40,10 @@ class Keys:
     max_nodes  the limit for each search
     """
 
-    def __init__(self, effects: Effects, max_nodes: int) -> None:
-        self._effects = effects
+    def __init__(self, sequential: Sequential, max_nodes: int) -> None:
+        self._object = sequential
         self._max_nodes = max_nodes
-        self._library_name = library_name(effects.object.declared)
+        self._library_name = library_name(sequential.declared)
         self._search: Search | None = None
         self._earlier_nodes = 0
         self._decided_returns = 0
@@ -109,7 +109,7 @@ class Keys:
         for clock in ("time", "position"):
             queue = QueueHistory(history, attrgetter(clock))
             if (fault := queue.fault()) is None:
-                if is_linearization(order := queue.order(), history, self._effects.object):
+                if is_linearization(order := queue.order(), history, self._object):
                     return order
             elif clock == "time":
                 position = [each.called for each in history].index(fault.dequeue.called)
@@ -120,8 +120,6 @@ class Keys:
         self, operations: Sequence[Operation], orders: list[_Order]
     ) -> Problem | None:
         whole = in_caller_order(operations)
-        if not needs_merging(whole):
-            return None
         while conflicting := conflict(whole, orders):
             keys = {each.key for position in conflicting for each in orders[position]}
             history = in_caller_order(each for each in operations if each.key in keys)
@@ -136,7 +134,7 @@ class Keys:
         keys = sorted({each.key for each in history if each.key is not None})
         is_store = self._library_name == "KeyValue" and len(keys) < 2
         self._earlier_nodes = self.nodes
-        search = Search(self._effects, history, by_prefixes(history) if is_store else None)
+        search = Search(self._object, history, by_prefixes(history) if is_store else None)
         self._search = search
         is_linearizable = search.run(max_nodes)
         if is_linearizable:
@@ -160,7 +158,7 @@ class Keys:
     def _answers(self, operation: Operation, states: Iterable[State]) -> Iterator[Answer]:
         for state in states:
             with suppress(Failed):
-                if effect := self._effects.of(operation.kind, operation.arguments, state):
+                if effect := self._object.effect(operation.kind, operation.arguments, state):
                     yield effect[1]
 
 

@@ -13,16 +13,6 @@ from modelcheck.conformance.histories.operations import Event, Operation
 from modelcheck.model.stopping import polling
 
 
-def needs_merging(history: Sequence[Operation]) -> bool:
-    """Return true if a caller goes from one key to another, and the times do not show the order."""
-    by_call: dict[Event | None, Operation] = {each.called: each for each in history}
-    return any(
-        before.key != each.key and before.returned.time >= each.called.time
-        for each in history
-        if (before := by_call.get(each.previous)) is not None and before.returned is not None
-    )
-
-
 def conflict(history: Sequence[Operation], orders: Sequence[Sequence[Operation]]) -> set[int]:
     """Interleave the orders. Return the positions of some that wait for each other, or none.
 

@@ -30,7 +30,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.conformance.histories.operations import Event, Operation
 from modelcheck.interpreter.frame import Failed
-from modelcheck.linearizability.sequential import Effect, Effects
+from modelcheck.linearizability.sequential import Effect, Sequential
 from modelcheck.model.failure import Failure
 from modelcheck.model.stopping import poll
 from modelcheck.model.values import State
@@ -91,7 +91,7 @@ class Search:
     """
 
     def __init__(
-        self, effects: Effects, history: Sequence[Operation], summary: Summary | None = None
+        self, sequential: Sequential, history: Sequence[Operation], summary: Summary | None = None
     ) -> None:
         self.has_merged = False
         self._summary = summary
@@ -99,7 +99,7 @@ class Search:
         self.explained = 0
         self.failure: Failure | None = None
         self.order: list[Operation] = []
-        self._effects = effects
+        self._object = sequential
         keys = dict.fromkeys(each.key for each in history)
         self._slots = {key: slot for slot, key in enumerate(keys)} if len(keys) > 1 else None
         self._unfinished: list[_Candidate] = []
@@ -108,7 +108,7 @@ class Search:
 
     def run(self, max_nodes: int) -> bool | None:
         """Return whether a linearization was found; None after more than `max_nodes` nodes."""
-        first = self._effects.object.first()
+        first = self._object.first()
         states = first if self._slots is None else product(first, repeat=len(self._slots))
         stack = [_Node(0, state, 0, 0, None) for state in islice(states, max_nodes + 1)]
         visited: dict[tuple[int, Hashable, int], tuple[State, list[int]]] = {}
@@ -157,8 +157,7 @@ class Search:
             for position, each in enumerate(history)
             if each.returned is not None
         ]
-        sequential = self._effects.object
-        writes = [sequential.writes(n) for n in range(len(sequential.declared.operations))]
+        writes = self._object.writes
         pending: dict[int, _Candidate] = {}
         free_bits: list[int] = []
         for _, is_return, position in sorted(events):
@@ -225,7 +224,7 @@ class Search:
     def _effect(self, operation: Operation, state: State) -> Effect:
         own = self._state_of(operation, state)
         try:
-            effect = self._effects.of(operation.kind, operation.arguments, own)
+            effect = self._object.effect(operation.kind, operation.arguments, own)
         except Failed as failed:
             self.failure = self.failure or failed.failure
             return None
