@@ -21,9 +21,8 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left
-from collections import Counter, defaultdict
+from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Sequence
-from heapq import heappop, heappush
 from itertools import zip_longest
 from typing import NamedTuple, TypeAlias
 
@@ -188,38 +187,22 @@ def _occupied(items: Sequence[_Item]) -> list[_Occupied]:
     return union
 
 
-class _Turns:
-    """Finds the items whose interval begins before that of any remaining item ends."""
-
-    def __init__(self, intervals: Sequence[tuple[Time, Time]]) -> None:
-        self._begins = sorted(((each[0], n) for n, each in enumerate(intervals)), reverse=True)
-        self._ends = sorted(((each[1], n) for n, each in enumerate(intervals)), reverse=True)
-
-    def newly_allowed(self, done: set[int]) -> Iterator[int]:
-        """Yield the positions of such items, each only once. Some item must remain."""
-        while self._ends[-1][1] in done:
-            self._ends.pop()
-        while self._begins and self._begins[-1][0] <= self._ends[-1][0]:
-            yield self._begins.pop()[1]
-
-
 def _first_in_first_out(items: Sequence[_Item]) -> Iterator[_Item]:
-    """Yield the items in an order in which they can both enter and leave."""
-    entering = _Turns([(each.enters_from, each.enters_by) for each in items])
-    leaving = _Turns([(each.leaves_from, each.leaves_by) for each in items])
-    permissions = Counter[int]()
-    ready: list[tuple[Time, Time, int]] = []
-    done: set[int] = set()
-    while len(done) < len(items):
-        for position in (*entering.newly_allowed(done), *leaving.newly_allowed(done)):
-            permissions[position] += 1
-            if permissions[position] == 2:
-                heappush(ready, (items[position].leaves_by, items[position].enters_by, position))
-        if not ready:
-            return  # only a fault can cause this; the incomplete order is then not verified
-        position = heappop(ready)[-1]
-        done.add(position)
-        yield items[position]
+    """Yield the items in an order in which they can both enter and leave.
+
+    The next is the item that must leave first, unless another surely enters before it. Then it is
+    the item that must enter first: no item surely leaves before that one, or it would overtake it.
+    """
+    entering = deque(sorted(items, key=lambda each: (each.enters_by, each.leaves_by)))
+    leaving = deque(sorted(items, key=lambda each: (each.leaves_by, each.enters_by)))
+    done: set[Event] = set()
+    for _ in items:
+        for waiting in (entering, leaving):
+            while waiting[0].enqueue.called in done:
+                waiting.popleft()
+        item = leaving[0] if leaving[0].enters_from <= entering[0].enters_by else entering[0]
+        done.add(item.enqueue.called)
+        yield item
 
 
 def _interleaved(items: Iterator[_Item]) -> list[Operation]:
