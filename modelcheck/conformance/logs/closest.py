@@ -76,7 +76,7 @@ def _mismatches(search: Search, node: Node, event: Event) -> Iterator[Mismatch]:
     if is_optional:
         if facts := differing(event.facts, node.state):
             yield Differs(None, node.state, tuple(facts))
-        elif search.numbering_without_step(node, event) is None:
+        elif search.numbering_after(node, event, None) is None:
             yield OutOfOrder(None)
     elif not steps and event.action is not None and event.action not in transitions.switched_off:
         action = transitions.actions[event.action]

@@ -27,7 +27,7 @@ from modelcheck.conformance.logs.opaque import Numbering, OpaqueNumbers
 from modelcheck.conformance.records.vector_clocks import happens_before
 from modelcheck.conformance.tracking.events import Event, RunStep
 from modelcheck.conformance.tracking.obstacles import Obstacle
-from modelcheck.conformance.tracking.patterns import Fact, Opaque, differing, opaque_pairs
+from modelcheck.conformance.tracking.patterns import Opaque, differing, opaque_pairs
 from modelcheck.conformance.tracking.properties import Violation
 from modelcheck.conformance.tracking.transitions import Transitions
 from modelcheck.conformance.tracking.triggers import PropertyLine, Triggers
@@ -210,15 +210,14 @@ class Search:
         earliest_end = heads[0][1].end
         return [head for head in heads if head[1].begin <= earliest_end]
 
-    def numbering_after(self, node: Node, event: Event, step: Instance) -> Numbering | None:
-        """Return the numbering after a step that fits an event; None if it is out of order."""
+    def numbering_after(self, node: Node, event: Event, step: Instance | None) -> Numbering | None:
+        """Return the numbering after a step that fits an event; None if it is out of order.
+
+        step  None if the event takes no step, and its facts fit the node's own state
+        """
         if not node.numbering:
             return node.numbering
-        return self.problem.numbers.related(node.numbering, _opaque_pairs(event, step))
-
-    def numbering_without_step(self, node: Node, event: Event) -> Numbering | None:
-        """Return the numbering after an event whose facts fit the node's own state."""
-        return self.problem.numbers.related(node.numbering, _in_facts(event.facts, node.state))
+        return self.problem.numbers.related(node.numbering, _opaque_pairs(event, node, step))
 
     def _take_events(self, node: Node) -> None:
         # The node that is added last is expanded first, so the likeliest comes last.
@@ -241,7 +240,7 @@ class Search:
                     self._add(new, node.state, step)
             unchanged = node.numbering if event.maybe else None
             if is_optional and not differing(event.facts, node.state):
-                unchanged = self.numbering_without_step(node, event)
+                unchanged = self.numbering_after(node, event, None)
             if unchanged is not None:
                 new = node._replace(consumed=consumed, numbering=unchanged, depth=depth, in_a_row=0)
                 self._add(new, node.state, None)
@@ -340,17 +339,16 @@ def _extended(node: Node, step: Instance, event: Event | None) -> tuple[RunStep,
     return (*node.steps[1 - STEPS_KEPT :], RunStep(step.action, step.arguments, event))
 
 
-def _in_facts(facts: Sequence[Fact], state: State) -> Iterator[tuple[Opaque, int]]:
-    for fact in facts:
-        yield from opaque_pairs(fact.pattern, fact.value(state))
-
-
-def _opaque_pairs(event: Event, step: Instance) -> Iterator[tuple[Opaque, int]]:
-    assert step.after is not None
+def _opaque_pairs(event: Event, node: Node, step: Instance | None) -> Iterator[tuple[Opaque, int]]:
+    after = node.state if step is None else step.after
+    assert after is not None
+    for fact in event.facts:
+        yield from opaque_pairs(fact.pattern, fact.value(after))
+    if step is None:
+        return
     for binder, argument in zip(step.action.binders, step.arguments, strict=True):
         if binder.name in event.arguments:
             yield from opaque_pairs(event.arguments[binder.name], argument)
-    yield from _in_facts(event.facts, step.after)
     if event.reply is not None:
         patterns = event.reply.matched(step.replies)
         assert patterns is not None
