@@ -26,7 +26,7 @@ from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import path_to_nearest, trace_of
 from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.lasso import fair_loop
-from modelcheck.results.obligations import Broken, liveness_result
+from modelcheck.results.obligations import as_reported, order
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import Reason, Undecided, Where, in_property
 
@@ -66,14 +66,17 @@ def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) ->
         return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=why_open)
     view = View(run.graph.states, run.semantics.evaluators.of, in_property(each.name))
     try:
-        broken = first_broken(run, each.obligations, view)
+        broken = first_broken(run, each.name, each.obligations, view)
     except NoValue:
         return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
-    coverage = coverage_of(run, each) if broken is None else ()
-    return liveness_result(each, broken, coverage)
+    if broken is not None:
+        return as_reported(each, broken)
+    return PropertyResult(each.name, "liveness", Verdict.HOLDS, coverage=coverage_of(run, each))
 
 
-def first_broken(run: Exploration, obligations: Sequence[Obligation], view: View) -> Broken | None:
+def first_broken(
+    run: Exploration, name: str, obligations: Sequence[Obligation], view: View
+) -> PropertyResult | None:
     """Return the liveness violation to report: the nearest block, else the nearest livelock.
 
     Raises NoValue.
@@ -85,7 +88,7 @@ def first_broken(run: Exploration, obligations: Sequence[Obligation], view: View
         found = [find_violation(run, claim) for claim in claims if claim is not None]
         broken = [each for each in found if each is not None]
         if broken:
-            return min(broken, key=Broken.length)
+            return evolve(min(broken, key=order), name=name)
     return None
 
 
@@ -117,7 +120,7 @@ def _truth(run: Exploration, term: Term, names: dict[str, Value], view: View) ->
 # --- blocks ------------------------------------------------------------------------
 
 
-def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
+def _blocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
     """Return a violation if the goal is pending in a state from which it cannot be reached."""
     open_ = can_reach(run.graph, (number for number, met in enumerate(claim.goal) if met))
     if len(open_) == len(run.graph.states):
@@ -127,13 +130,15 @@ def _blocks(run: Exploration, claim: _Claim) -> Broken | None:
     if (path := path_to_nearest(product.graph, stuck)) is None:
         return None
     trace = trace_of(product.graph, path, run.semantics.model.actions, loop=len(path.edges))
-    return Broken(Verdict.BLOCKS, len(path.edges), trace, claim.obligation, claim.binding)
+    return PropertyResult(
+        "", "liveness", Verdict.BLOCKS, len(path.edges), trace, claim.obligation, claim.binding
+    )
 
 
 # --- livelocks ---------------------------------------------------------------------
 
 
-def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
+def _livelocks(run: Exploration, claim: _Claim) -> PropertyResult | None:
     """Return a violation if a fair run can leave the goal pending for ever."""
     product = pending_graph(run.graph, claim.obligation, claim.premise, claim.goal)
     fair = with_fairness(product.graph, run.semantics.model)
@@ -162,4 +167,6 @@ def _livelocks(run: Exploration, claim: _Claim) -> Broken | None:
     lasso = evolve(stem, states=states, edges=(*stem.edges, *loop))
     trace = trace_of(product.graph, lasso, run.semantics.model.actions, loop=len(stem.edges))
     steps = len(lasso.edges) - bool(loop)  # the last step of a loop returns
-    return Broken(Verdict.LIVELOCKS, steps, trace, claim.obligation, claim.binding)
+    return PropertyResult(
+        "", "liveness", Verdict.LIVELOCKS, steps, trace, claim.obligation, claim.binding
+    )

@@ -27,7 +27,7 @@ from modelcheck.reference.semantics import Semantics, without_budgets
 from modelcheck.reference.shortest import shortest_path, trace_of
 from modelcheck.reference.targets import Target, Targets
 from modelcheck.results.graph import Edge, Graph
-from modelcheck.results.obligations import Broken, refined_liveness_result
+from modelcheck.results.obligations import refined_liveness_result
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import (
     Evaluated,
@@ -185,19 +185,19 @@ def _check_abstract_liveness(
     """Check the abstract liveness properties on the concrete model's fair runs."""
     if run.outside:
         return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
-    broken: list[tuple[str, Broken]] = []
+    broken: list[PropertyResult] = []
     for claimed in abstract.model.properties:
         if isinstance(claimed, Liveness):
             name = f"{each.name}.{claimed.name}"
             view = View(mapped, abstract.evaluators.of, in_property(name))
             try:
-                found = first_broken(run, claimed.obligations, view)
+                found = first_broken(run, name, claimed.obligations, view)
             except NoValue:
                 return PropertyResult(
                     each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE
                 )
             if found is not None:
-                broken.append((name, found))
+                broken.append(found)
     result = refined_liveness_result(each, broken)
     if result.trace is None:
         return result

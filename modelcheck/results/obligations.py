@@ -1,65 +1,45 @@
-"""The results of checking liveness obligations with the reference engine."""
+"""The results of checking liveness obligations, the same for every engine.
+
+The violation of one obligation is a `PropertyResult` whose `part` is that obligation.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Literal
 
 from attrs import evolve
 
-from modelcheck.lazy_attrs import frozen
-from modelcheck.model.model import Liveness, Obligation, Refinement
-from modelcheck.model.values import Binding
-from modelcheck.results.outcome import Coverage, PropertyKind, PropertyResult, Verdict
-from modelcheck.results.reasons import AbstractLiveness
-from modelcheck.results.trace import Trace
+from modelcheck.model.model import Liveness, Refinement
+from modelcheck.results.outcome import PropertyResult, Verdict
+from modelcheck.results.reasons import AbstractLiveness, TraceTooLong
 
 
-@frozen(eq=False)
-class Broken:
-    """A violated liveness obligation, with its counterexample trace."""
+def order(violation: PropertyResult) -> tuple[bool, bool, int, int]:
+    """Return a sort key for liveness violations: blocking before livelock, then shortest first.
 
-    verdict: Literal[Verdict.BLOCKS, Verdict.LIVELOCKS]
-    steps: int
-    trace: Trace
-    obligation: Obligation
-    binding: Binding
-
-    def length(self) -> tuple[int, int]:
-        """Return the key for choosing the shortest lasso: (steps before the loop, all steps)."""
-        assert self.trace.loop is not None
-        return self.trace.loop, self.steps
-
-    def result(self, name: str, kind: PropertyKind) -> PropertyResult:
-        """Build the result of the property that has this obligation."""
-        found = PropertyResult(name, kind, self.verdict, self.steps, self.trace)
-        return evolve(found, part=self.obligation, binding=self.binding)
-
-
-def liveness_result(
-    each: Liveness, broken: Broken | None, coverage: tuple[Coverage, ...]
-) -> PropertyResult:
-    """Build the result of a liveness property after all its obligations have been checked.
-
-    broken    the violated obligation to report; None if the property holds
-    coverage  the coverage of each line, used if the property holds
+    The steps before the loop count first. A trace that is too long to build comes last.
     """
-    if broken is None:
-        return PropertyResult(each.name, "liveness", Verdict.HOLDS, coverage=coverage)
-    result = broken.result(each.name, "liveness")
+    steps = violation.steps or 0
+    stem = steps if violation.trace is None else violation.trace.loop or 0
+    is_too_long = isinstance(violation.reason, TraceTooLong)
+    return violation.verdict is Verdict.LIVELOCKS, is_too_long, stem, steps
+
+
+def as_reported(each: Liveness, result: PropertyResult) -> PropertyResult:
+    """Leave the violated obligation out of a property's result, if it has only that one."""
     return result if len(each.obligations) > 1 else evolve(result, part=None)
 
 
 def refined_liveness_result(
-    each: Refinement, broken: Sequence[tuple[str, Broken]]
+    each: Refinement, violations: Sequence[PropertyResult]
 ) -> PropertyResult:
-    """Build the result of a refinement whose safety part holds, from its liveness violations.
+    """Build the result of a refinement whose safety part holds.
 
-    broken  the name and the violation of each violated liveness property of the abstract model
+    violations  those of the liveness properties of the abstract model
     """
-    if not broken:
+    if not violations:
         return PropertyResult(each.name, "refines", Verdict.HOLDS)
-    blocking = [each for each in broken if each[1].verdict is Verdict.BLOCKS]
-    name, worst = min(blocking or broken, key=lambda named: named[1].length())
-    reason = AbstractLiveness(name, worst.verdict is Verdict.BLOCKS)
-    return evolve(worst.result(each.name, "refines"), reason=reason)
+    first = min(violations, key=order)
+    too_long = isinstance(first.reason, TraceTooLong)
+    reason = AbstractLiveness(first.name, first.verdict is Verdict.BLOCKS, too_long)
+    return evolve(first, name=each.name, kind="refines", reason=reason)

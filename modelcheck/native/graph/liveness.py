@@ -51,22 +51,12 @@ from modelcheck.native.passes.predicates import PassCode, Truths
 from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.results.expectations import matters
+from modelcheck.results.obligations import order
 from modelcheck.results.outcome import Coverage, PropertyResult, Verdict
 from modelcheck.results.reasons import TraceTooLong, Undecided
 from modelcheck.results.trace import Trace
 
 _STACK_WORDS = 1 << 15
-
-
-def order(violation: PropertyResult) -> tuple[bool, bool, int, int]:
-    """Return a sort key for liveness violations: blocking before livelock, then shortest first.
-
-    The steps before the loop count first. A trace that is too long to build comes last.
-    """
-    steps = violation.steps or 0
-    stem = steps if violation.trace is None else violation.trace.loop or 0
-    is_too_long = isinstance(violation.reason, TraceTooLong)
-    return violation.verdict is Verdict.LIVELOCKS, is_too_long, stem, steps
 
 
 @frozen(eq=False)

@@ -24,7 +24,7 @@ from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.engine import Run
 from modelcheck.native.graph.claims import BoundObligation, Choices, claims_of
-from modelcheck.native.graph.liveness import FairRuns, Obligations, order
+from modelcheck.native.graph.liveness import FairRuns, Obligations
 from modelcheck.native.lower.claims import Predicate, lower_claims
 from modelcheck.native.lower.mapping import evaluated
 from modelcheck.native.passes.monitor import PassMonitor
@@ -36,18 +36,17 @@ from modelcheck.native.search.store import Stopped
 from modelcheck.native.search.trace import Backtracker
 from modelcheck.native.tier_up import stop_optimising
 from modelcheck.results import reasons
+from modelcheck.results.obligations import as_reported, refined_liveness_result
 from modelcheck.results.outcome import KINDS, VIOLATED, PropertyResult, Verdict
 from modelcheck.results.progress import ANY_VIOLATION, Reports
 from modelcheck.results.reasons import (
     IN_INIT,
-    AbstractLiveness,
     Evaluated,
     NotAStep,
     NoTimeForTrace,
     NotInitial,
     Reason,
     TraceLost,
-    TraceTooLong,
     Undecided,
     Where,
     in_property,
@@ -265,10 +264,8 @@ class GraphChecker:
             for each in properties:
                 if self._is_enough():
                     self._undecided(Undecided.ENDED_EARLY, each)
-                    continue
-                result = answer(each)
-                has_lines = len(each.obligations) > 1
-                self.results[each.name] = result if has_lines else evolve(result, part=None)
+                else:
+                    self.results[each.name] = as_reported(each, answer(each))
 
     def _abstract_liveness(self, each: Refinement, properties: list[Liveness]) -> None:
         """Check the liveness properties of the abstract model of a refinement with valid steps."""
@@ -276,13 +273,9 @@ class GraphChecker:
             results = list(map(answer, properties))
         if any(result.verdict is Verdict.UNDECIDED for result in results):
             self._undecided(Undecided.NO_VALUE, each)
-        elif violations := [result for result in results if result.verdict in VIOLATED]:
-            first = min(violations, key=order)
-            too_long = isinstance(first.reason, TraceTooLong)
-            reason = AbstractLiveness(first.name, first.verdict is Verdict.BLOCKS, too_long)
-            self.results[each.name] = evolve(first, name=each.name, kind="refines", reason=reason)
         else:
-            self.results[each.name] = PropertyResult(each.name, "refines", Verdict.HOLDS)
+            violations = [result for result in results if result.verdict in VIOLATED]
+            self.results[each.name] = refined_liveness_result(each, violations)
 
     @contextmanager
     def _obligations(
