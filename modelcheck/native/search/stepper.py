@@ -10,7 +10,7 @@ from __future__ import annotations
 import builtins
 import ctypes
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import partial
+from functools import lru_cache, partial
 
 from attrs import evolve, field
 
@@ -112,9 +112,7 @@ class Stepper:
         self.hits, self.counts = own.allocate_reports(self.c)
         self._state = as_bytes(self.c.allocate("state", shape.words + 1))[: 8 * shape.words]
         # An action takes few arguments, each in many states.
-        self._known_arguments: list[dict[tuple[int, ...], tuple[Value, ...]]] = [
-            {} for _ in model.actions
-        ]
+        self._decode_arguments = lru_cache(_MOST_KNOWN)(partial(_decode_arguments, self.model))
         self.ensure_capacity(64)
 
     def _again(self, level: int) -> Program:
@@ -307,22 +305,15 @@ class Stepper:
         return site.failure(list(record.values_at(site.shown, words, at)))
 
     def _arguments(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:
-        bound = words[record.BOUND]
-        known = self._known_arguments[number]
-        if bound == 0:
-            return ()
-        at = record.ARGUMENTS
-        key = (bound, *words[at : at + self.program.argument_words])
-        arguments = known.get(key)
-        if arguments is None:
-            binders = self.model.actions[number].binders[:bound]
-            arguments = record.arguments_at(binders, words, at)
-            if len(known) < _MOST_KNOWN:
-                known[key] = arguments
-        return arguments
+        own = words[record.ARGUMENTS : record.ARGUMENTS + self.program.argument_words]
+        return self._decode_arguments(number, words[record.BOUND], *own)
 
     def _result(self, number: int, words: Sequence[int]) -> tuple[Value, ...]:
         if words[record.RESULT] != 2:
             return ()
         at = record.ARGUMENTS + self.program.argument_words
         return (value_at(self.program.result_types[number], words, at),)
+
+
+def _decode_arguments(model: Model, action: int, bound: int, *words: int) -> tuple[Value, ...]:
+    return record.arguments_at(model.actions[action].binders[:bound], words, 0)

@@ -147,38 +147,26 @@ class Shortener:
         start = path.states[first]
         index = {state: i for i, state in enumerate(path.states)}
         came: dict[bytes, tuple[bytes, int] | None] = dict.fromkeys((start, *others))
-        level = list(came)
-        best = 0
-        through = start
-        for depth in range(len(path) - first):
-            following: list[bytes] = []
-            for state in level:
-                if replayer.work > limit:
-                    return self._go_round(first, came, through, best)
-                hit, successors = replayer.expand(state, self.goal)
-                if hit:
-                    return self._go(first, came, state)
-                for position, (after, shows) in enumerate(successors):
-                    if after in came:
-                        continue
-                    came[after] = state, position
-                    following.append(after)
-                    if shows and first + depth + 1 < len(path):
-                        return self._go(first, came, after)
-                    saved = index.get(after, 0) - first - depth - 1
-                    if saved > best:
-                        best, through = saved, after
-            level = following
-        return self._go_round(first, came, through, best)
-
-    def _go_round(
-        self, first: int, came: dict[bytes, tuple[bytes, int] | None], through: bytes, best: int
-    ) -> bool:
-        """Take the shortcut to a later state of the path, if one was found."""
-        if not best:
-            return False
-        later = self.path.states.index(through)
-        return self._go(first, came, through, self.path.starting_at(later))
+        queue = [(state, first) for state in came]  # each with the position that it would get
+        best, through = 0, start
+        for state, at in queue:  # it grows during the loop
+            if at == len(path) or replayer.work > limit:
+                break
+            hit, successors = replayer.expand(state, self.goal)
+            if hit:
+                return self._go(first, came, state)
+            for position, (after, shows) in enumerate(successors):
+                if after in came:
+                    continue
+                came[after] = state, position
+                queue.append((after, at + 1))
+                if shows and at + 1 < len(path):
+                    return self._go(first, came, after)
+                saved = index.get(after, 0) - at - 1
+                if saved > best:
+                    best, through = saved, after
+        rest = path.starting_at(path.states.index(through))
+        return best > 0 and self._go(first, came, through, rest)
 
     def _go(
         self,
