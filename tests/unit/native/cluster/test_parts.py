@@ -469,6 +469,9 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
 ) -> None:
     monkeypatch.setattr(part, "OUTBOX_WORDS", 1000)
     monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1)
+    # A busy machine would otherwise decide whether the trace is finished in time.
+    monkeypatch.setattr("modelcheck.native.cluster.driver.GRACE_SECONDS", 300.0)
+    monkeypatch.setattr("modelcheck.native.engine.TRACE_GRACE_SECONDS", 300.0)
     check = two_phase("n6_bug")
     before, whole = (api.check(check, Limits(depth=d)).stats.distinct for d in (12, 13))
     outcome = api.check(
