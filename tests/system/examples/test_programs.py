@@ -26,7 +26,7 @@ def redis() -> Iterator[Redis]:
 
 
 def case(seed: int) -> object:
-    is_cheap = seed < 7 and seed != 2  # a correct program on files or Redis takes half a minute
+    is_cheap = seed < 7 and seed != 2  # a correct program on files or Redis takes longest
     is_cheap |= seed == 283  # two of its paths through the code make the same file operations
     marks = () if is_cheap else pytest.mark.nightly if seed < 15 else pytest.mark.release
     return pytest.param(seed, marks=marks)
@@ -42,10 +42,9 @@ def test_the_verdict_is_that_of_all_interleavings(seed, request, tmp_path, monke
     # Two calls during one pause are optional goals, so a race that needs them may be missed.
     right = {Status.PASS} if not programs.has_race(program) else set()
     right |= {Status.FAIL} if programs.has_race(program, most_others=2) else set()
-    # The required goals must find the other races. The optional ones take up to half a minute.
-    if seed >= 15:
-        monkeypatch.setattr(campaign, "DEFAULT_OVERLAP_STEPS", 0)
-        monkeypatch.setattr(serial, "DEFAULT_OVERLAP_STEPS", 0)
+    # The required goals must find the other races. All optional ones take up to a minute.
+    for module in campaign, serial:
+        monkeypatch.setattr(module, "DEFAULT_OVERLAP_STEPS", 500 if seed < 15 else 0)
     for subject in (model, "correct"), ():
         try:
             result = modelcheck.drive(*subject, programs.adapter_for(program), store, place)

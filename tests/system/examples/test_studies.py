@@ -100,6 +100,16 @@ def case(value: object, name: str, *, is_cheap: bool) -> object:
     return pytest.param(value, id=name, marks=() if is_cheap else pytest.mark.nightly)
 
 
+def control_case(control: Subject, bug: str) -> object:
+    name = f"{control.releases[0]}-{bug}"
+    if bug not in (*RQ, "cancelled_release"):  # these take a minute or more
+        return case(control, name, is_cheap=bug == "deletes_other_lock")
+    marks = [pytest.mark.release, pytest.mark.timeout(7200)]
+    # This one takes over ten minutes, so it needs `--seed all`. test_rq.py runs its schedules.
+    marks += [pytest.mark.sample(0)] if "rq==3.1.0" in control.releases else []
+    return pytest.param(control, id=name, marks=marks)
+
+
 @pytest.fixture(scope="module")
 def server() -> Iterator[Redis]:
     require("redis-server")
@@ -134,13 +144,7 @@ def test_a_race_is_found_without_a_model(name: str, server: Redis) -> None:
     assert f'waive=["{pair}"]' in outcome.report and line in outcome.report, outcome.report
 
 
-@pytest.mark.parametrize(
-    "control",
-    [
-        case(each, f"{each.releases[0]}-{name}", is_cheap=name == "deletes_other_lock")
-        for each, name in CONTROLS.items()
-    ],
-)
+@pytest.mark.parametrize("control", [control_case(*each) for each in CONTROLS.items()])
 def test_a_control_passes_although_its_calls_are_stopped(control: Subject, server: Redis) -> None:
     outcome = drive(control, server)
     assert outcome.status == "pass", outcome.report
