@@ -26,8 +26,9 @@ from modelcheck.native.jit import BadIR, Native, cache_key, link, object_code
 
 _BETWEEN_LOOKS_SECONDS = 0.05
 
-_MANY_LINES, _MANY_UNOPTIMISED_LINES = 5_000, 50_000
-"""Lines of IR that take about half a second to compile, with and without optimisation."""
+_MANY_LINES, _MANY_UNOPTIMISED_LINES = 5_000, 100_000
+"""Lines of IR that take about a second to compile, with and without optimisation. A subprocess
+needs half of that to start."""
 
 _OUT_OF_MEMORY = 3
 """The exit code of a compiler process that has exceeded its memory budget."""
