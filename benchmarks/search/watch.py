@@ -24,7 +24,7 @@ from benchmarks.cases import python
 
 EDITS = {
     "commit": ("when p.stage == Working\n", "when p.stage in {Working}\n"),
-    "lease": ("when lease_service.leader != n ", "when lease_service.leader not in {n} "),
+    "lease": ("forall m in Node: not m.has_lease", "(count m in Node: m.has_lease) == 0"),
     "lock": ("      when database.owner == none\n", "      when database.owner in {none}\n"),
     "log": ("when leader.up and n.up\n", "when n.up and leader.up\n"),
     "migration": ("when s.release == WritesOld\n", "when s.release < WritesBoth\n"),
