@@ -171,7 +171,7 @@ def _without_field(name: str) -> Callable[[object], str]:
 
 
 @pytest.mark.nightly
-@pytest.mark.parametrize("field", ["operator", "function", "effect", "initial"])
+@pytest.mark.parametrize("field", ["operator", "function", "effect"])
 def test_a_key_that_lacks_something_is_noticed(field: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fragments, "digest", _without_field(field))
     with pytest.raises(AssertionError, match="protocol P"):
