@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import faulthandler
+import inspect
 import os
 import signal
 import sys
-import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from types import ModuleType
@@ -53,9 +53,21 @@ class Mutant:
                 setattr(place, self.name, before)
 
     def applies(self) -> bool:
-        """Whether the operation still exists where the mutant replaces it."""
+        """Whether the operation still exists, and the mutant takes the same arguments.
+
+        Otherwise the mutant would raise an error, and so count as noticed.
+        """
         before = getattr(self.owner, self.name, None)
-        return before is not None and any(True for _ in self._places(before))
+        if not callable(before):  # a constant, or nothing
+            return before is not None
+        parameters = inspect.signature(before).parameters.values()
+        positional = [each for each in parameters if each.kind <= each.POSITIONAL_OR_KEYWORD]
+        named = {each.name: each for each in parameters if each.kind is each.KEYWORD_ONLY}
+        try:
+            inspect.signature(self.make(before)).bind(*positional, **named)
+        except TypeError:
+            return False
+        return True
 
     def _places(self, before: Any) -> Iterator[Any]:
         """The class; or every module that has taken the function over."""
@@ -67,17 +79,9 @@ class Mutant:
                 yield module
 
 
-def _is_outdated(error: BaseException, mutant: Mutant) -> bool:
-    """Whether a wrong name or a wrong call in the mutant itself has raised the error."""
-    if not isinstance(error, TypeError | AttributeError):
-        return False
-    place = traceback.extract_tb(error.__traceback__)[-1].filename
-    return place == mutant.make.__code__.co_filename or "<lambda>()" in str(error)
-
-
 def how_noticed(mutant: Mutant, compare: Callable[[], None], seconds: int) -> str | None:
     """How the comparison notices the mutant; None if it does not."""
-    assert mutant.applies(), "an operation that is gone would count as noticed"
+    assert mutant.applies()
     child = os.fork()
     if child == 0:
         # A mistake may end in a loop or a crash: whatever happens, happens here.
@@ -95,11 +99,10 @@ def how_noticed(mutant: Mutant, compare: Callable[[], None], seconds: int) -> st
                 compare()
         except AssertionError:
             code = 1
-        except BaseException as error:
-            code = 3 if _is_outdated(error, mutant) else 2
+        except BaseException:
+            code = 2
         os._exit(code)
     _, status = os.waitpid(child, 0)
     if os.WIFSIGNALED(status):
         return "no answer" if os.WTERMSIG(status) in (signal.SIGPROF, signal.SIGALRM) else "a crash"
-    assert os.WEXITSTATUS(status) != 3, "the mutant no longer fits the operation that it replaces"
     return [None, "a difference", "an error"][os.WEXITSTATUS(status)]

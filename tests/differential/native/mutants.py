@@ -110,8 +110,11 @@ def _without(owner: Any, name: str, make: Make) -> Make:
     """While this runs, another operation is mutated."""
 
     def outer(old: Callable[..., Any]) -> Callable[..., Any]:
+        inner = Mutant(owner, name, make, "")
+        assert inner.applies(), inner.title
+
         def mutated(*a: Any, **k: Any) -> Any:
-            with Mutant(owner, name, make, "").applied():
+            with inner.applied():
                 return old(*a, **k)
 
         return mutated

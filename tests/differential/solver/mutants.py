@@ -167,7 +167,7 @@ def _first_value_of_all(old: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def _no_last_item(old: Callable[..., Any]) -> Callable[..., Any]:
-    return lambda element, items, *rest: old(element, list(items)[:-1], *rest)
+    return lambda element, items, *rest, **k: old(element, list(items)[:-1], *rest, **k)
 
 
 def _one_more_of_each(old: Callable[..., Any]) -> Callable[..., Any]:
