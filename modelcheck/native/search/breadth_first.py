@@ -478,7 +478,8 @@ class Search(Searcher):
 
     def _growth(self) -> tuple[Sequence[int], int]:
         """Return the state totals after each finished level not yet in `levels`, and at present."""
-        return as_bytes(self.log).cast("q")[: self.small.logged], self._store.inserted
+        written = max(0, self.small.logged - 1)  # the kernel counts an entry before it writes it
+        return as_bytes(self.log).cast("q")[:written], self._store.inserted
 
     # --- the result ---
 

@@ -8,7 +8,10 @@ from math import comb
 
 import pytest
 
+import modelcheck
+from benchmarks.search.instances import MODELS
 from modelcheck.commands.terminal import _counts
+from modelcheck.native.search.breadth_first import Search
 from modelcheck.results.estimate import WEIGHTS, Estimate, estimate
 from modelcheck.results.progress import Snapshot
 
@@ -34,6 +37,27 @@ def test_past_the_middle_of_a_hypercube_it_is_within_a_factor_of_two(switches: i
 def test_growth_that_does_not_slow_may_go_on(levels: int) -> None:
     for size in (lambda _: 1, lambda depth: depth + 1, lambda depth: 2**depth):
         assert after([size(depth) for depth in range(levels)]).early
+
+
+@pytest.mark.slow
+def test_a_level_that_the_kernel_has_counted_but_not_yet_written_is_not_read(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Progress is reported while the kernel runs in another thread. The logarithm of 0 crashed."""
+    place_level = Search._place_level
+    guesses = []
+
+    def estimate_too_early(search: Search) -> None:
+        if (last := search.small.logged - 1) >= 0:
+            total = search.log[last]
+            search.log[last] = 0
+            guesses.append(search._estimate())
+            search.log[last] = total
+        place_level(search)
+
+    monkeypatch.setattr(Search, "_place_level", estimate_too_early)
+    assert modelcheck.check(modelcheck.load(MODELS / "twophase.model")["n3"]).as_expected
+    assert any(guesses)
 
 
 def test_a_few_levels_say_nothing() -> None:
