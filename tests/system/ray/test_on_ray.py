@@ -26,7 +26,8 @@ if find_spec("ray") is None or sys.platform != "linux":
 
 from tests.unit.native.cluster.same import ROOT, timeless
 
-from .nodes import Nodes, kill
+from .network import LOOPBACK
+from .nodes import Nodes, agent_ports, kill, ray_command
 
 pytestmark = [pytest.mark.nightly, pytest.mark.xdist_group("ray")]
 
@@ -149,6 +150,8 @@ def test_the_lines_for_virtual_machines_start_a_cluster(tmp_path: Path) -> None:
 
     def words(line: str) -> list[str]:
         name, *rest = re.sub("|".join(replaced), lambda found: replaced[found[0]], line).split()
+        if name == "ray":
+            return [*ray_command(LOOPBACK), *rest, *agent_ports()]
         return [str(Path(sys.executable).with_name(name)), *rest]
 
     with ExitStack() as stack:
@@ -156,7 +159,9 @@ def test_the_lines_for_virtual_machines_start_a_cluster(tmp_path: Path) -> None:
         environment |= {"HOME": str(tmp_path), "RAY_TMPDIR": short, "PYTHONUNBUFFERED": "1"}
         how: dict[str, Any] = {"env": environment, "stdout": subprocess.PIPE, "text": True}
         for line in (head, other):
-            node = subprocess.Popen(words(line), start_new_session=True, **how)
+            node = subprocess.Popen(
+                words(line), stdin=subprocess.PIPE, start_new_session=True, **how
+            )
             stack.callback(kill, node)
             assert any("Ray runtime started" in said for said in node.stdout or ())
         environment["RAY_ADDRESS"] = f"127.0.0.1:{port}"  # other tests run a cluster too
