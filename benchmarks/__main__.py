@@ -51,7 +51,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
                 parser.error(str(failure))
             against.compile_bytecode()
         WORKING_TREE.compile_bytecode()
-        settings = Settings(against, options.rounds, options.limit)
+        settings = Settings(against, options.rounds, options.limit, not options.first_only)
         print(f"{report.machine()}. Rounds: {settings.rounds}.")
         results = [run_table(table, settings, options.without) for table in tables]
     return 0 if all(results) else 1
@@ -72,6 +72,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     add("--against", metavar="COMMIT", help="also run modelcheck as it is in this commit")
     add("--quick", action="store_true", help="run the tiny cases instead of the real ones")
+    add("--first-only", action="store_true", help="leave out the repeated runs")
     add("--list", action="store_true", help="print the names of the cases, and run nothing")
     add("-n", dest="rounds", type=int, default=1, help="take medians of this many rounds")
     add(

@@ -23,11 +23,13 @@ class Settings:
 
     against  a version with which our own programs are run as well
     limit    the wall seconds after which one command is killed
+    repeats  whether a repeated run follows each first run
     """
 
     against: Version | None = None
     rounds: int = 1
     limit: float = 3600
+    repeats: bool = True
 
 
 @frozen
@@ -67,18 +69,21 @@ def measure(case: Case, settings: Settings) -> list[Series]:
         for _ in range(settings.rounds):
             for series in every:
                 if series.problem is None:
-                    _add_round(series, case.expected, Path(inputs), settings.limit)
+                    _add_round(series, case.expected, Path(inputs), settings)
     return every
 
 
-def _add_round(series: Series, expected: Figures, inputs: Path, limit: float) -> None:
+def _add_round(series: Series, expected: Figures, inputs: Path, settings: Settings) -> None:
     """Run the program in a new directory, with an empty cache, and once more in the same one."""
     program = series.program
+    wanted = [(series.first, program.build)]
+    if settings.repeats:
+        wanted.append((series.repeated, ()))
     with tempfile.TemporaryDirectory(prefix="benchmark-") as scratch:
         directory = Path(shutil.copytree(inputs, scratch, symlinks=True, dirs_exist_ok=True))
         try:
-            for runs, build in (series.first, program.build), (series.repeated, ()):
-                run = _run(program, build, series.version, directory, limit)
+            for runs, build in wanted:
+                run = _run(program, build, series.version, directory, settings.limit)
                 _compare(run.figures, expected, must_report=program.is_ours)
                 runs.append(run)
         except Failed as failure:

@@ -58,13 +58,15 @@ def _summary(series: Series) -> dict[str, Figure]:
     summary: dict[str, Figure] = {
         "first CPU s": median(run.cpu for run in first),
         "first wall s": median(run.wall for run in first),
-        "repeated CPU s": median(run.cpu for run in repeated),
-        "repeated wall s": median(run.wall for run in repeated),
         "peak MiB": round(median(run.peak for run in first)) >> 20,
     }
-    for name, value in repeated[0].figures.items():
+    if repeated:
+        summary["repeated CPU s"] = median(run.cpu for run in repeated)
+        summary["repeated wall s"] = median(run.wall for run in repeated)
+    last = repeated or first
+    for name, value in last[0].figures.items():
         if isinstance(value, float):
-            summary[name] = median(float(run.figures[name]) for run in repeated)
+            summary[name] = median(float(run.figures[name]) for run in last)
         else:
             values = (_text(run.figures.get(name)) for run in (*first, *repeated))
             summary[name] = " / ".join(dict.fromkeys(values))

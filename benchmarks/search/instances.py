@@ -99,6 +99,7 @@ def table() -> tuple[Row, ...]:
 
 
 LARGER = (
+    _instance("paxos", "A=3 B=2 V=5", 14_481, 86_571, 17),
     _instance("paxos", "A=3 B=4 V=2", 8_220_065, 67_903_141, 33),
     _instance("fenced", "N=4 E=3 W=1 L=2", 3_115_888, 22_600_769, 28),
     _instance("fenced", "N=3 E=3 W=2 L=3", 4_988_594, 34_240_327, 32),
@@ -109,12 +110,20 @@ LARGER = (
     _instance("window", "L=50000", 3_849_846, 11_099_526, 112_506),
     _instance("replicated_log", "E=3 N=3", 2_538_361, 8_912_464, 30),
 )
-"""Not in the table. On Paxos, Spin (breadth first) agrees with the search in peers/yardstick/. On
-`fenced` it agrees with Rumur, which does not report the depth. On the others it agrees with us on
-states and steps, except that only we have counted the replicated log and `mutex C=8`."""
+"""Not in the table. On Paxos with V=2, Spin (breadth first) agrees with the search in
+peers/yardstick/. On `fenced` it agrees with Rumur, which does not report the depth. On the others
+it agrees with us on states and steps, except that only we have counted the replicated log and
+`mutex C=8`."""
+
+LARGEST = (
+    _instance("paxos", "A=3 B=4 V=5", 53_677_601, 460_943_173, 33),
+    _instance("fenced", "N=6 E=3 W=1 L=2", 43_975_264, 408_172_609, 30),
+)
+"""Spin needs minutes and gigabytes for these, so no test searches them. The benchmark compares its
+count of states with ours. It rounds the steps, so those and the depth are ours alone."""
 
 
 def known() -> dict[str, Instance]:
     """Every instance by its name, such as `fenced-n2e2w1l2`."""
-    every = (*(row.instance for row in table()), *LARGER)
+    every = (*(row.instance for row in table()), *LARGER, *LARGEST)
     return {each.name: each for each in every}

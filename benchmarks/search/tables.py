@@ -9,7 +9,15 @@ from attrs import asdict, evolve
 from benchmarks import ROOT
 from benchmarks.cases import WRITTEN, Case, Table, script
 from benchmarks.search.instances import MODELS, PEERS, known
-from benchmarks.search.tools import all_checks, check, failing_check, peers, spin, write_peer_files
+from benchmarks.search.tools import (
+    all_checks,
+    check,
+    failing_check,
+    peers,
+    reducing_spin,
+    tuned_spin,
+    write_peer_files,
+)
 from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
@@ -27,11 +35,17 @@ def against_peers(name: str) -> Case:
     return Case(name, (ours, *peers(instance)), expected, partial(write_peer_files, instance))
 
 
+def against_spin(name: str) -> Case:
+    """Return the case of `against_peers` for an instance that is too large for the other tools."""
+    case = against_peers(name)
+    return evolve(case, programs=(case.programs[0], tuned_spin(INSTANCES[name])))
+
+
 def against_partial_order(protocol: str, parameter: str, size: int) -> Case:
     """Return the case in which Spin and we each use our reductions, and so store other states."""
     source = PEERS / "partial_order" / protocol
     ours = check(source.with_suffix(".model"), f"-D {parameter}={size} -j 1")
-    theirs = spin(source.with_suffix(".pml"), f"-DN={size}", partial_order=True)
+    theirs = reducing_spin(source.with_suffix(".pml"), f"-DN={size}")
     return Case(f"{protocol}-{size}", (ours, theirs), {"verdict": "holds"})
 
 
@@ -113,6 +127,8 @@ TABLES = (
             against_peers("filter-n5"),
             against_peers("chain-w15k3"),
             against_peers("window-l50000"),
+            against_spin("paxos-a3b4v5"),
+            against_spin("fenced-n6e3w1l2"),
         ),
     ),
     Table(

@@ -12,10 +12,10 @@ import json
 import os
 import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from benchmarks.cases import Failed, Figure, Figures, Output, Program, python
+from benchmarks.cases import Command, Failed, Figure, Figures, Output, Program, python
 from benchmarks.search.instances import PEERS, Instance
 
 _TLA_MODULES = {"twophase": "TwoPhase", "paxos": "Paxos", "fenced": "Fenced", "kafka": "KafkaTxn"}
@@ -24,10 +24,8 @@ _TLC_UNITS = {"ms": 0.001, "s": 1.0, "min": 60.0, "h": 3600.0, "d": 86400.0}
 
 def peers(instance: Instance) -> Iterator[Program]:
     """Yield each other tool that has a model of the instance. Each searches with one thread."""
-    if (source := PEERS / "promela" / f"{instance.model}.pml").exists():
-        # The Promela model of Paxos is written for three acceptors, and has no macro `A`.
-        macros = [each for each in _macros(instance) if each != "-DA=3"]
-        yield spin(source, *macros)
+    if _promela_file(instance).exists():
+        yield tuned_spin(instance)
     if _murphi_file(instance).exists():
         yield _rumur()
     if instance.model in _TLA_MODULES and (jar := os.environ.get("TLA2TOOLS")):
@@ -138,13 +136,30 @@ def read_check(output: Output) -> Figures:
 # --- Spin ---------------------------------------------------------------------------------
 
 
-def spin(source: Path, *macros: str, partial_order: bool = False) -> Program:
-    """Return Spin with full state vectors and depth first, which is its fastest exact mode."""
-    if partial_order:
-        options, search = (), ("./pan", "-m1000000")
-    else:
-        options = ("-march=native", "-DNOREDUCE", "-DNOFAIR", "-DMEMLIM=16000")
-        search = ("./pan", "-E", "-m2000000", "-w24")
+def _promela_file(instance: Instance) -> Path:
+    return PEERS / "promela" / f"{instance.model}.pml"
+
+
+def tuned_spin(instance: Instance) -> Program:
+    """Return Spin with the fastest options that we know for an exact search of every state."""
+    # The Promela model of Paxos is written for three acceptors, and has no macro `A`.
+    macros = [each for each in _macros(instance) if each != "-DA=3"]
+    # NOCOMP stores a state as it is, without first removing its constant bytes.
+    options = "-march=native -DNOREDUCE -DNOFAIR -DNOCOMP -DNOBOUNDCHECK -DMEMLIM=16000"
+    # The hash table has a slot for every state from the start, so it never has to grow.
+    slots = f"-w{instance.counts.distinct.bit_length()}"
+    # modelcheck asks the kernel for huge pages. This setting makes glibc's malloc do the same.
+    huge_pages = ("env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1")
+    search = (*huge_pages, "./pan", "-E", "-m2000000", slots)
+    return _spin(_promela_file(instance), macros, options.split(), search)
+
+
+def reducing_spin(source: Path, *macros: str) -> Program:
+    """Return Spin with its partial-order reduction, which is on by default."""
+    return _spin(source, macros, (), ("./pan", "-m1000000"))
+
+
+def _spin(source: Path, macros: Sequence[str], options: Sequence[str], search: Command) -> Program:
     generate = ("spin", "-a", *macros, str(source))
     compile_ = ("gcc", "-O2", "-w", "-DSAFETY", "-DVECTORSZ=2048", *options, "-o", "pan", "pan.c")
     return Program("Spin", search, read_spin, (generate, compile_), needs=("spin", "gcc"))

@@ -12,7 +12,16 @@ import pytest
 from _pytest.mark import ParameterSet
 
 import modelcheck
-from benchmarks.search.instances import LARGER, MODELS, PARAMETERS, Instance, Row, known, table
+from benchmarks.search.instances import (
+    LARGER,
+    LARGEST,
+    MODELS,
+    PARAMETERS,
+    Instance,
+    Row,
+    known,
+    table,
+)
 from modelcheck.model.model import ExpectCount
 from modelcheck.native.symmetry import symmetry_of
 
@@ -123,7 +132,8 @@ def test_every_check_belongs_to_an_instance() -> None:
         for row in table()
         if row.violation is not None
     }
-    assert checks == whole | broken | {(instance.model, instance.check) for instance in LARGER}
+    others = {(instance.model, instance.check) for instance in (*LARGER, *LARGEST)}
+    assert checks == whole | broken | others
 
 
 @pytest.mark.parametrize(

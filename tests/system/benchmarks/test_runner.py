@@ -62,6 +62,14 @@ def test_programs_take_turns_and_only_a_first_run_builds(tmp_path: Path) -> None
     assert log.read_text("utf-8").split() == ["a", "a", "build", "b", "b"] * 2
 
 
+def test_repeated_runs_can_be_left_out() -> None:
+    case = Case("c", (prints({"states": 7, "search s": 1.5}),))
+    (series,) = measure(case, Settings(rounds=2, repeats=False))
+    assert (len(series.first), series.repeated) == (2, [])
+    (row,) = report.rows(TABLE, "c", [series])
+    assert row.startswith("| c | sh | 7 | 1.50 | ") and " | - | - | " in row
+
+
 def test_each_program_gets_its_own_copy_of_the_inputs() -> None:
     def prepare(directory: Path) -> None:
         (directory / "input").write_text('{"n": 1}', "utf-8")

@@ -95,7 +95,7 @@ def has_the_expected_figures(case: Case, label: str) -> None:
     ("tool", "instance"),
     [
         ("Spin", "fenced-n2e2w1l2"),
-        ("Spin", "paxos-a3b2v2"),
+        ("Spin", "paxos-a3b2v5"),
         ("Rumur", "fenced-n1e2w1l2"),
         ("C", "twophase-n6"),
         ("C", "paxos-a3b3v2"),
