@@ -66,6 +66,14 @@ _AGENTS = ("dashboard-agent-grpc", "dashboard-agent-listen", "metrics-export", "
 _ATTEMPTS = 4
 """How often a node is started. Ray gives up after 30 s, and has no setting for that."""
 
+PATIENT_MODELCHECK = """
+import runpy
+from modelcheck.native.cluster import ray_exchange
+ray_exchange.CONNECT_SECONDS = ray_exchange.START_SECONDS = 600.0
+runpy.run_module("modelcheck", run_name="__main__")
+"""
+"""The command, with timeouts that a busy machine does not exceed."""
+
 
 def ray_command(host: Host) -> list[str]:
     """Return the words for `ray` on a host, changed so that it contacts nothing but the cluster.

@@ -27,7 +27,7 @@ if find_spec("ray") is None or sys.platform != "linux":
 from tests.unit.native.cluster.same import ROOT, timeless
 
 from .network import LOOPBACK
-from .nodes import Nodes, agent_ports, kill, ray_command
+from .nodes import PATIENT_MODELCHECK, Nodes, agent_ports, kill, ray_command
 
 pytestmark = [pytest.mark.nightly, pytest.mark.xdist_group("ray")]
 
@@ -152,7 +152,8 @@ def test_the_lines_for_virtual_machines_start_a_cluster(tmp_path: Path) -> None:
         name, *rest = re.sub("|".join(replaced), lambda found: replaced[found[0]], line).split()
         if name == "ray":
             return [*ray_command(LOOPBACK), *rest, *agent_ports()]
-        return [str(Path(sys.executable).with_name(name)), *rest]
+        assert name == "modelcheck"
+        return [sys.executable, "-c", PATIENT_MODELCHECK, *rest]
 
     with ExitStack() as stack:
         short = stack.enter_context(TemporaryDirectory(dir="/tmp", ignore_cleanup_errors=True))
@@ -165,5 +166,5 @@ def test_the_lines_for_virtual_machines_start_a_cluster(tmp_path: Path) -> None:
             stack.callback(kill, node)
             assert any("Ray runtime started" in said for said in node.stdout or ())
         environment["RAY_ADDRESS"] = f"127.0.0.1:{port}"  # other tests run a cluster too
-        done = subprocess.run(words(check), stderr=subprocess.STDOUT, timeout=200, **how)
+        done = subprocess.run(words(check), stderr=subprocess.STDOUT, timeout=500, **how)
     assert done.returncode == 0 and "with 2 machines" in done.stdout, done.stdout

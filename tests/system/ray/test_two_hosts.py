@@ -26,19 +26,11 @@ from benchmarks.search.instances import MODELS
 from tests.unit.native.cluster.same import ROOT, timeless
 
 from .network import LOOPBACK, Host, two_hosts, unavailable
-from .nodes import Nodes
+from .nodes import PATIENT_MODELCHECK, Nodes
 
 pytestmark = [pytest.mark.release, pytest.mark.xdist_group("ray"), pytest.mark.timeout(1800)]
 
 CLUSTER = ("--cluster", "auto", "--hand-over", "5000")
-
-PATIENT_MODELCHECK = """
-import runpy
-from modelcheck.native.cluster import ray_exchange
-ray_exchange.CONNECT_SECONDS = ray_exchange.START_SECONDS = 600.0
-runpy.run_module("modelcheck", run_name="__main__")
-"""
-"""The command, with timeouts that a busy machine does not exceed."""
 
 
 @pytest.fixture
