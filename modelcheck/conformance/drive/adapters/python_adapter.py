@@ -36,6 +36,9 @@ from modelcheck.conformance.tracking.patterns import SetItems
 from modelcheck.model.model import Model
 from modelcheck.source import Span
 
+_MOST_NESTED_SETS = 6
+"""A snapshot follows every path through sets, and n objects that are all peers have n! paths."""
+
 
 class PythonAdapter:
     """An `Adapter` that creates `cls(*arguments)` for each run, and calls its methods.
@@ -223,18 +226,21 @@ class PythonAdapter:
         raise invalid_answer("invalid-observation", f"`{name}` returned {problem}", help, place)
 
 
-def _snapshot(value: object, shown: dict[int, tuple[int, object]]) -> str:
+def _snapshot(value: object, shown: dict[int, tuple[int, object]], sets: int = 0) -> str:
     """Format a value so that equal ones look the same in every run. Raises RecursionError.
 
     shown  the objects so far by their `id`, each with the number by which a repetition refers to it
+    sets   the number of sets that the value is inside
     """
     if isinstance(value, Mapping):
-        keyed = sorted(((_snapshot(k, {}), v) for k, v in value.items()), key=itemgetter(0))
-        return f"{{{', '.join(f'{key}: {_snapshot(each, shown)}' for key, each in keyed)}}}"
+        keyed = sorted(((_snapshot(k, {}, sets), v) for k, v in value.items()), key=itemgetter(0))
+        return f"{{{', '.join(f'{key}: {_snapshot(each, shown, sets)}' for key, each in keyed)}}}"
     if isinstance(value, set | frozenset):  # its order may change, so it must not affect numbers
-        return f"{{{', '.join(sorted(_snapshot(each, dict(shown)) for each in value))}}}"
+        if sets == _MOST_NESTED_SETS:
+            raise RecursionError
+        return f"{{{', '.join(sorted(_snapshot(each, dict(shown), sets + 1) for each in value))}}}"
     if isinstance(value, list | tuple):
-        return f"[{', '.join(_snapshot(each, shown) for each in value)}]"
+        return f"[{', '.join(_snapshot(each, shown, sets) for each in value)}]"
     kind: Any = type(value)
     if kind.__repr__ is not object.__repr__:  # that shows only an address, which hides the contents
         return re.sub(r" at 0x[0-9a-fA-F]+", "", repr(value))
@@ -242,7 +248,7 @@ def _snapshot(value: object, shown: dict[int, tuple[int, object]]) -> str:
         return f"{kind.__name__}#{shown[id(value)][0]}"
     shown[id(value)] = len(shown) + 1, value
     fields = object.__getstate__(value) or {}  # with the `__slots__`
-    return f"{kind.__name__}({_snapshot(fields, shown)})"
+    return f"{kind.__name__}({_snapshot(fields, shown, sets)})"
 
 
 def _without_records(value: object) -> object:

@@ -209,6 +209,18 @@ def test_objects_that_all_refer_to_each_other_are_each_shown_once():
     assert _snapshot(boxes, {}).count("content") == len(boxes)
 
 
+def test_many_objects_with_sets_of_each_other_are_rejected_at_once():
+    def peers(count):
+        boxes = [Box(n) for n in range(count)]
+        for each in boxes:
+            each.others = set(boxes) - {each}
+        return boxes
+
+    assert _snapshot(peers(5), {}) == _snapshot(peers(5), {})
+    with pytest.raises(RecursionError):
+        _snapshot(peers(7), {})  # 12 of them would take hours
+
+
 def test_a_reply_that_is_too_deep_to_compare_is_an_error():
     class Deep(Settings):
         def look(self):
