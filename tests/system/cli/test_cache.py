@@ -131,3 +131,26 @@ def test_workers_change_nothing(tmp_path: Path, trouble: str) -> None:
         one, other = (re.sub(r'("seconds": )[\d.e-]+', r"\g<1>0", each) for each in texts)
         hook = {"object_hook": lambda fields: fields | {"stats": None}}
         assert json.loads(one, **hook) == json.loads(other, **hook)
+
+
+def test_a_worker_quotes_the_message_of_an_expected_failure_in_a_module(tmp_path: Path) -> None:
+    text = """\
+protocol P
+state
+  s
+    x: 0..1 = 0
+action send
+  s.x := 1
+template Promise(copies: int)
+  invariant Never
+    copies == 0
+    otherwise "it has {copies}"
+  summary "it has none"
+use Promise(copies = s.x) as inbox
+check c
+  expect inbox.Never fails
+"""
+    for name in "abcd":
+        (tmp_path / f"{name}.model").write_text(text)
+    code, out, _ = check(str(tmp_path), "-j3")
+    assert code == 0 and out.count("it has 1") == 4, out
