@@ -40,7 +40,7 @@ class Content:
         """Describe a value that is not plain."""
         number = self._numbers.get(id(part))
         if number is None:
-            kind = type(part)
+            kind: type = type(part)
             if kind is Span:
                 # Record only which spans are equal, not their positions.
                 text = f"Span({self._spans.setdefault(part, len(self._spans))})"
@@ -62,7 +62,7 @@ def digest(part: Any) -> str:
 
     Each node remembers its own hash, so only the nodes that no earlier call has seen cost time.
     """
-    kind = type(part)
+    kind: type = type(part)
     if kind is Span:
         return "Span"
     known: dict[str, str] = getattr(part, "__dict__", {})

@@ -119,8 +119,8 @@ def container(term: _OfCollections, frame: Frame) -> Sym:
         case Extreme():
             return _extreme(term, frame.value(term.collection), frame)
         case Majority():
-            members = _members(frame.value(term.members))
-            return frame.space.majority(members, term.of, frame.reach.bound)
+            voters = _members(frame.value(term.members))
+            return frame.space.majority(voters, term.of, frame.reach.bound)
         case At():
             sequence = _with_element_type(frame.value(term.sequence), term.type)
             index = frame.value(term.index)

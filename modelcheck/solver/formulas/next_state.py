@@ -439,7 +439,7 @@ def _sum_of_many(old: Sym, operator: str, value: Sym, summed: Callable[[Expr], E
 
 def _set_of_many(
     old: Members, operator: str, condition: Expr, value: Sym, variables: list[Any]
-) -> Sym:
+) -> Members:
     assert isinstance(value, Members)
 
     def has(element: Sym) -> Expr:
