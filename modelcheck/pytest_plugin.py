@@ -132,7 +132,7 @@ def _given(config: pytest.Config, name: str) -> tuple[str, Path]:
 
 
 def _disk(config: pytest.Config) -> Path | bool:
-    """Return the setting for searches on disk, as `api.check` takes it."""
+    """Return the setting for searches on disk, as `SearchOptions` takes it."""
     text, base = _given(config, "disk")
     if text in ("", "off"):
         return text != "off"
@@ -251,6 +251,8 @@ class CheckItem(_Item):
 
     def runtest(self) -> None:
         """Run the check, and raise NotPassed unless its outcome is as expected."""
+        from attrs import evolve
+
         from modelcheck import api
         from modelcheck.diagnose.blocked import with_continuations
         from modelcheck.model.deadline import Deadline
@@ -265,11 +267,11 @@ class CheckItem(_Item):
                 check = self.file[self.name]
             with _within_time_limit(self.config, "the search"):
                 deadline = Deadline(options.seconds)
-                outcome = api.check(
-                    check, limits, unexpected_only=options.html is None, disk=options.disk
-                )
-                outcome = with_continuations(outcome)
                 search = SearchOptions(limits=limits)
+                first = evolve(search, threads=api.processors(), disk=options.disk)
+                if options.html is None:
+                    first = first.for_text(check)
+                outcome = with_continuations(api.check_with(check, first))
                 if (causes := api.cause_search(self.file, outcome, search)) is not None:
                     outcome = causes.with_all(deadline.is_over)
                 report = check_report(

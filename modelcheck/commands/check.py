@@ -122,7 +122,7 @@ class Checking:
     def _check_one(self, file: api.File, name: str, columns: Columns) -> None:
         """Run a check and show its line."""
         outcomes, counted = self.outcomes[file.path], len(self.out.codes)
-        outcome = self.run(file, name, unexpected_only=not self.out.report_options.needs_all_traces)
+        outcome = self.run(file, name, is_text_only=not self.out.report_options.needs_all_traces)
         if outcome is None:
             return
         outcomes.append(outcome)
@@ -268,16 +268,16 @@ class Checking:
         file: api.File,
         name: str,
         *,
-        unexpected_only: bool = False,
+        is_text_only: bool = False,
         until: Sequence[str] = (),
-        traced: Sequence[str] | None = None,
+        traced: tuple[str, ...] | None = None,
     ) -> Outcome | None:
         """Run one check and return its outcome; None after reporting an error.
 
-        unexpected_only  whether the traces of expected violations may be left out
-        until            properties and errors; the search may stop once all of them are violated.
-                         If the check expects that, its other expectations are then dropped
-        traced           if given, only these properties need a trace
+        is_text_only  whether the traces that the text does not show may be left out
+        until         properties and errors; the search may stop once all of them are violated.
+                      If the check expects that, its other expectations are then dropped
+        traced        if given, only these properties need a trace
         """
         if (check := instance(self.options, self.out, file, name)) is None:
             return None
@@ -285,19 +285,13 @@ class Checking:
         if unfair is not None:
             self.out.report([unfair])
         keep_going = self.options.search.keep_going
-        # The verdict of a module quotes the messages of expected violations too, which need traces.
-        unexpected_only = unexpected_only and not check.model.summaries
+        options = evolve(self.options, search=evolve(self.options.search, traced=traced))
+        if is_text_only:
+            options = evolve(options, search=options.search.for_text(check))
         until = until if _are_known(check, until) and not keep_going else ()
         with self.out.guarded(f"search of {name} of {file.path}"):
             outcome = search(
-                self.options,
-                check,
-                name,
-                keep_going=keep_going,
-                until=until,
-                stop_at_failure=True,
-                unexpected_only=unexpected_only,
-                traced=None if traced is None else tuple(traced),
+                options, check, name, keep_going=keep_going, until=until, stop_at_failure=True
             )
             outcome = narrowed_to(outcome, until)
             self.out.count(outcome)

@@ -120,14 +120,14 @@ def _check_file(job: _Job, index: int) -> CheckedFile | None:
         return None
     options = job.options
     limits = evolve(options.limits, seconds=_SECONDS_A_CHECK, memory=_BYTES_A_WORKER)
-    unexpected_only = not job.report_options.needs_all_traces
-    search = evolve(options.search, limits=limits, unexpected_only=unexpected_only, disk=False)
+    limited = evolve(options.search, limits=limits, disk=False)
     chosen, columns = chosen_checks(file, names)
     outcomes, reports = [], []
     for name in chosen:
         deadline = Deadline(_SECONDS_A_CHECK)
         with stopping_when(deadline.is_over):
             check = file.instance(name, options.settings)
+            search = limited if job.report_options.needs_all_traces else limited.for_text(check)
             outcome = with_continuations(api.check_with(check, search))
             out_of_resources = outcome.stop_reasons & {StopReason.SECONDS, StopReason.MEMORY}
             if outcome.status is Status.UNDECIDED or out_of_resources:

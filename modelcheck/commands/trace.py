@@ -50,7 +50,7 @@ class Tracing:
 
     def trace(self, file: api.File, name: str, wanted: Sequence[str]) -> None:
         """Run a check and show the traces of the `wanted` properties, or else the most relevant."""
-        shown = wanted if wanted and not self.out.as_json else None  # JSON has all traces
+        shown = tuple(wanted) if wanted and not self.out.as_json else None  # JSON has all traces
         outcome = Checking(self.options, self.out).run(file, name, until=wanted, traced=shown)
         if outcome is None:
             return

@@ -137,7 +137,7 @@ def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -
             raise KeyboardInterrupt
 
         interrupted.__code__ = interrupted.__code__.replace(co_linetable=b"")
-        api.check = interrupted
+        api.check_with = interrupted
         """
     )
     run = lamp.runpytest_subprocess()
@@ -172,7 +172,7 @@ def test_an_interruption_in_a_destructor_or_a_native_call_ends_the_run(
             for _ in range(1000):
                 time.sleep(0.01)
 
-        api.check = check
+        api.check_with = check
         """
     )
     run = lamp.runpytest_subprocess("lamp.model::bright")
