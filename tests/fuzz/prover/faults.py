@@ -10,6 +10,7 @@ from unittest.mock import patch
 
 import z3
 
+from modelcheck.analysis.fingerprint import digest
 from modelcheck.model.visit import walk
 from modelcheck.solver import encoder
 from modelcheck.solver.formulas import choices, finite_sets, symbols, system
@@ -71,12 +72,11 @@ OF_SKIPPING = (reads_of_a_let_ignored, one_written_variable_ignored)
 @contextmanager
 def code_identified_by_its_name() -> Iterator[None]:
     """An edited action keeps the digest of the old one."""
-    digest = encoder.Encoding.digest
 
-    def by_name(self: encoder.Encoding, code: object) -> str:
-        return getattr(code, "name", None) or digest(self, code)
+    def by_name(code: object) -> str:
+        return getattr(code, "name", None) or digest(code)
 
-    with patch.object(encoder.Encoding, "digest", by_name):
+    with patch.object(encoder, "digest", by_name):
         yield
 
 
