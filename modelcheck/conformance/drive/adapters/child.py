@@ -9,7 +9,7 @@ import threading
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from queue import Empty, SimpleQueue
+from queue import Empty, Queue, SimpleQueue
 
 LONGEST_LINE = 1 << 24
 """The most bytes that are read as one line, so that endless output cannot fill the memory."""
@@ -30,7 +30,8 @@ class Child:
         )
         self._requests: SimpleQueue[bytes | None] = SimpleQueue()
         self._is_reply_due: SimpleQueue[bool] = SimpleQueue()
-        self._replies: SimpleQueue[bytes | None] = SimpleQueue()
+        # A `SimpleQueue` may wait for ever if the timeout is very short.
+        self._replies: Queue[bytes | None] = Queue()
         # Both writing and reading can block, so threads do them, and the caller keeps the time.
         targets = self._write_lines, self._read_lines
         self._threads = [threading.Thread(target=each, daemon=True) for each in targets]

@@ -21,7 +21,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
 from contextvars import copy_context
 from functools import partial
-from queue import Empty, SimpleQueue
+from queue import SimpleQueue
 from types import FrameType
 from typing import Any
 
@@ -163,7 +163,8 @@ class Threads:
         self._context = copy_context()
         self._lock = threading.Lock()
         self._workers: defaultdict[str | None, list[_Worker]] = defaultdict(list)
-        self._news: SimpleQueue[None] = SimpleQueue()
+        # `wake` releases it. `SimpleQueue.get` may wait for ever if its timeout is very short.
+        self._news = threading.Lock()
         self._has_given_up = False
 
     def start(self, work: Work, caller: str | None) -> None:
@@ -200,9 +201,7 @@ class Threads:
         while not until():
             most = threading.TIMEOUT_MAX
             most = most if self.bypasses is None else min(most, self.bypasses.poll_seconds)
-            try:
-                self._news.get(timeout=min(max(end - time.monotonic(), 0), most))
-            except Empty:
+            if not self._news.acquire(timeout=min(max(end - time.monotonic(), 0), most)):
                 if self.bypasses is None or time.monotonic() >= end:
                     return bool(until())
                 self.bypasses.poll()
@@ -210,7 +209,8 @@ class Threads:
 
     def wake(self) -> None:
         """Make `wait` test its condition. Any thread may call this."""
-        self._news.put(None)
+        with suppress(RuntimeError):  # it has been released already
+            self._news.release()
 
     def give_up(self, work: Work) -> None:
         """End a function that does not return, if that is possible."""
