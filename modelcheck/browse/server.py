@@ -11,7 +11,7 @@ import secrets
 from collections.abc import Callable
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from queue import Empty, SimpleQueue
+from queue import Empty, Queue, SimpleQueue
 from threading import Thread
 from typing import TypeAlias
 
@@ -29,7 +29,8 @@ class Server(ThreadingHTTPServer):
         self.host = f"127.0.0.1:{self.server_port}"
         self.token = secrets.token_urlsafe(24)
         self.address = f"http://{self.host}/{self.token}/"
-        self.requests: SimpleQueue[tuple[str, str, SimpleQueue[str | None]]] = SimpleQueue()
+        # A `SimpleQueue` may wait for ever if its timeout ends before the wait has begun.
+        self.requests: Queue[tuple[str, str, SimpleQueue[str | None]]] = Queue()
 
     def serve(self, answer: Answer, is_over: Callable[[], bool]) -> None:
         """Answer HTTP requests with `answer` until `is_over()` is true, then stop listening."""

@@ -15,7 +15,7 @@ import traceback
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future
 from multiprocessing.connection import Connection
-from queue import Empty, SimpleQueue
+from queue import Empty, Queue, SimpleQueue
 from typing import Any
 
 import ray
@@ -129,7 +129,8 @@ class Driver:
         self._names: list[str] = []
         self._places: list[tuple[int, int, int, int]] = []
         self._mail: list[Sequence[Any]] = []
-        self._done: SimpleQueue[tuple[int, bool, Future[Any]]] = SimpleQueue()
+        # A `SimpleQueue` may wait for ever if its timeout ends before the wait has begun.
+        self._done: Queue[tuple[int, bool, Future[Any]]] = Queue()
 
     def connect(self, address: str, runtime_env: dict[str, Any], seconds: float) -> None:
         """Connect to the Ray cluster at `address`, giving up after `seconds`."""
@@ -228,7 +229,7 @@ class Driver:
         self._names = []
         self._places = []
         self._mail = []
-        self._done = SimpleQueue()
+        self._done = Queue()
 
     def _listen(self, number: int, answer: bytes | None) -> None:
         self._watch(number, self._actors[number].next_query.remote(answer), asks=True)
