@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import random
 import threading
 import uuid
@@ -332,3 +333,39 @@ def test_an_adapter_that_does_not_fit_is_an_error(adapter, problem):
 def test_an_option_that_needs_a_model_is_rejected(option):
     with pytest.raises(ValueError, match="need a model"):
         modelcheck.drive(Settings, **option)
+
+
+class Cycle:
+    """Garbage that only the collector frees. Its finalizer might use a database."""
+
+    def __init__(self, on_free):
+        self.itself, self.on_free = self, on_free
+
+    def __del__(self):
+        self.on_free()
+
+
+def test_the_garbage_collector_runs_finalizers_only_between_runs(drive_alone):
+    """One that made a contact could be paused while it held a lock of the driver."""
+    is_running, freed_while_running = [False], []
+
+    class Littering(Settings):
+        def __init__(self):
+            super().__init__(compares=True)
+            is_running[0] = True
+
+        def read(self):
+            for _ in range(2 * gc.get_threshold()[0]):
+                Cycle(lambda: freed_while_running.append(is_running[0]))
+            return super().read()
+
+        def close(self):
+            is_running[0] = False
+
+    threshold = gc.get_threshold()
+    gc.set_threshold(50)
+    try:
+        assert drive_alone(Littering).status is Status.PASS
+    finally:
+        gc.set_threshold(*threshold)
+    assert gc.isenabled() and set(freed_while_running) == {False}
