@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import inspect
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -62,6 +63,7 @@ class PythonAdapter:
         self._arguments = arguments
         self._threads = Threads(loop, self._note_loop)
         self._at_exit = ExitStack()
+        self._after_run = self._at_exit.enter_context(ExitStack())
         self._is_async = loop is not None
         self._stage: Stage | None = None
         self._system: Any = None
@@ -107,6 +109,11 @@ class PythonAdapter:
         def create(_: None) -> None:
             self._system = self._cls(*self._arguments)
 
+        # The collector runs finalizers at any allocation, also while a lock of ours is held. Their
+        # contacts would count as those of the running call, and a pause there would never end.
+        if gc.isenabled():
+            gc.disable()
+            self._after_run.callback(gc.enable)
         self._call("__init__", create)
         if hasattr(self._cls, "setup"):
             self._call("setup", lambda system: system.setup())
@@ -151,6 +158,7 @@ class PythonAdapter:
                 self._call("close", lambda system: system.close())
         finally:
             self._system = None
+            self._after_run.close()
 
     def __enter__(self) -> PythonAdapter:
         self._at_exit.callback(self._threads.close)
