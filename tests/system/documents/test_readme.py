@@ -120,7 +120,7 @@ def run_in_a_process(command: Command) -> tuple[str, int]:
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         encoding="utf-8",
-        timeout=300,
+        timeout=1500,
         check=False,
     )
     return done.stdout, done.returncode

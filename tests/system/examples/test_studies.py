@@ -166,6 +166,7 @@ def test_a_bug_that_we_patch_is_still_in_the_release_of_its_control(
 
 
 @pytest.mark.nightly
+@pytest.mark.timeout(1800)  # the schedules of rq take minutes
 @pytest.mark.parametrize(
     "command", release_after(1, test_readme.commands(PAGES)), ids=lambda each: each.text
 )
