@@ -392,7 +392,7 @@ def matrix(
     unless an option changes their settings.
 
     For a data pipeline without axes, the command runs CHECK, or every check, and lists the changes
-    of one setting that repair each sink that fails.
+    of settings that repair each sink that fails.
     """
     from modelcheck.commands.matrix import MatrixSearch
 

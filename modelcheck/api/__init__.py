@@ -218,11 +218,11 @@ class File:
 
         self._info(name)
         overrides = as_overrides(Settings.of(settings))
-        if change is not None:
-            value = parse_term(change.value, str(change))
-            setting = tree.Identifier(change.setting, span=value.span)
+        for part in () if change is None else change.parts:
+            value = parse_term(part.value, str(change))
+            setting = tree.Identifier(part.setting, span=value.span)
             argument = tree.ValueBinding(setting, None, value, span=value.span)
-            overrides = evolve(overrides, changed=((change.module, argument),))
+            overrides = evolve(overrides, changed=(*overrides.changed, (part.module, argument)))
         terms = tuple((text, parse_term(text, f"--show {text}")) for text in as_names(shown))
         return instantiate(self.resolved, name, evolve(overrides, shown=terms, private=private))
 

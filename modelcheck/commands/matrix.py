@@ -88,7 +88,7 @@ class MatrixSearch:
                     self._show(file, name, Matrix.of(axes, cells, others, self.waivers))
 
     def _repair(self, file: api.File, name: str) -> Model | None:
-        """Run a check, and print the changes of one setting that repair its failed modules.
+        """Run a check, and print the changes of settings that repair its failed modules.
 
         Return its model if anything was said to hold, which then rests on the model's assumptions.
         """

@@ -1,4 +1,4 @@
-"""Finds the changes of one setting that repair a module, such as a sink of a pipeline.
+"""Finds the changes of settings that repair a module, such as a sink of a pipeline.
 
 Each search costs a compilation, so the known counterexamples are first tried in the changed model
 by the interpreter. Any run of that model which violates a property of the module rules the change
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from itertools import islice
+from itertools import islice, product
 
 from attrs import evolve
 
@@ -47,14 +47,17 @@ def find_repairs(
 ) -> list[Trial]:
     """Try every change of the model of `outcome`, which has failed modules.
 
+    If no change repairs a module, those of its own that it rejects are tried together with a
+    second one, since an upsert, for instance, needs a key.
+
     changed  builds the check with a change. Raises SpecError
     search   examines all properties of a check. Raises SpecError
 
     Cost: one model for each change, and one search for each that no known run rules out.
     """
     failed, runs = outcome.failed_modules, _counterexamples(outcome)
-    trials = []
-    for change in outcome.check.model.changes:
+
+    def tried(change: Change) -> Trial:
         verdicts, found = dict.fromkeys(failed, Verdict.UNDECIDED), None
         try:
             check = changed(change)
@@ -63,14 +66,26 @@ def find_repairs(
                 # A scenario may describe the very failure that the change prevents.
                 model = evolve(check.model, scenarios=())
                 found = search(evolve(check, model=model, expectations=(ExpectHolds(),)), change)
-                runs += _counterexamples(found)
+                runs.extend(_counterexamples(found))
                 still_open = [each for each in failed if verdicts[each] is Verdict.UNDECIDED]
                 verdicts |= {each: found.verdict_of(each) for each in still_open}
         except SpecError as error:
             if error.diagnostics[0].id == "rejected-arguments":
                 verdicts = {}
-        trials.append(Trial(change, verdicts, found))
-    return trials
+        return Trial(change, verdicts, found)
+
+    singles = [tried(change) for change in outcome.check.model.changes]
+    return singles + [tried(pair) for module in failed for pair in _pairs(module, singles)]
+
+
+def _pairs(module: str, singles: Sequence[Trial]) -> Iterator[Change]:
+    """Yield each rejected change of an unrepaired module with each one that it accepts."""
+    if any(each.verdicts.get(module) is Verdict.HOLDS for each in singles):
+        return
+    own = [each for each in singles if each.change.module == module]
+    for first, second in product(own, own):
+        if not first.verdicts and second.verdicts and first.change.setting != second.change.setting:
+            yield evolve(first.change, companion=second.change)
 
 
 def _counterexamples(outcome: Outcome) -> list[Sequence[Step]]:

@@ -12,14 +12,23 @@ from modelcheck.model.terms import Term
 
 @frozen
 class Change:
-    """Another value for one argument of a `use`, as the user would write it."""
+    """Another value for one argument of a `use`, as the user would write it.
+
+    companion  a change of another argument of the same `use`, which is made together with this one
+    """
 
     module: str
     setting: str
     value: str
+    companion: Change | None = None
+
+    @property
+    def parts(self) -> tuple[Change, ...]:
+        """This change and its companion."""
+        return (self,) if self.companion is None else (self, self.companion)
 
     def __str__(self) -> str:
-        return f"{self.module}: {self.setting} = {self.value}"
+        return f"{self.module}: {', '.join(f'{e.setting} = {e.value}' for e in self.parts)}"
 
 
 @frozen

@@ -185,7 +185,7 @@ def _built(
         refine,
         left_out=settings.left_out,
         safety_only=interpreted,
-        changed=dict(overrides.changed),
+        changed=overrides.changed,
     )
     protocol.elaborate()
     protocol.restrict(restrictions)

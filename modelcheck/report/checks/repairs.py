@@ -1,7 +1,7 @@
-"""Formats the changes of one setting that repair the failed modules of a check.
+"""Formats the changes of settings that repair the failed modules of a check.
 
-To make `pay` exactly once, change one setting:
-  pay: idempotency_key = EventId    assumes keys_are_remembered
+Each of these changes repairs `pay`:
+  pay: idempotency_key = EventId  exactly once; also assumes keys_are_remembered
 """
 
 from __future__ import annotations
@@ -28,14 +28,18 @@ def lines(outcome: Outcome, trials: Sequence[Trial]) -> Iterator[str]:
             yield f"No change of one setting is known to repair `{module}`:"
         else:
             yield f"No change of one setting repairs `{module}`."
+            yield "It needs several changes, or another stage: make one change, and ask again."
         longest = max((len(str(each.change)) for each in repairs + undecided), default=0)
         for each in repairs + undecided:
             remarks = _remarks(outcome, each, module) if each in repairs else ["undecided"]
             yield visible(f"  {each.change!s:{longest}}  {'; '.join(remarks)}")
-    rejected = sum(not each.verdicts for each in trials)
-    settings = len({(each.change.module, each.change.setting) for each in trials})
-    tried = f"Tried {plural(len(trials), 'other value')} of {plural(settings, 'setting')}"
+    singles = [each for each in trials if each.change.companion is None]
+    rejected = sum(not each.verdicts for each in singles)
+    settings = len({(each.change.module, each.change.setting) for each in singles})
+    tried = f"Tried {plural(len(singles), 'other value')} of {plural(settings, 'setting')}"
     yield f"{tried}, of which the modules reject {rejected}." if rejected else f"{tried}."
+    if pairs := len(trials) - len(singles):
+        yield f"Tried {plural(pairs, 'pair')} of a rejected value and another setting."
 
 
 def _remarks(before: Outcome, trial: Trial, module: str) -> list[str]:
@@ -72,6 +76,7 @@ def record(outcome: Outcome, trials: Sequence[Trial]) -> dict[str, Any]:
             "module": each.change.module,
             "setting": each.change.setting,
             "value": each.change.value,
+            "together_with": {e.setting: e.value for e in each.change.parts[1:]},
             "verdicts": {module: verdict.value for module, verdict in each.verdicts.items()},
             "breaks": None if each.outcome is None else _broken(outcome, each.outcome),
             "assumes": None if each.outcome is None else _assumed(outcome, each.outcome),

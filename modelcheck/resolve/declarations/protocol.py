@@ -91,7 +91,7 @@ class Protocol:
     left_out  for a check, the names of the properties to skip
     formulas  false to skip the properties that are formulas, on which no action depends
     safety_only  true to skip lemmas, refinements and the formulas that are about no single run
-    changed   arguments that replace those of the file, by the name of their `use`
+    changed   arguments that replace those of the file, each with the name of their `use`
     computed  an equation for each initial value that is not a constant
     alone     `let`s, effects, scenarios and ranking functions, whether or not they are used
     lines     the scope and premise of each liveness line, for its ranking function
@@ -107,7 +107,7 @@ class Protocol:
     left_out: tuple[str, ...] = ()
     formulas: bool = True
     safety_only: bool = False
-    changed: Mapping[str, tree.ValueBinding] = Factory(dict)
+    changed: tuple[tuple[str, tree.ValueBinding], ...] = ()
     statements: Statements = field(init=False)
     objects: Objects = field(init=False)
     actions: list[Action] = Factory(list)
@@ -177,10 +177,11 @@ class Protocol:
     def _with_changes(self, declared: tree.AnyDeclaration) -> tree.AnyDeclaration:
         if not isinstance(declared, tree.Use):
             return declared
-        if (new := self.changed.get((declared.alias or declared.template).name)) is None:
+        user = (declared.alias or declared.template).name
+        if not (new := {each.name.name: each for name, each in self.changed if name == user}):
             return declared
-        others = (each for each in declared.bindings if each.name.name != new.name.name)
-        return evolve(declared, bindings=(*others, new))
+        others = (each for each in declared.bindings if each.name.name not in new)
+        return evolve(declared, bindings=(*others, *new.values()))
 
     def _leave_out_if_false(self, use: tree.Use) -> bool:
         """Return true, and withdraw its names, if the settings rule out a `use ... if`."""

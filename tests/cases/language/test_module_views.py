@@ -190,6 +190,22 @@ def test_it_is_said_if_no_change_repairs_a_module() -> None:
     assert lines[0] == "No change of one setting repairs `home`." and not asked
 
 
+def test_a_rejected_change_is_tried_with_a_second_setting_if_nothing_else_repairs() -> None:
+    text = STAGES.replace("attempts in {1, 2}", "attempts in {3}").replace(
+        "deduplicates: bool = false)\n",
+        "deduplicates: bool = false, has_key: bool = false)\n"
+        '  requires deduplicates implies has_key otherwise "it needs a key"\n'
+        "  setting has_key\n",
+    )
+    text = text.replace("deduplicates = true)", "deduplicates = true, has_key = true)")
+    lines, _ = repaired(text + CHECK)
+    assert lines[:2] == [
+        "Each of these changes repairs `home`:",
+        "home: deduplicates = true, has_key = true at most once",
+    ]
+    assert lines[-1] == "Tried 2 pairs of a rejected value and another setting."
+
+
 @pytest.mark.slow
 def test_matrix_prints_the_repairs_and_keeps_the_status_of_the_check(tmp_path: Path) -> None:
     code, output = printed(tmp_path, "matrix", "--format", "json")
