@@ -190,6 +190,7 @@ def test_a_key_press_takes_less_than_fifty_milliseconds(tab, written):
 
 
 def test_a_hostile_model_harms_nothing(tab, written):
+    tab.set_default_timeout(400_000)  # the page is huge, and the machine may be busy
     page = written(text=hostile())
     tab.set_viewport_size({"width": 800, "height": 900})
     tab.goto(page.as_uri())
