@@ -52,7 +52,7 @@ def ids_in_the_code() -> set[str]:
 
 def _makes_diagnostic(function: ast.expr) -> bool:
     name = function.attr if isinstance(function, ast.Attribute) else ast.unparse(function)
-    helpers = ("_file_error", "twice", "is_new", "invalid_answer", "warning_at")
+    helpers = ("_file_error", "twice", "is_new", "invalid_answer", "warning_at", "finding")
     return name in ("Diagnostic", "note", "error", "report", *helpers)
 
 
