@@ -42,15 +42,22 @@ def is_shared(function: Function) -> bool:
 
 def _sizes(function: Function) -> _Sizes:
     if id(function) not in _SIZES:
-        inlined = _inlined_size(function.body)
+        inlined = _size(function.body, inlines_calls=True)
         # Counting walks through all callees, and the count does not matter for a small function.
-        written = len(list(walk(function.body))) if inlined > LARGEST_INLINED else inlined
+        written = _written_size(function) if inlined > LARGEST_INLINED else inlined
         _SIZES[id(function)] = _Sizes(inlined, written)
         weakref.finalize(function, _SIZES.pop, id(function), None)
     return _SIZES[id(function)]
 
 
-def _inlined_size(body: Term) -> int:
+def _written_size(function: Function) -> int:
+    # Lowered code is cached by content, so it must not matter which nodes are the same object.
+    reached = (each for each in walk(function) if isinstance(each, Function))
+    sizes = {(each.name, _size(each.body, inlines_calls=False)) for each in reached}
+    return sum(size for _, size in sizes)
+
+
+def _size(body: Term, *, inlines_calls: bool) -> int:
     """Count the nodes of an expression, each as often as it is used.
 
     This uses an explicit stack, because an expression can be very deep.
@@ -64,7 +71,7 @@ def _inlined_size(body: Term) -> int:
             waiting += unknown
             continue
         own = 1 if isinstance(node, Term) else 0
-        called = _sizes(node.function).inlined if isinstance(node, Call) else 0
+        called = _sizes(node.function).inlined if inlines_calls and isinstance(node, Call) else 0
         sizes[id(node)] = own + called + sum(sizes[id(each)] for each in inner)
         waiting.pop()
     return sizes[id(body)]

@@ -253,6 +253,21 @@ def test_a_runtime_error_in_cached_code_points_into_the_current_text() -> None:
 
 
 @pytest.mark.slow
+def test_equal_expressions_have_equal_code_whether_or_not_they_share_nodes() -> None:
+    """The uses of a parameter share the nodes of its value, which a repeated literal does not."""
+    literal = str(set(range(5, 16)))
+    lets = "".join(f"let f{i + 1}(a: 0..3): 0..3 = max(f{i}(a), f{i}(a))\n" for i in range(4))
+    for name in ("K", literal):
+        text = (
+            f"protocol P\nparam K: set of 5..15 = {literal}\nstate\n  g\n    x: 0..3 = 0\n"
+            f"let f0(a: 0..3): 0..3 = if a + 1 in {name} or a + 2 in {name} then 0 else a\n{lets}"
+            "action go\n  g.x := f4(g.x) + 2\ncheck c\n  expect holds\n"
+        )
+        failure = api.check(check_of(text))["range"].failure
+        assert failure is not None and "would become 4" in failure.reason
+
+
+@pytest.mark.slow
 def test_code_has_the_markers_of_its_own_history() -> None:
     def model() -> Model:
         file = api.load(corpus.QUORUM_REGISTER)
