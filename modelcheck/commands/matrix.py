@@ -106,6 +106,7 @@ class MatrixSearch:
 
         def changed(change: Change) -> Check:
             interruption.leave()
+            out.start_item()
             return instance(change=change)
 
         def search_all(check: Check, change: Change) -> Outcome:

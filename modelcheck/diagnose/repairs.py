@@ -23,6 +23,9 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from modelcheck.results.trace import Step
 
+MOST_PAIRS = 100
+"""The pairs of changes that are tried for one module, whose number grows quadratically."""
+
 _MOST_INSERTED = 30
 """The number of steps that may be added in one place of a counterexample to make it fit."""
 
@@ -75,7 +78,8 @@ def find_repairs(
         return Trial(change, verdicts, found)
 
     singles = [tried(change) for change in outcome.check.model.changes]
-    return singles + [tried(pair) for module in failed for pair in _pairs(module, singles)]
+    pairs = (each for module in failed for each in islice(_pairs(module, singles), MOST_PAIRS))
+    return singles + [tried(pair) for pair in pairs]
 
 
 def _pairs(module: str, singles: Sequence[Trial]) -> Iterator[Change]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from modelcheck.diagnose.repairs import Trial
+from modelcheck.diagnose.repairs import MOST_PAIRS, Trial
 from modelcheck.diagnostics import listing
 from modelcheck.model.assumption import Assumption
 from modelcheck.report.checks import modules
@@ -40,6 +40,8 @@ def lines(outcome: Outcome, trials: Sequence[Trial]) -> Iterator[str]:
     yield f"{tried}, of which the modules reject {rejected}." if rejected else f"{tried}."
     if pairs := len(trials) - len(singles):
         yield f"Tried {plural(pairs, 'pair')} of a rejected value and another setting."
+    if pairs >= MOST_PAIRS:
+        yield f"No more than {MOST_PAIRS} pairs are tried for one module."
 
 
 def _remarks(before: Outcome, trial: Trial, module: str) -> list[str]:

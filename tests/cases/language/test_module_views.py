@@ -9,6 +9,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
+from modelcheck.commands.interruption import interruption
 from modelcheck.diagnose.repairs import find_repairs
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
@@ -204,6 +205,30 @@ def test_a_rejected_change_is_tried_with_a_second_setting_if_nothing_else_repair
         "home: deduplicates = true, has_key = true at most once",
     ]
     assert lines[-1] == "Tried 2 pairs of a rejected value and another setting."
+
+
+@pytest.mark.slow
+def test_only_the_first_pairs_of_many_are_tried() -> None:
+    text = STAGES.replace("attempts in {1, 2}", "attempts in {3}").replace(
+        "  setting deduplicates\n",
+        '  requires a == 0 otherwise "it must be 0"\n'
+        "  setting a in {i | i in 0..11}, b in {i | i in 0..11}\n",
+    )
+    lines, _ = repaired(text.replace("sent: int, ", "sent: int, a: int = 0, b: int = 0, ") + CHECK)
+    assert lines[-2:] == [
+        "Tried 200 pairs of a rejected value and another setting.",
+        "No more than 100 pairs are tried for one module.",
+    ]
+
+
+@pytest.mark.slow
+def test_each_change_has_the_whole_time_limit(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    limits = list[float | None]()
+    monkeypatch.setattr(type(interruption), "start_item", lambda _, limit: limits.append(limit))
+    _, output = printed(tmp_path, "matrix", "--seconds", "500")
+    assert "Tried 6 other values" in output and limits.count(500) > 6
 
 
 @pytest.mark.slow
