@@ -105,7 +105,7 @@ def control_case(control: Subject, bug: str) -> object:
     if bug not in (*RQ, "cancelled_release"):  # these take a minute or more
         return case(control, name, is_cheap=bug == "deletes_other_lock")
     marks = [pytest.mark.release, pytest.mark.timeout(7200)]
-    # This one takes over ten minutes, so it needs `--seed all`. test_rq.py runs its schedules.
+    # This one takes about 18 minutes, so it needs `--seed all`. test_rq.py runs its schedules.
     marks += [pytest.mark.sample(0)] if "rq==3.1.0" in control.releases else []
     return pytest.param(control, id=name, marks=marks)
 
