@@ -25,11 +25,12 @@ _AS_THEY_ARE = (".md", ".svg", ".png", ".html")
 _BOOSTS = (
     ("modelcheck/report/help/explain/", 0.1),
     ("CHANGELOG.md", 0.1),
-    ("docs/generated/tour.md", 2),
+    ("docs/generated/tour.md", 1.5),
     ("docs/generated/", 0.5),
     ("docs/reference/language.md", 6),
     ("docs/", 4),
     ("examples/", 0.8),
+    ("counterexamples/", 0.3),
     ("", 1),
 )
 
