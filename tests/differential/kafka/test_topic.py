@@ -45,11 +45,7 @@ MUTANTS = {
     ),
     "a position stays at a gap": ("manual", "offset in broker.gaps[p]\n", "false\n"),
     "no record is deleted": ("manual", "broker.log_start[p] := offset", "broker.log_start[p] := 0"),
-    "no automatic commit": (
-        "automatic",
-        "when exists p in Partition: c.stored",
-        "when false and exists p in Partition: c.stored",
-    ),
+    "no automatic commit": ("automatic", "when AUTO_COMMIT != NoAutoCommit and", "when false and"),
     "a new group starts at the beginning": (
         "automatic",
         "if RESET == Latest then end_offset(p)",
