@@ -24,7 +24,7 @@ from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from modelcheck.results.trace import Step
 
 MOST_PAIRS = 100
-"""The pairs of changes that are tried for one module, whose number grows quadratically."""
+"""The most pairs of changes that are tried for one module. There can be quadratically many."""
 
 _MOST_INSERTED = 30
 """The number of steps that may be added in one place of a counterexample to make it fit."""
