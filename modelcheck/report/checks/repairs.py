@@ -28,7 +28,7 @@ def lines(outcome: Outcome, trials: Sequence[Trial]) -> Iterator[str]:
             yield f"No change of one setting is known to repair `{module}`:"
         else:
             yield f"No change of one setting repairs `{module}`."
-            yield "It needs several changes, or another stage: make one change, and ask again."
+            yield "It may need several changes, or another stage: make one change, and ask again."
         longest = max((len(str(each.change)) for each in repairs + undecided), default=0)
         for each in repairs + undecided:
             remarks = _remarks(outcome, each, module) if each in repairs else ["undecided"]
@@ -37,7 +37,7 @@ def lines(outcome: Outcome, trials: Sequence[Trial]) -> Iterator[str]:
     rejected = sum(not each.verdicts for each in singles)
     settings = len({(each.change.module, each.change.setting) for each in singles})
     tried = f"Tried {plural(len(singles), 'other value')} of {plural(settings, 'setting')}"
-    yield f"{tried}, of which the modules reject {rejected}." if rejected else f"{tried}."
+    yield f"{tried}, of which the modules reject {rejected:,}." if rejected else f"{tried}."
     if pairs := len(trials) - len(singles):
         yield f"Tried {plural(pairs, 'pair')} of a rejected value and another setting."
     if pairs >= MOST_PAIRS:
