@@ -62,12 +62,20 @@ REPLACED_ROW = [
     Statement(1, "update", 0),
     Statement(0, "commit"),
 ]
+KEY_SHARE = Statement(0, "key_share")
+NEW_VERSION = [Statement(1, "update"), Statement(1, "commit")]
+DELAYED_COMMIT = Statement(0, "commit", loss=Loss.RequestDelayed)
 
 
 def key_share_after(*verbs: Verb) -> list[Statement]:
     """Client 0 takes a snapshot, and locks a row FOR KEY SHARE after client 1 has changed it."""
     changes = [Statement(1, verb) for verb in (*verbs, "commit")]
     return [Statement(0, "select"), *changes, Statement(0, "key_share")]
+
+
+def skip_locked_after(*statements: Statement) -> list[Statement]:
+    """Client 2 takes a snapshot, and tries to lock the row FOR UPDATE after these statements."""
+    return [Statement(2, "select"), *statements, Statement(2, "skip_locked")]
 
 
 def one_each(*verbs: Verb) -> list[Statement]:
@@ -237,6 +245,30 @@ MUTANTS = {
         Level.RepeatableRead,
         key_share_after("delete"),
     ),
+    "SKIP LOCKED fails on an old version that is locked": (
+        "and not is_skipped",
+        "",
+        Level.RepeatableRead,
+        skip_locked_after(KEY_SHARE, *NEW_VERSION),
+    ),
+    "a lock covers the versions before its snapshot": (
+        " and k not in c.outdated_at[d]",
+        "",
+        Level.RepeatableRead,
+        skip_locked_after(*NEW_VERSION, KEY_SHARE, *NEW_VERSION),
+    ),
+    "a delayed COMMIT locks no old version": (
+        "and k not in c.outdated_at_delayed",
+        "and false",
+        Level.RepeatableRead,
+        skip_locked_after(KEY_SHARE, *NEW_VERSION, DELAYED_COMMIT),
+    ),
+    "a delayed COMMIT locks every old version": (
+        " and k not in c.outdated_at_delayed",
+        "",
+        Level.RepeatableRead,
+        skip_locked_after(*NEW_VERSION, KEY_SHARE, DELAYED_COMMIT),
+    ),
 }
 
 
@@ -299,6 +331,16 @@ def test_the_module_follows_3000_schedules(
     database: Database, level: Level, first: int, tmp_path: Path
 ) -> None:
     compare(database, level, range(first, first + 500), tmp_path)
+
+
+@pytest.mark.parametrize("level", [Level.RepeatableRead, Level.Serializable])
+def test_skip_locked_skips_an_outdated_row_that_another_has_locked(
+    database: Database, level: Level
+) -> None:
+    """The module ended the transaction instead, and so hid whatever its client does next."""
+    history = database.run(level, skip_locked_after(KEY_SHARE, *NEW_VERSION))
+    assert history.rounds[4].replies == {2: 0}
+    assert module(level).replay(history)["uses of abort"] == 0
 
 
 @pytest.mark.nightly
