@@ -98,7 +98,9 @@ class Module:
                 counts["deadlocks"] += reply is Error.DEADLOCK
                 counts["serialization failures"] += reply is Error.SERIALIZATION_FAILURE
                 counts["commits"] += statement.verb == "commit" and reply is None
-            if _is_race(pending.values()):
+            # A deadlock lets statements wait and wake within one round.
+            has_deadlock = Error.DEADLOCK in each.replies.values()
+            if _is_race(running if has_deadlock else pending.values()):
                 counts["ended early"] = 1
                 break
         else:
