@@ -10,9 +10,13 @@ import pytest
 from attrs import evolve
 
 from modelcheck.api.settings import as_overrides
+from modelcheck.model.model import Invariant
 from modelcheck.model.settings import Settings
 from modelcheck.proving.prove import prove
 from modelcheck.resolve.proof import check_models, instances, open_proof
+from modelcheck.results.query_subject import InductiveStep
+from modelcheck.solver.induction import Induction
+from modelcheck.solver.queries import Effort, ProofOptions, ask
 from tests import declared
 from tests.markers import nightly_if, sampled
 from tests.samples import Sample
@@ -81,6 +85,22 @@ def sampled_by_size(small: int, large: int, cases: Iterable[Any]) -> list[Any]:
 )
 def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     proof_checks.is_proved(path, name)
+
+
+@pytest.mark.parametrize("seed", [22, 98])
+def test_more_time_proves_a_query_that_exceeds_the_limits_on_work(seed: int) -> None:
+    """With about one seed in a hundred, Raft's hardest query exceeds every fixed limit on work."""
+    proof = open_proof(loaded(RAFT).resolved, "AnySize")
+    number = next(i for i, e in enumerate(proof.arguments) if "Applied.NoRetraction" in e.names)
+    earlier = (claim for line in proof.arguments[:number] for claim in line.claims)
+    known = tuple(each for each in earlier if isinstance(each, Invariant))
+    induction = Induction(proof, proof.arguments[number], known)
+    situation = induction.situation_of(InductiveStep("accept_entries"), "AppliedWasChosen", 0)
+    assert situation is not None
+
+    answer = ask(situation.query, ProofOptions(seconds=300.0, seed=seed, effort=Effort.REST))
+
+    assert answer.status == "unsat"
 
 
 @pytest.mark.parametrize(
