@@ -276,6 +276,9 @@ _LONG = (
     _Strategy(1.0, _shallow(3.0, 8.0, rlimit=5_000_000), long=True),
 )
 _LAST = (
+    # With about one seed in twenty, the hardest query of `consensus/raft` exceeds both limits
+    # above. This attempt has another seed and no limit on work, so `--query-seconds` helps.
+    _Strategy(0.1, _shallow(3.0, 8.0, random_seed=43), long=True),
     _Strategy(0.2, {}, order=True),
     _Strategy(1.0, _shallow(5.0, 20.0, rlimit=2_500_000), long=True),
     *(each._replace(long=True) for each in _for_filters(12_000_000)),
