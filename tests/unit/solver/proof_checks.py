@@ -49,9 +49,15 @@ def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()
 
 def is_proved(path: Path, name: str) -> None:
     (proved,) = api.prove(loaded(path), name, SETTINGS)
-    if proved.verdict is ProofVerdict.UNKNOWN:  # A busy machine must not decide the test.
+    # A busy machine must not decide the test. The lines after an unknown one cannot assume it, and
+    # may then have counterexamples, so the first line without a proof decides about a retry.
+    done = (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL)
+    verdicts = (each.verdict for each in proved.goal_results if each.verdict not in done)
+    if next(verdicts, proved.verdict) is ProofVerdict.UNKNOWN:
         (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, seconds=120.0))
-    assert proved.verdict is ProofVerdict.PROVED, proved
+    if proved.verdict is not ProofVerdict.PROVED:
+        still_open = [q for line in proved.lines for q in line.queries if q.answer != "proved"]
+        pytest.fail(f"{proved.verdict.value}, with these open queries: {still_open}", pytrace=False)
     assert proved.alive is not None
     for each in proved.goal_results:
         assert each.queries
