@@ -65,6 +65,14 @@ REPLACED_ROW = [
 KEY_SHARE = Statement(0, "key_share")
 NEW_VERSION = [Statement(1, "update"), Statement(1, "commit")]
 DELAYED_COMMIT = Statement(0, "commit", loss=Loss.RequestDelayed)
+# Client 0 has the deleted row in its snapshot, but its lock is on the row that it inserts.
+LOCKED_NEW_ROW = [
+    Statement(0, "select"),
+    Statement(1, "delete"),
+    Statement(1, "commit"),
+    Statement(0, "insert"),
+    DELAYED_COMMIT,
+]
 
 
 def key_share_after(*verbs: Verb) -> list[Statement]:
@@ -341,6 +349,15 @@ def test_skip_locked_skips_an_outdated_row_that_another_has_locked(
     history = database.run(level, skip_locked_after(KEY_SHARE, *NEW_VERSION))
     assert history.rounds[4].replies == {2: 0}
     assert module(level).replay(history)["uses of abort"] == 0
+
+
+def test_skip_locked_fails_on_a_deleted_row_although_its_successor_is_locked(
+    database: Database,
+) -> None:
+    """The module skipped the row instead, and so hid what its client does after the error."""
+    history = database.run(Level.RepeatableRead, skip_locked_after(*LOCKED_NEW_ROW))
+    counts = module(Level.RepeatableRead).replay(history)
+    assert (counts["serialization failures"], counts["uses of abort"]) == (1, 0)
 
 
 @pytest.mark.nightly
