@@ -265,6 +265,12 @@ MUTANTS = {
         Level.RepeatableRead,
         skip_locked_after(*NEW_VERSION, KEY_SHARE, *NEW_VERSION),
     ),
+    "a lock on a new row covers the deleted one": (
+        "= k not in c.outdated_keys and (",
+        "= (",
+        Level.RepeatableRead,
+        skip_locked_after(*LOCKED_NEW_ROW),
+    ),
     "a delayed COMMIT locks no old version": (
         "and k not in c.outdated_at_delayed",
         "and false",
