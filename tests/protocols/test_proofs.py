@@ -15,8 +15,9 @@ from modelcheck.model.settings import Settings
 from modelcheck.proving.prove import prove
 from modelcheck.resolve.proof import check_models, instances, open_proof
 from modelcheck.results.query_subject import InductiveStep
+from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Effort, ProofOptions, ask
+from modelcheck.solver.queries import ProofOptions, ask
 from tests import declared
 from tests.markers import nightly_if, sampled
 from tests.samples import Sample
@@ -87,9 +88,13 @@ def test_a_shipped_proof_proves(path: Path, name: str) -> None:
     proof_checks.is_proved(path, name)
 
 
-@pytest.mark.parametrize("seed", [22, 98])
-def test_more_time_proves_a_query_that_exceeds_the_limits_on_work(seed: int) -> None:
-    """With about one seed in a hundred, Raft's hardest query exceeds every fixed limit on work."""
+def test_more_time_proves_a_query_that_exceeds_the_limits_on_work(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """With about one seed in a hundred, all attempts with an `rlimit` fail on this query."""
+    for group, strategies in queries._STRATEGIES.items():
+        unlimited = tuple(each for each in strategies if "rlimit" not in each.options)
+        monkeypatch.setitem(queries._STRATEGIES, group, unlimited)
     proof = open_proof(loaded(RAFT).resolved, "AnySize")
     number = next(i for i, e in enumerate(proof.arguments) if "Applied.NoRetraction" in e.names)
     earlier = (claim for line in proof.arguments[:number] for claim in line.claims)
@@ -98,7 +103,7 @@ def test_more_time_proves_a_query_that_exceeds_the_limits_on_work(seed: int) -> 
     situation = induction.situation_of(InductiveStep("accept_entries"), "AppliedWasChosen", 0)
     assert situation is not None
 
-    answer = ask(situation.query, ProofOptions(seconds=300.0, seed=seed, effort=Effort.REST))
+    answer = ask(situation.query, ProofOptions(seconds=300.0, seed=22))
 
     assert answer.status == "unsat"
 
