@@ -112,8 +112,8 @@ class PythonAdapter:
         # The collector runs finalizers at any allocation, also while a lock of ours is held. Their
         # contacts would count as those of the running call, and a pause there would never end.
         if gc.isenabled():
-            gc.disable()
             self._after_run.callback(gc.enable)
+            gc.disable()
         self._call("__init__", create)
         if hasattr(self._cls, "setup"):
             self._call("setup", lambda system: system.setup())

@@ -347,12 +347,13 @@ class Cycle:
 
 def test_the_garbage_collector_runs_finalizers_only_between_runs(drive_alone):
     """One that made a contact could be paused while it held a lock of the driver."""
-    is_running, freed_while_running = [False], []
+    is_running, freed_while_running, freed_before_run = [False], [], []
 
     class Littering(Settings):
         def __init__(self):
             super().__init__(compares=True)
             is_running[0] = True
+            freed_before_run.append(len(freed_while_running))
 
         def read(self):
             for _ in range(2 * gc.get_threshold()[0]):
@@ -369,3 +370,4 @@ def test_the_garbage_collector_runs_finalizers_only_between_runs(drive_alone):
     finally:
         gc.set_threshold(*threshold)
     assert gc.isenabled() and set(freed_while_running) == {False}
+    assert freed_before_run[-1] > 0, "the garbage of all runs was kept until the end"
