@@ -44,6 +44,13 @@ def test_a_guess_finds_its_topic(phrase: str, topic: str) -> None:
     assert explain(phrase).startswith(HEADINGS[topic])
 
 
+@pytest.mark.parametrize(
+    ("topic", "command"), [("races", "modelcheck.drive("), ("pipeline", "modelcheck matrix ")]
+)
+def test_a_topic_that_the_skill_sends_agents_to_says_what_to_run(topic: str, command: str) -> None:
+    assert command in explain(topic)
+
+
 def test_no_word_of_a_topic_is_taken_by_another_or_by_a_diagnostic() -> None:
     for topic in TOPICS:
         for word in (topic.name, *topic.words.split(",")):
