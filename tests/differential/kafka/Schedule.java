@@ -158,7 +158,10 @@ final class Schedule implements Callable<List<String>> {
     if (logStarts[p] == logEnds[p]) {
       return;
     }
-    members.forEach(this::restart);
+    for (var member : members) {
+      restart(member);
+      look(member);
+    }
     logStarts[p] = random.nextInt(logStarts[p], logEnds[p]) + 1;
     admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(logStarts[p]))).all().get();
     log("'step': 'kafka.retention', 'args': {'p': 'P%d', 'offset': %d}", p, logStarts[p]);
@@ -323,18 +326,19 @@ final class Schedule implements Callable<List<String>> {
   }
 
   /**
-   * Logs the committed offsets. An automatic commit is asynchronous, so with those only the
-   * consumer itself can read the offsets after it. One without partitions may be waiting to join.
+   * Logs the committed offsets. Call this after everything that may commit: if the log shows a
+   * commit only many events later, `conform` has to try all unlogged steps in between.
+   *
+   * <p>An automatic commit is asynchronous, so only the consumer itself can read the offsets after
+   * it. A consumer without partitions has nothing to commit, and may be waiting to join.
    */
   private void look(Member member) throws Exception {
     var partitions = partitions();
     Map<TopicPartition, OffsetAndMetadata> offsets;
-    if (!automatic) {
-      offsets = admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get();
-    } else if (!member.consumer.assignment().isEmpty()) {
+    if (automatic && !member.consumer.assignment().isEmpty()) {
       offsets = member.consumer.committed(Set.copyOf(partitions));
     } else {
-      return;
+      offsets = admin.listConsumerGroupOffsets(name).partitionsToOffsetAndMetadata().get();
     }
     var numbers = partitions.stream().map(offsets::get).map(o -> o == null ? 0 : o.offset());
     log("'after': {'kafka.committed': {'P0': %d, 'P1': %d}}", numbers.toArray());
