@@ -104,7 +104,7 @@ def cardinality(type_: Type) -> int:
             assert type_.size is not None, "the sort's size is set by a check"
             return type_.size
         case Union(_, forms):
-            return min(MOST, sum(_fields(form) for form in forms))
+            return min(MOST, sum(form_cardinality(form) for form in forms))
         case Option(item):
             return min(MOST, 1 + cardinality(item))
         case Set(element, bound):
@@ -130,7 +130,8 @@ def cardinality(type_: Type) -> int:
 # much larger than MOST.
 
 
-def _fields(form: Form) -> int:
+def form_cardinality(form: Form) -> int:
+    """Return the number of values of one variant of a union, capped at `MOST`."""
     result = 1
     for field in form.fields:
         result = min(MOST, result * cardinality(field.type))
@@ -172,7 +173,13 @@ def _sequences(n: int, longest: int) -> int:
 @lru_cache(maxsize=4096)
 def values_of(type_: Type) -> tuple[Value, ...]:
     """List all values of a finite type in ascending order. Check `cardinality` first for cost."""
+    # A type with few values can mention a huge type that none of them contains. The first two cases
+    # and the condition on a variant keep the cost within what `cardinality` promises.
     match type_:
+        case Set(_, 0) | Bag(_, 0) | Seq(_, 0):
+            return ((),)
+        case Map(key) if cardinality(key) == 0:
+            return ((),)
         case Bool():
             return (False, True)
         case Range(low, high):
@@ -184,6 +191,7 @@ def values_of(type_: Type) -> tuple[Value, ...]:
             return tuple(
                 (index, *fields)
                 for index, form in enumerate(forms)
+                if form_cardinality(form) > 0
                 for fields in polling(product(*(values_of(f.type) for f in form.fields)))
             )
         case Option(item):

@@ -12,10 +12,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import lru_cache
 from itertools import accumulate
-from math import prod
 
 from modelcheck.model.types import Bag, Form, Map, Nothing, Option, Seq, Set, Type, Union
-from modelcheck.model.values import cardinality, values_of
+from modelcheck.model.values import cardinality, form_cardinality, values_of
 from modelcheck.native.ir import Operand, low_bits
 from modelcheck.native.layout import (
     WORD,
@@ -77,6 +76,8 @@ def rank_of(c: Context, value: Value) -> Operand:
         case Union(_, forms):
             bases = _bases(forms)
             return _by_form(c, value, lambda form: _rank_in(c, value, form, bases[form]))
+        case Map() | Set() | Bag() | Seq() if cardinality(type_) == 1:
+            return 0  # If that value is empty, the type of its elements can be too large to rank.
         case Map():
             return _rank_of_map(c, value, type_)
         case Set() | Bag() | Seq():
@@ -87,6 +88,8 @@ def rank_of(c: Context, value: Value) -> Operand:
 
 def _rank_in(c: Context, value: Value, form: int, base: int) -> Operand:
     assert isinstance(value.type, Union)
+    if form_cardinality(value.type.forms[form]) == 0:
+        return 0  # No value has this variant, and its other fields can be too large to rank.
     f = c.f
     total: Operand = 0
     for index, field in enumerate(value.type.forms[form].fields):
@@ -179,12 +182,12 @@ def unrank(c: Context, type_: Type, index: Operand) -> Value:
 
 
 def _unrank_form(c: Context, union: Union, number: int, index: Operand) -> Operand:
+    if form_cardinality(union.forms[number]) == 0:
+        return 0
     f = c.f
     fields = list[Value]()
     for field in reversed(union.forms[number].fields):
         count = cardinality(field.type)
-        if count == 0:
-            return 0
         fields.append(unrank(c, field.type, f.urem(index, count)))
         index = f.udiv(index, count)
     return code_of(c, make_form(c, union, number, fields[::-1]))
@@ -325,8 +328,7 @@ def _smaller(type_: Set | Bag | Seq, elements: int, longest: int) -> tuple[int, 
 
 def _bases(forms: tuple[Form, ...]) -> list[int]:
     """Return the rank of each variant's first value, followed by the total number of values."""
-    counts = (prod(cardinality(field.type) for field in form.fields) for form in forms)
-    return list(accumulate(counts, initial=0))
+    return list(accumulate(map(form_cardinality, forms), initial=0))
 
 
 @lru_cache(maxsize=64)
