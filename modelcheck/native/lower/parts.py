@@ -160,6 +160,8 @@ def entry_at(c: Context, value: Value, index: Operand) -> Value:
 
 def put_element(c: Context, base: str, to: Set | Bag | Seq, index: Operand, element: Value) -> None:
     """Emit a write of element `index` of the list in a buffer, replacing what is there."""
+    if capacity(to) == 0:
+        return  # This code is unreachable, and the element can be wider than the whole list.
     f = c.f
     bits = width(to.element)
     if isinstance(index, int):
