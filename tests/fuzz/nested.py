@@ -171,7 +171,15 @@ def agree(seed: int) -> None:
         ):
             outcomes.compare(check, ({"keep_going": True}, Limits(states=150)), threads=(1,))
     except Exception as error:
-        if isinstance(error, Unsupported) and error.span and "1,048,576 bits" in error.what:
-            return  # the limit that docs/explanation/engine.md names
+        if _is_too_wide(error):
+            return
         error.add_note(f"seed {seed}:\n{text}")
         raise
+
+
+def _is_too_wide(error: Exception) -> bool:
+    """Whether this is the limit that docs/explanation/engine.md names, reported with its place."""
+    limit = "1,048,576 bits"
+    if isinstance(error, SpecError):  # a whole check turns Unsupported into a diagnostic
+        return all(each.primary and limit in each.headline for each in error.diagnostics)
+    return isinstance(error, Unsupported) and error.span is not None and limit in error.what
