@@ -841,7 +841,7 @@ def prove(
 
 
 @program.command()
-@click.argument("starter", required=False)
+@click.argument("starter", required=False, shell_complete=completion.starters)
 @click.argument("file", required=False, shell_complete=completion.files)
 @shared("--color")
 def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:

@@ -24,12 +24,27 @@ def checks(context: click.Context, _: click.Parameter, begun: str) -> list[str]:
     return _declared(context.params.get("file") or "", "check", begun)
 
 
-def files_or_names(
+def checks_or_proofs(
     kind: str, context: click.Context, _: click.Parameter, begun: str
+) -> list[str]:
+    """Complete a check or proof (`kind`) of the files that are already named."""
+    # While an option lacks its value, click leaves the arguments before it unparsed.
+    given = context.params.get("arguments") or context.args
+    return [name for path in given for name in _declared(path, kind, begun)]
+
+
+def starters(_: click.Context, __: click.Parameter, begun: str) -> list[str]:
+    """Complete the first argument of `new`."""
+    from modelcheck.commands.new import STARTERS
+
+    return [each for each in (*STARTERS, "adapter") if each.startswith(begun)]
+
+
+def files_or_names(
+    kind: str, context: click.Context, parameter: click.Parameter, begun: str
 ) -> list[CompletionItem]:
     """Complete a further file, or a check or proof (`kind`) of the files that are already named."""
-    given = context.params.get("arguments") or ()
-    return _offer(begun, [name for path in given for name in _declared(path, kind, begun)])
+    return _offer(begun, checks_or_proofs(kind, context, parameter, begun))
 
 
 def _offer(begun: str, names: list[str]) -> list[CompletionItem]:

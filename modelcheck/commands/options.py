@@ -264,6 +264,7 @@ def selection(kind: str) -> Callable[[Command], Command]:
         )(run)  # fmt: skip
         click.option(
             "--name", "names", multiple=True, metavar=kind.upper(),
+            shell_complete=partial(completion.checks_or_proofs, kind),
             help=f"Run only this {kind}, even if a path has the same name. May be repeated.",
         )(run)  # fmt: skip
         click.argument(
