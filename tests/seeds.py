@@ -17,6 +17,8 @@ from hypothesis import HealthCheck, settings
 ALL = "all"
 """The value of `--seed` with which `samples.py` leaves nothing out."""
 
+_FIRST_SEED = "first seed"
+
 settings.register_profile(
     "fixed",
     deadline=None,  # The checker's speed varies too much with the model.
@@ -78,6 +80,7 @@ def new_seeds(request: pytest.FixtureRequest) -> NewSeeds:
     first = request.config.getoption("--seed")
     if first in (None, ALL):
         first = random.SystemRandom().randrange(10**4, 10**9)
+    request.node.user_properties.append((_FIRST_SEED, first))
     return NewSeeds(first, request.config.getoption("--random-seconds"))
 
 
@@ -93,3 +96,13 @@ def pytest_runtest_makereport(
         command = f"pytest '{test}' --seed {fixtures['new_seeds'].current} --random-seconds 0"
         report.sections.append(("to repeat the failing case", command))
     return report
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """Name the first seed of each failed test. A worker that was killed has reported no other."""
+    failed = {report.nodeid for report in terminalreporter.stats.get("failed", [])}
+    for report in terminalreporter.stats.get("", []):  # the setups and teardowns that passed
+        if report.when == "setup" and report.nodeid in failed:
+            first = dict(report.user_properties).get(_FIRST_SEED)
+            if first is not None:
+                terminalreporter.line(f"{report.nodeid} began with --seed {first}")

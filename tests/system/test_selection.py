@@ -106,6 +106,18 @@ def test_a_random_test_must_be_nightly_and_says_how_to_repeat_it(project: pytest
     run.stdout.fnmatch_lines(["pytest 'test_drawing.py::test_draws' --seed 9 --random-seconds 0"])
 
 
+def test_the_seed_is_not_lost_with_a_worker(project: pytest.Pytester) -> None:
+    dying = """
+        import os, pytest
+
+        @pytest.mark.nightly
+        def test_dies(new_seeds): os._exit(1)
+    """
+    path = project.makepyfile(test_dying=dying)
+    run = project.runpytest_subprocess("-n1", "--max-worker-restart=0", path, "--seed=7")
+    run.stdout.fnmatch_lines(["test_dying.py::test_dies* began with --seed 7"])
+
+
 SERIES = """
 import pytest
 from tests.markers import release_after
