@@ -146,6 +146,19 @@ def universe(e: ElaborationContext, type_: Type, span: Span, *, wide: bool = Fal
     if isinstance(type_, Nothing):
         return e.wrong(span)
     if e.closed:
+        # Such a type may be finite: a set over a large range also gets an inferred capacity.
+        if (inferred := e.types.inferred_field(type_)) is not None:
+            return e.error(
+                "infinite-domain",
+                f"cannot enumerate `{shortened(span)}`, because the field "
+                f"`{inferred.owner}.{inferred.name}` has no declared bound",
+                span,
+                help=(
+                    "give the numbers in that field a range, such as `0..MAX`"
+                    if inferred.kind == "range"
+                    else "give each collection in that field a capacity with `up to`",
+                ),
+            )
         if e.types.is_endless(type_):
             return e.error(
                 "infinite-domain",

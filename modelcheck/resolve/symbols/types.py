@@ -103,9 +103,9 @@ class TypeTable:
     capacities: dict[Inferred, int] | None = None
     """The sizes of inferred bounds, to which missing ones are added. None: infer no bounds."""
     first_sizes: Mapping[str, int] = AMPLE
+    """The size with which a new inferred bound starts, by kind."""
     unbounded_locals: frozenset[tuple[str, str]] = frozenset()
     """The locals, with their processes, that are an `int` although a range would hold them."""
-    """The size with which a new inferred bound starts, by kind."""
     uses: Uses = UNWANTED
     interpreted: bool = False
     """True if only the interpreter will take steps: the native engine's sizes do not apply."""
@@ -175,15 +175,21 @@ class TypeTable:
         return type_
 
     def is_endless(self, type_: Type) -> bool:
-        """Return true if a type, as written in the file, has infinitely many values."""
-        sized = {(each.owner, each.name) for each in self.capacities or ()}
+        """Return true if a type, as written in the file, is infinite or needs an inferred bound."""
         parts = list(types_in(type_))
-        forms = (form for each in parts if isinstance(each, Union) for form in each.forms)
         return (
             INT in parts
             or any(id(each) in self._without_up_to for each in parts)
-            or any((form.name, each.name) in sized for form in forms for each in form.fields)
+            or self.inferred_field(type_) is not None
         )
+
+    def inferred_field(self, type_: Type) -> Inferred | None:
+        """Return the inferred bound of a field that occurs in a type, or None if there is none."""
+        unions = (each for each in types_in(type_) if isinstance(each, Union))
+        variants = (variant for union in unions for variant in union.forms)
+        fields = {(variant.name, each.name) for variant in variants for each in variant.fields}
+        bounds = self.capacities or ()
+        return next((each for each in bounds if (each.owner, each.name) in fields), None)
 
     def option(self, item: Type, span: Span) -> Type:
         """Build the option type `T?`; report an error if `T` is already an option."""

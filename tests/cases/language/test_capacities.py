@@ -111,6 +111,14 @@ def test_nothing_goes_through_a_type_without_an_end(domain: str) -> None:
     assert refusal(fills(1, "holds", more)).startswith("infinite-domain")
 
 
+def test_a_finite_type_with_an_inferred_capacity_is_not_called_infinite() -> None:
+    more = "type Batch(ids: set of 1..300{})\ninvariant All\n  forall x in Batch: x == x"
+    message = refusal(fills(1, "holds", more.format("")))
+    assert "the field `Batch.ids` has no declared bound" in message
+    assert "`up to`" in message
+    comes_out(fills(1, "holds", more.format(" up to 1")))
+
+
 LEAPS = """protocol T
 state
   s
