@@ -32,6 +32,9 @@ _SHORTEST_POLL_SECONDS = 0.001
 _POLL_SHARE = 0.1
 """Polls are this share of a call's duration apart, or a blocked call would cost thousands."""
 
+_PROXY_HOSTS = ("127.0.0.1", "::ffff:127.0.0.1", "localhost", "::1", "0.0.0.0", "")
+"""What a client connects to on its way to a proxy. For `localhost` it may try `::1` first."""
+
 _NAME_SERVICES = ("/run/nscd/", "/run/systemd/")
 """The C library asks the servers in these folders for the names of hosts and users."""
 
@@ -95,7 +98,8 @@ class Bypasses:
         found: dict[str, set[str]] = {}
         for action, peer, inode in list(self._uses):
             host, port = peer[:2] if isinstance(peer, tuple) else (os.fsdecode(peer), None)
-            is_proxied = any(port == each.port or inode in each.inodes for each in proxies)
+            is_to_proxy = host in _PROXY_HOSTS and any(port == each.port for each in proxies)
+            is_proxied = is_to_proxy or any(inode in each.inodes for each in proxies)
             if not is_proxied and not any(folder in str(host) for folder in _NAME_SERVICES):
                 found.setdefault(action, set()).add(f"{host}:{port}" if port else host)
         return {action: sorted(found[action]) for action in sorted(found)}

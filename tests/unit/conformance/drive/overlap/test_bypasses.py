@@ -105,6 +105,20 @@ def test_a_bypass_that_only_an_overlap_leads_to_is_a_gap(drive, server):
     assert gaps(drive(COUNTER, Retrying, schedule=OVERLAP)) == ["add.bypass"]
 
 
+@on_linux
+@pytest.mark.parametrize(("host", "expected"), [("localhost", []), ("127.0.0.2", ["add.bypass"])])
+def test_the_port_of_the_proxy_on_another_host_is_a_bypass(drive, server, host, expected):
+    class Connecting(Using):
+        def __init__(self):
+            self.port = modelcheck.through(server.server_address[1])
+
+        def use(self):
+            with socket.socket() as connection:
+                connection.connect_ex((host, self.port))
+
+    assert gaps(drive(COUNTER, Connecting, schedule=OVERLAP)) == expected
+
+
 def test_an_await_does_not_hide_a_blocking_driver(drive, server):
     class Blocking(Counter):
         async def add(self, c):
