@@ -238,15 +238,22 @@ def _snapshot(value: object, shown: dict[int, tuple[int, object]], sets: int = 0
     """Format a value so that equal ones look the same in every run. Raises RecursionError.
 
     shown  the objects so far by their `id`, each with the number by which a repetition refers to it
-    sets   the number of sets that the value is inside
+    sets   the number of sets and keys that the value is inside
     """
-    if isinstance(value, Mapping):
-        keyed = sorted(((_snapshot(k, {}, sets), v) for k, v in value.items()), key=itemgetter(0))
-        return f"{{{', '.join(f'{key}: {_snapshot(each, shown, sets)}' for key, each in keyed)}}}"
-    if isinstance(value, set | frozenset):  # its order may change, so it must not affect numbers
+
+    def unordered(member: object) -> str:
+        """Format an element or a key. Their order may change, so it must not affect numbers."""
+        if isinstance(member, str):  # such as the name of a field
+            return _snapshot(member, {})
         if sets == _MOST_NESTED_SETS:
             raise RecursionError
-        return f"{{{', '.join(sorted(_snapshot(each, dict(shown), sets + 1) for each in value))}}}"
+        return _snapshot(member, dict(shown), sets + 1)
+
+    if isinstance(value, Mapping):
+        keyed = sorted(((unordered(k), v) for k, v in value.items()), key=itemgetter(0))
+        return f"{{{', '.join(f'{key}: {_snapshot(each, shown, sets)}' for key, each in keyed)}}}"
+    if isinstance(value, set | frozenset):
+        return f"{{{', '.join(sorted(map(unordered, value)))}}}"
     if isinstance(value, list | tuple):
         return f"[{', '.join(_snapshot(each, shown, sets) for each in value)}]"
     kind: Any = type(value)

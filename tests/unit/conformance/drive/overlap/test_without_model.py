@@ -210,6 +210,15 @@ def test_objects_that_all_refer_to_each_other_are_each_shown_once():
     assert _snapshot(boxes, {}).count("content") == len(boxes)
 
 
+def test_a_key_may_refer_to_the_owner_of_its_dictionary():
+    def owner(number):
+        box = Box({})
+        box.content[Box(box)] = number
+        return box
+
+    assert _snapshot(owner(1), {}) == _snapshot(owner(1), {}) != _snapshot(owner(2), {})
+
+
 def test_many_objects_with_sets_of_each_other_are_rejected_at_once():
     def peers(count):
         boxes = [Box(n) for n in range(count)]
