@@ -6,8 +6,9 @@ import asyncio
 import os
 import threading
 from collections.abc import Callable, Iterable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from contextvars import ContextVar
+from contextvars import ContextVar, copy_context
 from pathlib import Path
 from typing import Any
 
@@ -147,7 +148,10 @@ async def drive_async(
         _ASYNC_TEST.set((loop, on_step))
         return drive(subject, *arguments, **keywords)
 
-    work = asyncio.ensure_future(asyncio.to_thread(run))
+    # In the default executor, the driver would occupy a thread that overlapping calls may need.
+    pool = ThreadPoolExecutor(1, "drive")
+    work = loop.run_in_executor(pool, copy_context().run, run)
+    pool.shutdown(wait=False)
     try:
         return await asyncio.shield(work)
     except asyncio.CancelledError:

@@ -230,7 +230,7 @@ class Overlapper:
         tasks = [] if call.job.activity is None else call.job.activity.tasks
 
         def has_settled(_: float) -> bool:
-            if all(each.done() for each in tasks) and all(each.is_idle for each in proxies):
+            if not tasks and all(each.is_idle for each in proxies):
                 return True
             time.sleep(_POLL_SECONDS)
             return False

@@ -183,7 +183,9 @@ class Threads:
         # A watched call is a request of its own. The others share their context variables.
         context = self._context.copy() if work.activity else self._context
         loop = self._running_loop()
-        self._loop_fields["_default_executor"] = self._pool
+        # The code may rely on the size or the initializer of an executor that it has set.
+        if not _is_of_user(self._loop_fields.get("_default_executor")):
+            self._loop_fields["_default_executor"] = self._pool
         work.coroutine = _awaited(work)
 
         def create() -> None:
@@ -275,8 +277,7 @@ class Threads:
         self._finish(work)
 
     def _finish(self, work: Work) -> None:
-        if work.error is not None:  # its frames may hold the last reference to a cursor or a file
-            traceback.clear_frames(work.error.__traceback__)
+        _clear_frames(work.error)  # they may hold the last reference to a cursor or a file
         if work.activity is not None:
             work.activity.note_return()
         work.is_done = True
@@ -292,6 +293,23 @@ class Threads:
                 )
                 copy_context().run(_start_unwatched, self._loop_thread)
             return self._loop
+
+
+def _clear_frames(error: BaseException | None) -> None:
+    """Free the locals in the tracebacks of an exception, and of all those that it refers to."""
+    pending, seen = [error], set()
+    while pending:
+        if (each := pending.pop()) is not None and id(each) not in seen:
+            seen.add(id(each))
+            traceback.clear_frames(each.__traceback__)
+            members = each.exceptions if isinstance(each, BaseExceptionGroup) else ()
+            pending += [each.__cause__, each.__context__, *members]
+
+
+def _is_of_user(executor: object) -> bool:
+    """Return true for a default executor that neither asyncio nor `drive` has created."""
+    prefix = getattr(executor, "_thread_name_prefix", "asyncio")
+    return prefix != "asyncio" and not isinstance(executor, _DaemonPool)
 
 
 def _start_unwatched(thread: threading.Thread) -> None:

@@ -6,6 +6,7 @@ import asyncio
 import inspect
 import threading
 import types
+import weakref
 from collections.abc import Coroutine, Generator, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import ContextVar
@@ -30,9 +31,11 @@ _POOLS = ("concurrent.futures.", "multiprocessing.pool", "anyio.", "asgiref.")
 class Activity:
     """What one watched call has started.
 
+    It keeps no result or exception alive, because freeing one may close a file or a cursor.
+
     loop           the event loop of an `async` call. Its tasks there are paused and interrupted
                    together
-    tasks          those of these tasks that the call has created
+    tasks          those of these tasks that the call has created, until they end
     jobs           what it has submitted to thread pools
     has_left_work  true if a thread, a task or a job was still running when the call returned
     """
@@ -42,7 +45,7 @@ class Activity:
         self.loop: asyncio.AbstractEventLoop | None = None
         self.tasks: list[asyncio.Task[Any]] = []
         self.threads: list[threading.Thread] = []
-        self.jobs: list[Future[Any]] = []
+        self.jobs: list[weakref.ref[Future[Any]]] = []
         self.has_left_work = False
         self.coroutines: list[tuple[Any, int]] = []
         self._replies_seen = 0
@@ -67,7 +70,7 @@ class Activity:
             any(not _is_of_pool(t) or interesting_lines(thread_frames(t.ident)) for t in alive)
             or any(not each.done() and not each.cancelling() for each in self.tasks)
             or any(each.cr_frame is not None and not each.cr_running for each in elsewhere)
-            or not all(each.done() for each in self.jobs)
+            or any((job := each()) is not None and not job.done() for each in self.jobs)
         )
 
     @types.coroutine
@@ -82,9 +85,12 @@ class Activity:
                 future = coroutine.send(None) if error is None else coroutine.throw(error)
             except StopIteration as stop:
                 return stop.value
+            finally:
+                error = None  # its traceback holds the locals of the coroutine
             if not watch.is_killed:
                 replies = watch.replies
                 error = yield from _suspended(future)
+                del future  # it holds the result
                 is_answered = replies + 1 == watch.replies != self._replies_seen
                 self._replies_seen = watch.replies
                 shape = " ".join(str(each.f_lineno) for each in awaiting_frames(coroutine))
@@ -109,7 +115,10 @@ class Activity:
             except asyncio.CancelledError as cancelled:
                 error = cancelled
             gate = None
-        return error
+        try:
+            return error
+        finally:
+            del error  # its traceback holds this frame, and will hold those of the coroutine
 
     def _describe(self) -> str:
         request = self.watch.last_request
@@ -131,7 +140,7 @@ def activity_patches() -> Iterator[Method]:
     def submit_job(pool: ThreadPoolExecutor, /, *arguments: Any, **keywords: Any) -> Future[Any]:
         job: Future[Any] = submit(pool, *arguments, **keywords)
         if (activity := CURRENT.get()) is not None:
-            activity.jobs.append(job)
+            activity.jobs.append(weakref.ref(job))
         return job
 
     def create_task(loop: asyncio.BaseEventLoop, coro: Any, **options: Any) -> asyncio.Task[Any]:
@@ -141,6 +150,7 @@ def activity_patches() -> Iterator[Method]:
         if loop is not activity.loop:
             return create(loop, coro, **options)
         activity.tasks.append(task := create(loop, activity.run_child(coro), **options))
+        task.add_done_callback(activity.tasks.remove)
         # A task that is cancelled before its first step never starts the inner coroutine.
         task.add_done_callback(lambda _: coro.close())
         return task

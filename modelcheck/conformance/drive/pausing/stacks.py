@@ -23,9 +23,15 @@ _PLUMBING = (
 
 
 def thread_frames(thread: int | None) -> list[FrameType]:
-    """Return the frames of a thread, outermost first; none if it has ended."""
+    """Return the frames of a thread, outermost first; none if it has ended.
+
+    Do not assign the frames of the current thread to a variable. That makes a reference cycle,
+    which keeps the locals of all callers alive, so that their files stay unflushed and locked.
+    """
     frames = []
     frame = None if thread is None else sys._current_frames().get(thread)
+    if frame is sys._getframe():  # it refers to `frames`, which would be such a cycle
+        frame = sys._getframe(1)
     while frame is not None:
         frames.append(frame)
         frame = frame.f_back

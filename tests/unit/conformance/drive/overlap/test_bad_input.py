@@ -125,12 +125,30 @@ def test_a_running_loop_gets_its_own_thread_pool_back():
             await asyncio.to_thread(super().add, c)
 
     async def test():
-        asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(2, "theirs"))
+        await asyncio.to_thread(int)  # the loop creates its pool
         with pytest.raises(modelcheck.Mismatch):
             await modelcheck.drive_async(Pooled)
         return await asyncio.to_thread(threading.current_thread)
 
-    assert asyncio.run(test()).name.startswith("theirs")
+    assert asyncio.run(test()).name.startswith("asyncio")
+
+
+def test_a_default_executor_of_the_user_runs_the_jobs():
+    """Its size or initializer may be what makes the code correct. This race needs both threads."""
+    names = set()
+
+    class Pooled(InMemory):
+        async def add(self, c):
+            names.add((await asyncio.to_thread(threading.current_thread)).name)
+            await asyncio.to_thread(super().add, c)
+
+    async def test():
+        asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(2, "theirs"))
+        with pytest.raises(modelcheck.Mismatch):
+            await modelcheck.drive_async(Pooled)
+
+    asyncio.run(test())
+    assert names and names <= {"theirs_0", "theirs_1"}
 
 
 @pytest.mark.slow
