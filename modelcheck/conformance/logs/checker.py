@@ -203,6 +203,7 @@ class _Checker:
         self._unapplied = property_lines(self._instance.checked)
         self._literal_limits: list[str] = []
         self._disabled_within: dict[str, str] = {}
+        self._raised_for_one_key: dict[Bound, int] = {}
         self._growth_gaps: dict[Gap, None] = {}
         self._failure: _Failure | None = None
         self._finished = 0  # events of the runs that are done
@@ -251,9 +252,11 @@ class _Checker:
         self._format.require_events(self._survey)
         if not unordered:
             self._survey.require_order()
-        request = self._with_sorts(self._survey.runs.values())
-        if request.sorts:
-            self._instance = Instance(request, self._instance.raised)
+        sorts = self._sorts_for(self._survey.runs.values())
+        if sorts != self._instance.request.sorts:
+            surveyed, self._instance = self._instance, self._instance.with_sorts(sorts)
+            if self._instance.raised != surveyed.raised:  # the key of a map may no longer fit
+                return self._read(logs, unordered)
         self._needs = self._survey.largest.needs(self._instance)
         self._literal_limits = self._instance.literal_limits
         self._instance = self._instance.without_removable_limits()
@@ -262,8 +265,8 @@ class _Checker:
     def _new_survey(self, instance: Instance) -> Survey:
         return Survey(instance.checked, self._opaque, self._unlogged, self._format.skew)
 
-    def _with_sorts(self, runs: Iterable[RunIndex]) -> Request:
-        """Return the request with sorts that are large enough for the names of each of the runs.
+    def _sorts_for(self, runs: Iterable[RunIndex]) -> Settings:
+        """Return the sizes to which sorts must grow to hold the names of each of the runs.
 
         A sort never shrinks: a member that has logged nothing still counts for a quorum.
         """
@@ -278,7 +281,7 @@ class _Checker:
                 advice = f"correct the names, or leave out `-D {sort}={size}`"
                 raise SpecError([Diagnostic("log-option", headline, notes=(note,), help=(advice,))])
             sorts[sort] = len(names)
-        return self._instance.request._replace(sorts=Settings(sorts))
+        return Settings(sorts)
 
     # --- the verdict ---
 
@@ -304,17 +307,21 @@ class _Checker:
         If it then passes, the logs do not show whether the further members belong to it.
         """
         shared, explained = self._instance, self._current
-        request = self._with_sorts([run])
-        if request.sorts == shared.request.sorts:
+        sorts = self._sorts_for([run])
+        if sorts == shared.request.sorts:
             return failure
-        self._instance = shared.with_request(request)
+        self._instance = shared.with_sorts(sorts)
         try:
             alone = self._check(run)
+        except EventBeyondBounds as beyond:  # a bound cannot be lifted at these sizes
+            alone = _Failure(run, obstacles=(BeyondType(beyond.cause.key, beyond.cause.number),))
         finally:
             smaller, self._instance = self._instance, shared
         if alone is None:
-            self._instance = smaller.with_request(shared.request)  # the pass rests on its bounds
-            self._growth_gaps |= dict.fromkeys(gaps_of_sizes(shared, request.sorts))
+            # The pass rests on the bounds of `smaller`, which other keys may not be free to lift.
+            self._raised_for_one_key |= smaller.raised
+            self._growth_gaps |= dict.fromkeys(gaps_of_sizes(shared, sorts))
+            self._growth_gaps |= dict.fromkeys(gaps_of_growth(smaller))
             return None
         if not alone.obstacles:
             self._instance = smaller  # a rejection ends the check, and its report needs the model
@@ -398,12 +405,12 @@ class _Checker:
         self, sizes: dict[str, int], failure: _Failure, failed: Search
     ) -> bool | None:
         """Return whether larger sorts get further than a search that failed; None if unknown."""
-        run, request = failure.run, self._instance.request
+        run = failure.run
         assert run is not None
-        request = request._replace(sorts=request.sorts | Settings(sizes))
+        sorts = self._instance.request.sorts | Settings(sizes)
         with suppress(EventBeyondBounds, SpecError):  # a logged map may need all its keys
             search, obstacles = self._attempt(
-                self._instance.with_request(request),
+                self._instance.with_sorts(sorts),
                 run,
                 min(failed.depth + 1, len(run)),
                 must_stop=failure.early_end is not None,
@@ -611,7 +618,7 @@ class _Checker:
             *of_members(self._instance, names_in(self._survey.runs.values())),
             *self._format.assumptions(self._survey.unread.names),
             *skew_assumptions(self._format.skew),
-            *of_bounds(self._instance, self._literal_limits),
+            *of_bounds(self._instance, self._literal_limits, self._raised_for_one_key),
             *of_properties(self._instance, self._unapplied),
         )
         return Caveats((*gaps, *self._growth_gaps), assumed, waivers)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from modelcheck.conformance.tracking.bounds import Instance
+from modelcheck.conformance.tracking.bounds import Bound, Instance
 from modelcheck.conformance.tracking.enumeration import depending_on_size
 from modelcheck.conformance.tracking.triggers import PropertyLine, property_lines
 from modelcheck.model.settings import Settings
@@ -16,13 +16,17 @@ _MOST_UNCHECKED_NAMED = 3
 """More properties that are never checked along a log are only counted."""
 
 
-def of_bounds(instance: Instance, literal_limits: Sequence[str]) -> Iterator[str]:
+def of_bounds(
+    instance: Instance, literal_limits: Sequence[str], also_raised: Collection[Bound] = ()
+) -> Iterator[str]:
     """Yield an assumption that names what was lifted or ignored, if anything was.
 
     literal_limits  the `limit`s that were removed although they depend on no parameter
+    also_raised     the bounds that were raised at other sizes of the sorts
     """
     original = instance.check.model
-    lifted = [bound for bound in instance.raised if isinstance(bound, str)]
+    raised = dict.fromkeys([*instance.raised, *also_raised])
+    lifted = [bound for bound in raised if isinstance(bound, str)]
     lifted += [f"the size of {sort}" for sort in instance.request.sorts.values]
     lifted += [f"`limit {text}`" for text in literal_limits]
     lifted += [f"the budget of {each.name}" for each in original.actions if each.at_most]

@@ -11,7 +11,7 @@ that `limit` bounds. What happens depends on where it has an effect (see `influe
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping
 from enum import Enum, auto
 from functools import cache, cached_property
 from typing import NamedTuple, TypeAlias
@@ -81,6 +81,7 @@ class Instance:
         kept_limits: Collection[str] | None = None,
     ) -> None:
         self._kept_limits = kept_limits
+        self._at_other_sizes: dict[frozenset[tuple[str, int]], Instance] = {}
         self.influence_of = cache(self._influence_of)
         self.request = request
         self.raised = dict(raised)
@@ -170,9 +171,17 @@ class Instance:
         is_endless = Role.ENUMERATED in roles and UNBOUNDED in values.values()
         return None if is_endless or roles & _ROLES_OF_DESIGN else other
 
-    def with_request(self, request: Request) -> Instance:
-        """Return the instance for other sizes of the sorts. Raises SpecError."""
-        return Instance(request, self.raised, self._kept_limits)
+    def with_sorts(self, sorts: Settings) -> Instance:
+        """Return the instance for other sizes of the sorts. Raises SpecError.
+
+        A parameter stays raised only if that leaves the design at the new sizes as it is:
+        `MAX * (size(Node) - 1)` in a guard depends on `MAX` only if there are several nodes.
+        """
+        sizes = frozenset(sorts.numbers.items())
+        if sizes not in self._at_other_sizes:
+            request = self.request._replace(sorts=sorts)
+            self._at_other_sizes[sizes] = Instance(request, {})._raising(self.raised)
+        return self._at_other_sizes[sizes]
 
     def larger(self, bound: Bound, needed: int = 0) -> int:
         """Return the next value to try for a bound that has to admit the number `needed`."""
@@ -206,18 +215,19 @@ class Instance:
     def without_removable_limits(self) -> Instance:
         """Return the instance in which all removable bounds are removed."""
         removable = [each for each in self.influences if self.kind(each) is Kind.REMOVABLE]
-        # Parameters go first and alone, so that only their own effect is compared.
-        instance = self._without([each for each in removable if isinstance(each, str)])
-        return instance._without([each for each in removable if isinstance(each, Inferred)])
+        return self._raising(dict.fromkeys(removable, UNBOUNDED))
 
-    def _without(self, bounds: Sequence[Bound]) -> Instance:
-        if not bounds:
-            return self
-        if all_at_once := self._with_same_design(dict.fromkeys(bounds, UNBOUNDED)):
-            return all_at_once
+    def _raising(self, values: Mapping[Bound, int]) -> Instance:
+        """Return the instance with those of the values that do not change the design."""
         instance = self
-        for bound in bounds:
-            instance = instance._with_same_design({bound: UNBOUNDED}) or instance
+        # Parameters go first and alone, so that only their own effect is compared.
+        for kind in (str, Inferred):
+            group = {bound: size for bound, size in values.items() if isinstance(bound, kind)}
+            if group and (all_at_once := instance._with_same_design(group)):
+                instance = all_at_once
+                continue
+            for bound, size in group.items():
+                instance = instance._with_same_design({bound: size}) or instance
         return instance
 
     @property

@@ -337,6 +337,55 @@ def test_an_undecided_key_does_not_hide_a_rejected_one(conform: Conform) -> None
     assert conform(REGISTER, [undecided, bad], settings=pinned).verdict == "rejected"
 
 
+QUOTA = """
+sort Node
+param MAX: int = 2
+param QUOTA: int = {quota}
+state
+  s
+    ticks: 0..100 = 0
+    taken: 0..100 = 0
+action tick(p in Node)
+  limit s.ticks < MAX
+  s.ticks += 1
+action take(p in Node)
+  when s.taken < QUOTA
+  s.taken += 1
+check small
+  Node = 1
+  expect holds
+"""
+
+
+def steps_of_key(key: str, action: str, nodes: str) -> list[Line]:
+    return [{"key": key, **step(action, p=node)} for node in nodes]
+
+
+@pytest.mark.parametrize(
+    ("quota", "ticking", "taking"),
+    [("MAX * (size(Node) - 1)", "xxx", "xyx"), ("MAX * (2 - size(Node))", "xyx", "xxx")],
+)
+def test_a_bound_is_not_lifted_at_a_size_at_which_a_rule_reads_it(
+    conform: Conform, quota: str, ticking: str, taking: str
+) -> None:
+    def result_of(nodes: str) -> LogResult:
+        lines = [*steps_of_key("a", "tick", ticking), *steps_of_key("b", "take", nodes)]
+        return conform(QUOTA.format(quota=quota), lines, waive=["Node"])
+
+    assert result_of(taking).verdict == "undecided"
+    assert (within_quota := result_of(taking[:2]))
+    assert "MAX and the size of Node only bound the check" in within_quota.caveats.assumptions
+
+
+def test_a_bound_that_a_map_key_needs_is_examined_again_when_a_sort_grows(conform: Conform) -> None:
+    model = QUOTA.format(quota="MAX * (size(Node) - 1)")
+    model = model.replace("0..100 = 0", "0..MAX = 0\n    seen: map 0..MAX to bool = false", 1)
+    model = model.replace("s.ticks += 1", "s.ticks += 1\n  s.seen[s.ticks] := true")
+    beyond = step("take", {"s.seen": {"3": False}}, p="x")
+    lines = [step("take", p="x"), step("take", p="y"), beyond]
+    assert conform(model, lines).verdict == "undecided"
+
+
 def test_a_deeply_nested_key_of_a_map_is_an_error(conform: Conform) -> None:
     model = "state\n  s\n    m: map bool to bool = false\naction up\n  s.m[true] := true\n"
     lines = [step("up", {"s.m": {'{"a":' * 20_000: True}})]
