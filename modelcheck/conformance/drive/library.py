@@ -151,7 +151,6 @@ async def drive_async(
     # In the default executor, the driver would occupy a thread that overlapping calls may need.
     pool = ThreadPoolExecutor(1, "drive")
     work = loop.run_in_executor(pool, copy_context().run, run)
-    pool.shutdown(wait=False)
     try:
         return await asyncio.shield(work)
     except asyncio.CancelledError:
@@ -159,6 +158,9 @@ async def drive_async(
         with suppress(Exception):
             await work  # the thread still needs this loop to close the system
         raise
+    finally:
+        # After a second cancellation the thread still needs this loop, so it cannot be joined.
+        pool.shutdown(wait=work.done() and not work.cancelled())
 
 
 def _overridden(options: DriveOptions, **keywords: Any) -> DriveOptions:

@@ -243,7 +243,7 @@ def _snapshot(value: object, shown: dict[int, tuple[int, object]], sets: int = 0
 
     def unordered(member: object) -> str:
         """Format an element or a key. Their order may change, so it must not affect numbers."""
-        if isinstance(member, str):  # such as the name of a field
+        if not _may_contain_objects(member):  # copying `shown` for each would take quadratic time
             return _snapshot(member, {})
         if sets == _MOST_NESTED_SETS:
             raise RecursionError
@@ -264,6 +264,14 @@ def _snapshot(value: object, shown: dict[int, tuple[int, object]], sets: int = 0
     shown[id(value)] = len(shown) + 1, value
     fields = object.__getstate__(value) or {}  # with the `__slots__`
     return f"{kind.__name__}({_snapshot(fields, shown, sets)})"
+
+
+def _may_contain_objects(member: object) -> bool:
+    """Return false for a key or an element that `_snapshot` formats without numbering objects."""
+    if isinstance(member, tuple | frozenset):
+        return any(map(_may_contain_objects, member))
+    kind: Any = type(member)
+    return isinstance(member, Mapping | list | set) or kind.__repr__ is object.__repr__
 
 
 def _without_records(value: object) -> object:

@@ -237,6 +237,9 @@ class Threads:
             self._loop_fields["_default_executor"] = self._pool.replaced
         self._pool.shutdown(wait=False)
         if self._has_given_up:
+            if _is_of_user(self._loop_fields.get("_default_executor")):
+                # `asyncio.run` would wait for a stuck job before it lets the report through.
+                self._loop_fields["_default_executor"] = None
             # At its exit, Python waits for the threads in this table even if they are daemons.
             of_pools = vars(concurrent.futures.thread).get("_threads_queues", {})
             for thread in [each for each in of_pools if each.daemon]:
@@ -301,7 +304,12 @@ def _clear_frames(error: BaseException | None) -> None:
     while pending:
         if (each := pending.pop()) is not None and id(each) not in seen:
             seen.add(id(each))
-            traceback.clear_frames(each.__traceback__)
+            for frame, _ in traceback.walk_tb(each.__traceback__):
+                # Clearing a suspended frame would close its generator or coroutine. CPython's
+                # collector tracks a frame only once its function has ended.
+                if gc.is_tracked(frame):
+                    with suppress(RuntimeError):  # it is still running
+                        frame.clear()
             members = each.exceptions if isinstance(each, BaseExceptionGroup) else ()
             pending += [each.__cause__, each.__context__, *members]
 

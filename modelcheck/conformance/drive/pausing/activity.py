@@ -175,4 +175,6 @@ def _suspended(future: object) -> Generator[Any, None, BaseException | None]:
         raise
     except BaseException as error:
         return error
+    finally:
+        del future  # it holds its exception, whose traceback holds this frame
     return None

@@ -152,6 +152,25 @@ def test_a_default_executor_of_the_user_runs_the_jobs():
 
 
 @pytest.mark.slow
+def test_a_stuck_job_in_the_executor_of_the_user_does_not_hide_the_report():
+    released, ended = threading.Event(), []
+
+    class Stuck(Counter):
+        async def add(self, c):
+            await asyncio.to_thread(lambda: ended.append(released.wait(30)))
+
+    async def test():
+        asyncio.get_running_loop().set_default_executor(pool)
+        await modelcheck.drive_async(Stuck, timeout=0.5)
+
+    with ThreadPoolExecutor(2) as pool:
+        with pytest.raises(modelcheck.Undecided):
+            asyncio.run(test())
+        released.set()
+    assert all(ended), "the loop has waited for the job"
+
+
+@pytest.mark.slow
 def test_a_deadlock_of_two_calls_is_named(drive):
     class Opposite(Counter):
         def __init__(self):

@@ -88,6 +88,15 @@ async def cancelled_task(acquire):
     await asyncio.wait([task])
 
 
+async def failed_task(acquire):
+    async def failing():
+        fail(acquire)
+
+    _resource = acquire()
+    with suppress(KeyError):
+        await asyncio.create_task(failing())
+
+
 async def timeout(acquire):
     with suppress(TimeoutError):
         async with asyncio.timeout(0):
@@ -95,7 +104,8 @@ async def timeout(acquire):
 
 
 @pytest.mark.parametrize(
-    "use", [operation_on_a_file, result_of_a_task, result_of_a_job, cancelled_task, timeout]
+    "use",
+    [operation_on_a_file, result_of_a_task, result_of_a_job, cancelled_task, failed_task, timeout],
 )
 def test_a_resource_is_freed_while_its_call_goes_on(drive, use):
     class Using(Owner):
@@ -149,3 +159,26 @@ def test_the_exception_of_an_aborted_call_holds_no_resource(drive, use):
     counts = []
     assert drive(COUNTER, Aborting, use, counts, schedule=OVERLAP)
     assert set(counts) == {0}
+
+
+def test_a_worker_survives_the_abort_of_a_call_to_which_it_has_handed_an_error(drive):
+    def serve():
+        while True:
+            try:
+                raise KeyError
+            except KeyError as error:
+                yield error
+
+    class Delegating(Counter):
+        may_abort = (LookupError,)
+
+        def add(self, c):
+            before = self.value
+            modelcheck.pause()
+            if self.value != before:
+                raise LookupError from next(worker)
+            self.value += 1
+
+    worker = serve()
+    assert drive(COUNTER, Delegating, schedule=OVERLAP)
+    assert worker.gi_suspended
