@@ -7,7 +7,7 @@ import selectors
 import socket
 import threading
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 
 from modelcheck.conformance.drive.pausing.framing import Framing
 from modelcheck.conformance.drive.pausing.watch import Watch
@@ -197,13 +197,29 @@ class Proxy:
     def _serve(self, link: _Link, client: socket.socket) -> None:
         with client:
             try:
-                server = socket.create_connection(self._server, _CONNECT_SECONDS)
+                server = self._connect()
             except (OSError, UnicodeError) as error:  # the latter for an impossible host name
                 reason = str(getattr(error, "strerror", None) or error).lower()
                 self.error = f"cannot reach {self._server[0]}:{self._server[1]}: {reason}"
             else:
                 self.has_connected = True
                 with server:
+                    link.run(server)
+
+    def _connect(self) -> socket.socket:
+        """Connect to the first address of the server that answers. Raises OSError, UnicodeError."""
+        failure = OSError("the host has no address")
+        for family, *_, address in socket.getaddrinfo(*self._server, type=socket.SOCK_STREAM):
+            try:
+                with ExitStack() as on_failure:
+                    server = on_failure.enter_context(socket.socket(family))
+                    # Before it is connected, or it could be taken for a bypass of the proxy.
                     with suppress(OSError):  # on Windows, a socket is no file
                         self.inodes.add(os.fstat(server.fileno()).st_ino)
-                    link.run(server)
+                    server.settimeout(_CONNECT_SECONDS)
+                    server.connect(address)
+                    on_failure.pop_all()
+                    return server
+            except OSError as error:
+                failure = error
+        raise failure

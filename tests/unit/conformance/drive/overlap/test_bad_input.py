@@ -193,19 +193,18 @@ def test_a_proxy_is_closed_although_no_call_is_watched(drive, server):
 
 def test_a_proxy_that_is_closed_while_it_connects_leaves_no_thread(monkeypatch):
     is_connecting, is_stopped = threading.Event(), threading.Event()
-    connect, stop = socket.create_connection, proxy._Link.stop
+    connect, stop = proxy.Proxy._connect, proxy._Link.stop
 
-    def connect_late(address, *arguments):
-        if address == silent.getsockname():
-            is_connecting.set()
-            is_stopped.wait()
-        return connect(address, *arguments)
+    def connect_late(self):
+        is_connecting.set()
+        is_stopped.wait()
+        return connect(self)
 
-    monkeypatch.setattr(socket, "create_connection", connect_late)
+    monkeypatch.setattr(proxy.Proxy, "_connect", connect_late)
     monkeypatch.setattr(proxy._Link, "stop", lambda link: (stop(link), is_stopped.set()))
     with socket.create_server(("127.0.0.1", 0)) as silent:
         running = proxy.Proxy(silent.getsockname(), lambda: None)
-        with connect(("127.0.0.1", running.port)):
+        with socket.create_connection(("127.0.0.1", running.port)):
             is_connecting.wait()
             threads = list(running._links.values())
             running.close()
