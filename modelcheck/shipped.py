@@ -11,20 +11,14 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
-from hashlib import sha256
 from pathlib import Path
 
-from attrs import evolve
-
 from modelcheck.diagnostics import Diagnostic, SpecError, listing, near
-from modelcheck.source import NotAModelFile, Source
+from modelcheck.source import Source, is_local, real_path
 
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
 _COPIES = Path("protocols")
-_IMPORT = re.compile(r'\bimport\s*"([^"\n]*)"')
 _PACKAGE = Path(__file__).resolve().parent
 
 
@@ -44,11 +38,6 @@ def document(name: str) -> Path:
     pyproject.toml puts these files into the wheel.
     """
     return _directory("docs") / name
-
-
-def import_directories() -> tuple[Path, ...]:
-    """Return the directories to search for an import, after the importing file's own."""
-    return specs_directory(), protocols_directory()
 
 
 def _directory(name: str) -> Path:
@@ -88,7 +77,7 @@ def look_up(path: str) -> Path | None:
     if found := on_disk(path):
         return found
     # `./consensus` is explicitly local. If it is missing, the shipped folder must not stand in.
-    if os.path.isabs(path) or path.replace(os.sep, "/").startswith(("./", "../")):
+    if is_local(path):
         return None
     if found := _below(protocols_directory(), path):
         return shown(_own_copy(found))
@@ -199,33 +188,9 @@ def shipped_names() -> list[str]:
     ]
 
 
-def imported(importing: str, path: str) -> Path | None:
-    """Return the file that an import names; None if it is missing or not a model file."""
-    try:
-        return find_import(importing, path)
-    except NotAModelFile:
-        return None
-
-
-def find_import(importing: str, path: str) -> Path | None:
-    """The regular file that an import names: beside the importing file, else a shipped one.
-
-    None if it is nowhere. The importing file itself is what was meant only if there is nothing
-    else. Reads no file. Raises NotAModelFile.
-    """
-    directories = (Path(importing).parent, *import_directories())
-    candidates = [Path(os.path.normpath(directory / path)) for directory in directories]
-    found = [each for each in candidates if os.path.isfile(each)]
-    others = [each for each in found if not is_same_file(each, importing)]
-    chosen = next(iter(others or found), None)
-    if chosen is not None and not leads_to_model(chosen):
-        raise NotAModelFile
-    return chosen
-
-
 def is_library(source: Source) -> bool:
     """Return true for one of the shipped library files, which the test suite has type-checked."""
-    return Path(os.path.abspath(source.path)).is_relative_to(specs_directory())
+    return Path(source.real_path).is_relative_to(real_path(specs_directory()))
 
 
 def leads_to_model(path: Path) -> bool:
@@ -235,72 +200,6 @@ def leads_to_model(path: Path) -> bool:
     name an arbitrary file.
     """
     return os.path.realpath(path).endswith(SUFFIX)
-
-
-def noting_hidden(error: SpecError, importing: str, origins: Mapping[str, str]) -> SpecError:
-    """Add a note to each error about a missing import that is due to a shadowed shipped file.
-
-    origins  for each imported name, the path as it is written; without a list, the path is the name
-    """
-    diagnostics = list(error.diagnostics)
-    for name, path in origins.items():
-        found, spec = imported(importing, path), specs_directory() / path
-        is_readable = os.path.isfile(spec) and leads_to_model(spec)
-        hidden = found and is_readable and not is_same_file(found, str(spec))
-        if hidden and name in (path, *re.findall(r"\w+", spec.read_text("utf-8"))):
-            note = (
-                f"your own `{path}` hides the shipped file of that name; "
-                "rename yours to use the shipped one"
-            )
-            for i, each in enumerate(diagnostics):
-                is_missing = each.id in ("unknown-import", "unknown-template")
-                if is_missing and each.subject == name:
-                    diagnostics[i] = evolve(each, notes=(*each.notes, note))
-    return SpecError(diagnostics)
-
-
-def imports_in(text: str) -> list[str]:
-    """Return the import paths in a source text, which need not parse."""
-    return _IMPORT.findall(text)
-
-
-def with_imports(paths: Iterable[Path]) -> Iterator[tuple[Path, bytes]]:
-    """Yield each of the files and of their transitive imports that can be read, with its bytes."""
-    todo = list(paths)
-    for path in todo:  # the loop appends the imports that it finds
-        with suppress(SpecError, OSError, ValueError):
-            data = read(path)
-            yield path, data
-            for name in imports_in(data.decode(errors="replace")):
-                found = imported(str(path), name)
-                if found and found not in todo:
-                    todo.append(found)
-
-
-def stamp(paths: Iterable[Path]) -> str:
-    """Return a hash that changes whenever one of the files, or one of their imports, is saved."""
-    digest = sha256()
-    for path, data in with_imports(paths):
-        with suppress(OSError):
-            digest.update(repr((str(path), path.stat().st_mtime_ns, len(data))).encode() + data)
-    return digest.hexdigest()
-
-
-def importable(importing: str, path: str) -> list[str]:
-    """Return the model files that could be imported from the directory that `path` points into."""
-    folder = os.path.dirname(path)
-    found: list[str] = []
-    for directory in (Path(importing).parent, *import_directories()):
-        try:
-            inside = sorted((directory / folder).glob(f"*{SUFFIX}"))
-        except (OSError, ValueError):
-            continue
-        found += [
-            os.path.join(folder, each.name)
-            for each in inside
-            if os.path.normpath(each) != os.path.normpath(importing)
-        ]
-    return list(dict.fromkeys(found))
 
 
 def siblings(path: str) -> list[str]:
@@ -324,8 +223,3 @@ def _file_error(
     id: str, headline: str, *, notes: tuple[str, ...] = (), help: tuple[str, ...] = ()
 ) -> SpecError:
     return SpecError([Diagnostic(id, headline, notes=notes, help=help)])
-
-
-def is_same_file(path: Path, other: str) -> bool:
-    """Return true if two paths are equal when made absolute; links are not followed."""
-    return os.path.abspath(path) == os.path.abspath(other)

@@ -7,8 +7,10 @@ trace can point at the user's own text.
 
 from __future__ import annotations
 
+import os
 from bisect import bisect_right
 from functools import cached_property
+from pathlib import PurePath
 
 from attrs import field
 
@@ -17,6 +19,19 @@ from modelcheck.lazy_attrs import define, frozen
 
 class NotAModelFile(Exception):
     """An import leads to a file that must not be read: its real path does not end in `.model`."""
+
+
+def is_local(path: str) -> bool:
+    """Return true if a path is absolute or begins with `./` or `../`, so that it is not shipped."""
+    return bool(PurePath(path).anchor) or path.replace(os.sep, "/").startswith(("./", "../"))
+
+
+def real_path(path: str | os.PathLike[str]) -> str:
+    """Return what identifies a file: its absolute path without symbolic links and `..`."""
+    try:
+        return os.path.realpath(path)
+    except (OSError, ValueError):  # the working directory is gone, or no file can have this name
+        return os.fspath(path)
 
 
 @define(eq=False)
@@ -28,6 +43,11 @@ class Source:
 
     path: str
     text: str
+
+    @cached_property
+    def real_path(self) -> str:
+        """The identity of the file, which is equal for all spellings of its path."""
+        return real_path(self.path)
 
     @cached_property
     def _line_starts(self) -> list[int]:

@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING, Any
 
 from attrs import evolve
 
-from modelcheck import shipped
+from modelcheck import import_paths, shipped
 from modelcheck.diagnostics import Collector, Diagnostic, SpecError, hint
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
@@ -427,13 +427,13 @@ def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None =
 
     try:
         resolved = resolve(
-            source, parsed, read, shipped.importable, uses or UNWANTED, shipped.is_library
+            source, parsed, read, import_paths.importable, uses or UNWANTED, shipped.is_library
         )
     except SpecError as error:
         imports = [each for each in parsed.declarations if isinstance(each, Import)]
         origins = {name.name: each.path for each in imports for name in each.names}
         origins |= {each.path: each.path for each in imports if not each.names}
-        raise shipped.noting_hidden(error, source.path, origins) from None
+        raise import_paths.offering_local(error, source.path, origins) from None
     return File(source.path, resolved)
 
 
@@ -799,7 +799,7 @@ def _read_import(
     """
     from modelcheck.parse.stored import parse, parse_library
 
-    if (found := shipped.find_import(importing, path)) is None:
+    if (found := import_paths.find_import(importing, path)) is None:
         return None
     if found not in known:
         source = read_source(shipped.shown(found))

@@ -22,7 +22,7 @@ from urllib.parse import parse_qs, urlencode
 
 from attrs import evolve
 
-from modelcheck import api, shipped
+from modelcheck import api, import_paths, shipped
 from modelcheck.api.records import file_of, read_record
 from modelcheck.api.settings import read_line, read_options
 from modelcheck.browse.documents import (
@@ -129,7 +129,7 @@ class Site:
         return self._file(name)
 
     def _stamp(self, name: str) -> str:
-        return shipped.stamp([self._paths[name]])
+        return import_paths.stamp([self._paths[name]])
 
     def _file(self, name: str) -> api.File:
         """Return the loaded file, reloading it if it has changed on disk."""

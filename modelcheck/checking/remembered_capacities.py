@@ -11,7 +11,6 @@ so a wrong entry can cost time or memory, but cannot change a verdict.
 from __future__ import annotations
 
 import json
-import os
 from contextlib import suppress
 from functools import cached_property
 
@@ -137,7 +136,7 @@ class RememberedCapacities:
         is_limited = limits.states is not None or limits.depth is not None
         if check.span is None or is_limited or self.options.checkpoint or not is_code_current():
             return None
-        path = os.path.abspath(check.span.source.path)
+        path = check.span.source.real_path
         return ["missed capacities", path, check.name, str(check.model.settings)]
 
     def _with_missed(self, guessed: Raised) -> Raised:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from tempfile import mkdtemp
 
-from modelcheck import api, shipped
+from modelcheck import api, import_paths, shipped
 from modelcheck.writing import write_inside
 
 COMMAND, FINDINGS = "command.txt", "findings.txt"
@@ -23,7 +23,7 @@ def save(file: api.File, command: Sequence[str], findings: str, where: Path) -> 
     # The library comes with modelcheck, so its files need no copy.
     files = {
         path: data
-        for path, data in shipped.with_imports([own])
+        for path, data in import_paths.with_imports([own])
         if path == own or not path.is_relative_to(shipped.specs_directory())
     }
     root = os.path.commonpath([os.path.normpath(path.parent) for path in (own, *files)])

@@ -14,7 +14,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TypeAlias
 
-from modelcheck import shipped
+from modelcheck import import_paths, shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -124,7 +124,7 @@ class _Files:
         self._saved = False
 
     def _stamp(self) -> str:
-        return shipped.stamp(self._paths())
+        return import_paths.stamp(self._paths())
 
     def _paths(self) -> list[Path]:
         paths: list[Path] = []

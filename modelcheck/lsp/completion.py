@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 
 from attrs import evolve
 
-from modelcheck import api, shipped
+from modelcheck import api, import_paths
 from modelcheck.diagnostics import Collector, SpecError
 from modelcheck.lsp.hover import written
 from modelcheck.lsp.index import declared_by
@@ -96,7 +96,7 @@ def complete(workspace: Workspace, path: str, offset: int) -> tuple[int, list[It
     analysis = workspace.latest.get(path) or workspace.analysis(path)
     line = text[text.rfind("\n", 0, offset) + 1 : offset]
     if typed := re.fullmatch(r'import +"([^"]*)', line):
-        files = shipped.importable(path, typed[1])
+        files = import_paths.importable(path, typed[1])
         return offset - len(typed[1]), [Item(each, "file") for each in files]
     head = re.sub(r"\w+$", "", line)
     start = offset - len(line) + len(head)

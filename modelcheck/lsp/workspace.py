@@ -11,7 +11,7 @@ from pathlib import Path
 
 from attrs import Factory
 
-from modelcheck import api, shipped
+from modelcheck import api, import_paths, shipped
 from modelcheck.diagnostics import Collector, Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.lint.lint import no_fairness
@@ -22,7 +22,7 @@ from modelcheck.parse.parser import parse, parse_partly
 from modelcheck.resolve.file import Parsed
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.uses import Uses
-from modelcheck.source import Source
+from modelcheck.source import Source, real_path
 
 
 @define(eq=False)
@@ -101,6 +101,9 @@ class Workspace:
     def source(self, path: str) -> Source:
         """Return a file's text from its editor buffer, or else from disk. Raises SpecError."""
         text = self.buffers.get(path)
+        if text is None:  # the editor may have opened the file through a link
+            by_real_path = {real_path(each): text for each, text in self.buffers.copy().items()}
+            text = by_real_path.get(real_path(path))
         return Source(path, api.read_source(Path(path)).text if text is None else text)
 
     def analysis(self, path: str) -> Analysis:
@@ -127,7 +130,7 @@ class Workspace:
 
     def read_import(self, importing: str, written: str) -> Parsed | None:
         """Find and parse an imported file; None if absent. Raises SpecError, NotAModelFile."""
-        found = shipped.find_import(importing, written)
+        found = import_paths.find_import(importing, written)
         if found is None:
             return None
         path = os.path.abspath(found)
@@ -156,7 +159,7 @@ class Workspace:
     def importers(self, paths: Collection[str]) -> set[str]:
         """Return the files that import any of `paths`, directly or indirectly."""
         written = {path: _saved_imports(path) for path in set(self._files(paths))}
-        written |= {path: shipped.imports_in(text) for path, text in self.buffers.items()}
+        written |= {path: import_paths.imports_in(text) for path, text in self.buffers.items()}
         found, last = set[str](), set(paths)
         while last:
             names = tuple(map(os.path.basename, last))
@@ -185,7 +188,7 @@ class Workspace:
 
 def imported(importing: str, written: str) -> str | None:
     """The path of the file that an import names; None if there is none."""
-    found = shipped.imported(importing, written)
+    found = import_paths.imported(importing, written)
     return None if found is None else os.path.abspath(found)
 
 
@@ -205,4 +208,4 @@ def _saved_imports(path: str) -> list[str]:
 
 @lru_cache(maxsize=4096)
 def _imports(path: str, *_version: int) -> list[str]:
-    return shipped.imports_in(api.read_source(Path(path)).text)
+    return import_paths.imports_in(api.read_source(Path(path)).text)

@@ -42,7 +42,7 @@ from modelcheck.resolve.symbols.names import (
 )
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.uses import UNWANTED, Uses
-from modelcheck.source import NotAModelFile, Source, Span, one_line
+from modelcheck.source import NotAModelFile, Source, Span, is_local, one_line
 
 Parsed: TypeAlias = tuple[Source, tree.File]
 Read: TypeAlias = Callable[[str, str], Parsed | None]
@@ -303,7 +303,7 @@ def _stem(path: str) -> str:
 
 @define(eq=False)
 class _Loader:
-    """Reads imports, each file once, and puts imported names in place."""
+    """Reads imports, each file once, and puts imported names in place. Keys are real paths."""
 
     collector: Collector
     read: Read
@@ -311,7 +311,7 @@ class _Loader:
     uses: Uses
     is_verified: IsVerified
     done: dict[str, Module] = Factory(dict)
-    open: list[str] = Factory(list)
+    open: dict[str, Source] = Factory(dict)
     broken: set[str] = Factory(set)
     """The files with a failed import. Names missing from them are not reported again."""
 
@@ -319,23 +319,23 @@ class _Loader:
         """Build the symbol table of a file, loading its imports recursively."""
         module = declare(file, source, self.collector)
         self.uses.enter(module)
-        self.open.append(source.path)
+        self.open[source.real_path] = source
         importer = Importer(module, self.collector)
         imports = (each for each in file.declarations if isinstance(each, tree.Import))
         # Listed names hide those of an import without a list, so they are entered first.
         for each in sorted(imports, key=lambda each: not each.names):
             imported = self._import(each, module)
-            if imported is None or imported.source.path in self.broken:
-                self.broken.add(source.path)
+            if imported is None or imported.source.real_path in self.broken:
+                self.broken.add(source.real_path)
             else:
                 importer.enter(each, imported)
-        self.open.pop()
+        del self.open[source.real_path]
         # After a failed import, a missing type would be mistaken for a new variant.
-        if source.path not in self.broken:
+        if source.real_path not in self.broken:
             declare_single_forms(module)
             lower_processes(module, self.collector)
             declare_parts(module, self.collector)
-        self.done[source.path] = module
+        self.done[source.real_path] = module
         return module
 
     def _import(self, declared: tree.Import, module: Module) -> Module | None:
@@ -355,35 +355,20 @@ class _Loader:
             )
             return None
         if parsed is None:
-            others = self.names(module.source.path, declared.path) if self.names else ()
-            stems = {_stem(path): path for path in others}
-            close = near(_stem(declared.path), stems)
-            self.collector.error(
-                "no-such-import",
-                f"cannot find the imported file `{declared.path}`",
-                declared.path_span,
-                notes=(
-                    "the path is looked up relative to the importing file, and then in the "
-                    "shipped `specs/` and `protocols/`",
-                ),
-                help=(
-                    f"did you mean {listing([stems[each] for each in close], 'or')}?"
-                    if close
-                    else "check the path; it must end in `.model`",
-                ),
-            )
+            self._report_missing(declared, module)
             return None
         source, file = parsed
-        if source.path in self.open:
+        if source.real_path in self.open:
+            cycle = [each.path for each in (*self.open.values(), source)]
             self.collector.error(
                 "import-cycle",
                 f"circular import of `{declared.path}`",
                 declared.path_span,
-                notes=(f"the cycle is {' -> '.join([*self.open, source.path])}",),
+                notes=(f"the cycle is {' -> '.join(cycle)}",),
                 help=("move the shared declarations into a third file",),
             )
             return None
-        imported = self.done.get(source.path)
+        imported = self.done.get(source.real_path)
         if imported is None:
             imported = self.module(source, file)
             _validate_shape(file, self.collector)
@@ -395,3 +380,28 @@ class _Loader:
             if not self.collector.errors and not is_needless:
                 elaborate_open(imported, self.collector, self.uses)
         return imported
+
+    def _report_missing(self, declared: tree.Import, module: Module) -> None:
+        path = declared.path
+        others = self.names(module.source.path, path) if self.names else ()
+        stems = near(_stem(path), map(_stem, others))
+        close = [each for stem in stems for each in others if _stem(each) == stem]
+        hints = [f"did you mean {listing(close, 'or')}?"] if close else []
+        if is_local(path):
+            note = "the path is relative to the importing file, and never names a shipped file"
+            bare = path.removeprefix("./")
+            if self.names and bare in self.names(module.source.path, bare):
+                hints.append(f'to import the shipped file, write `"{bare}"`')
+        else:
+            note = "a path without `./` or `../` names a file that is shipped with modelcheck"
+            if f"./{path}" in others:
+                hints.clear()
+            if path.endswith(".model"):
+                hints.append(f'to import a file of your own, write `"./{path}"`')
+        self.collector.error(
+            "no-such-import",
+            f"cannot find the imported file `{path}`",
+            declared.path_span,
+            notes=(note,),
+            help=tuple(hints) or ("check the path; it must end in `.model`",),
+        )

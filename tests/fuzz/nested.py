@@ -138,7 +138,7 @@ def draw(seed: int) -> tuple[str, Check]:
         base = types + _filled(_BASE + _MOVES, shape, rnd)
         wider = base.replace("type A0 = 0..", "type A0 = -1..")
         chosen = [_filled(each, shape, rnd) for each in rnd.sample(DECLARATIONS, _IN_A_MODEL)]
-        head = f'protocol Nested\nimport "wider.model" (Wider)\n{base}'
+        head = f'protocol Nested\nimport "./wider.model" (Wider)\n{base}'
         while chosen:
             groups = [group for each in chosen for group in _GROUP.findall(each)]
             rest = [_GROUP.sub("", each) for each in chosen]

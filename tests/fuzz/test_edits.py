@@ -30,7 +30,7 @@ from tests.uncached import cached, uncached
 FILES = {
     MAIN: """\
 protocol P
-import "library.model"
+import "./library.model"
 sort Node
 param TOP: int = 2
 type Level = 0..3

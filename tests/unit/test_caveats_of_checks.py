@@ -63,7 +63,7 @@ def test_a_refinement_says_that_it_ignores_the_abstract_budgets(tmp_path: Path) 
     text = "state\n  lamp\n    on: bool = false\nfault flip {}\n  lamp.on := not lamp.on\n"
     (tmp_path / "once.model").write_text("protocol Once\n" + text.format("at most 1"), "utf-8")
     (tmp_path / "often.model").write_text(
-        'protocol Often\nimport "once.model" (Once)\n'
+        'protocol Often\nimport "./once.model" (Once)\n'
         + text.format("at most 3")
         + "stops when true\nrefines Once with (lamp.on = lamp.on)\ncheck small\n  expect holds\n",
         "utf-8",

@@ -87,7 +87,7 @@ def _target(concrete: Protocol, name: tree.Identifier) -> Module | TemplateEntit
         headline = f"unknown protocol `{name.name}`"
         help_ = (
             did_you_mean(name.name, concrete.module.names_of(ProtocolEntity, TemplateEntity))
-            or f'import it: `import "{name.name.lower()}.model" ({name.name})`'
+            or f'import it: `import "./{name.name.lower()}.model" ({name.name})`'
         )
         if isinstance(entity, TemplateEntity):
             headline = f"cannot refine `{name.name}`, which has no state"

@@ -43,7 +43,7 @@ def warnings(folder: Path, name: str) -> dict[str, str]:
 @pytest.mark.slow
 def test_only_vacuity_is_left_and_it_points_at_the_use(tmp_path: Path) -> None:
     (tmp_path / "stage.model").write_text(LIBRARY, "utf-8")
-    user = f'protocol P\nimport "stage.model" (Stage)\n{USES}'
+    user = f'protocol P\nimport "./stage.model" (Stage)\n{USES}'
     (tmp_path / "user.model").write_text(user, "utf-8")
     (tmp_path / "author.model").write_text(f"protocol P\n{LIBRARY}{USES}", "utf-8")
     assert warnings(tmp_path, "user.model") == {"vacuous": "user.model:3"}

@@ -50,7 +50,7 @@ template Sink(input: seq of 1..2 up to 2)
 """
 USER = f"""\
 protocol User
-import "sink.model" (Sink)
+import "./sink.model" (Sink)
 {MODEL}\
 use Sink(input = s.log) as table
 check only

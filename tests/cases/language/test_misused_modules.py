@@ -33,7 +33,7 @@ template Tables(Owner: type)
 """
 
 USER = """protocol User
-import "table.model" (Table, Tables)
+import "./table.model" (Table, Tables)
 sort Worker
 type Workers = set of Worker
 type Id = 1..2

@@ -360,7 +360,7 @@ def test_a_refinement_mapping_can_name_a_variable_with_its_module(
 ) -> None:
     uses = "".join(f"use Flag(Member = Node) as {each}\n" for each in instances)
     concrete = f"""protocol Concrete
-import "abstract.model" (Abstract)
+import "./abstract.model" (Abstract)
 sort Node
 state
   each Node

@@ -206,7 +206,7 @@ object Cell(Value: type, first: Value)
 
 CLIENT = """
 protocol Client
-import "cell.model" (Cell)
+import "./cell.model" (Cell)
 type N = 0..2
 type Job = Idle | Busy
 sort User

@@ -44,7 +44,7 @@ stops when face.hour == LAST
 
 CONCRETE = """
 protocol Watch
-import "clock.model" (Clock)
+import "./clock.model" (Clock)
 param LAST: int = 2
 sort Node
 state
@@ -213,7 +213,7 @@ def test_two_groups_with_a_variable_of_one_name_are_told_apart(
 ) -> None:
     sizes = "Node = 2, Disk = 2" if declared.startswith("sort") else "faults none"
     abstract = TWO_GROUPS.format(name="Abstract", head=declared)
-    imported = f'import "abstract.model" (Abstract)\n{declared}'
+    imported = f'import "./abstract.model" (Abstract)\n{declared}'
     concrete = TWO_GROUPS.format(name="Concrete", head=imported)
     concrete += MAPPED.format(mapping=mapping, sizes=sizes, verdict=verdict)
     path = beside(tmp_path, abstract=abstract, concrete=concrete)

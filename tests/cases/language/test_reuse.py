@@ -124,7 +124,7 @@ type Maybe = Paint?
 """
 
 LIBRARY = """
-import "types.model" (Colour, Red, Green, Paint)
+import "./types.model" (Colour, Red, Green, Paint)
 
 let is_red(p: Paint) = p.colour == Red
 let fresh: Paint = Paint(Green, 0)
@@ -135,8 +135,8 @@ template Dry(wet: bool)
 
 USER = """
 protocol User
-import "types.model" ({types})
-import "paint.model" ({paint})
+import "./types.model" ({types})
+import "./paint.model" ({paint})
 state
   wall
     p: Paint = fresh
@@ -176,8 +176,12 @@ def test_types_come_with_their_constructors(tmp_path: Path) -> None:
         ("Colour, Paint", "is_red, Dry", {}),
         ("Colour, Paint", "is_red, fresh", {}),
         ("Colour, Paint", "is_red, fresh, Dry", {"types": ""}),
-        ("Colour, Paint", "is_red, fresh, Dry", {"types": TYPES + '\nimport "user.model" (p)\n'}),
-        ("Colour, Paint", "is_red, fresh, Dry", {"types": TYPES + '\nimport "paint.model" (p)\n'}),
+        ("Colour, Paint", "is_red, fresh, Dry", {"types": TYPES + '\nimport "./user.model" (p)\n'}),
+        (
+            "Colour, Paint",
+            "is_red, fresh, Dry",
+            {"types": TYPES + '\nimport "./paint.model" (p)\n'},
+        ),
         ("Colour, Paint", "is_red, fresh, Dry", {"types": TYPES + "\ntype Bad = Nothing?\n"}),
         (
             "Colour, Paint, Paint",
@@ -210,7 +214,7 @@ def test_a_path_is_relative_to_the_importing_file_and_then_to_the_shipped_specs(
     (inner / "colours.model").write_text("type Colour = Red | Green\n")
     text = """
 protocol User
-import "inner/colours.model" (Colour)
+import "./inner/colours.model" (Colour)
 state
   box
     c: Colour = Red

@@ -125,7 +125,7 @@ def test_a_ghost_that_a_refinement_maps_is_stored(tmp_path) -> None:
     abstract = "protocol Still\nstate\n  t\n    y: 0..2 = 1\naction stay\n  t.y := 1\n"
     (tmp_path / "still.model").write_text(abstract, "utf-8")
     text = TEXT.format(updates="s.a := s.x", more="refines Still with (t.y = s.a)")
-    text = text.replace("sort Node", 'import "still.model" (Still)\nsort Node')
+    text = text.replace("sort Node", 'import "./still.model" (Still)\nsort Node')
     (tmp_path / "p.model").write_text(text, "utf-8")
     assert api.check(api.load(tmp_path / "p.model")["c"], keep_going=True)["Still"].steps == 1
 

@@ -17,7 +17,7 @@ type Stream(size: 0..3, kind: Kind)
 let rows = 2
 """
 SOURCE = """\
-import "common.model"
+import "./common.model"
 type Mode = AtLeastOnce | Retries(most: 1..2)
 template Source(mode: Mode = AtLeastOnce)
   state
@@ -31,7 +31,7 @@ template Source(mode: Mode = AtLeastOnce)
   stops when source.sent == copies
 """
 SINK = """\
-import "common.model"
+import "./common.model"
 type Guarantee = AtMostOnce | AtLeastOnce
 template Outcome(size: int)
   invariant Few
@@ -39,10 +39,10 @@ template Outcome(size: int)
 template Sink(input: Stream, guarantee: Guarantee)
   use Outcome(size = if guarantee == AtLeastOnce then input.size else 0)
 """
-FRONT = 'import "parts/source.model"\nimport "parts/sink.model"\n'
+FRONT = 'import "./parts/source.model"\nimport "./parts/sink.model"\n'
 USER = """\
 protocol User
-import "front.model"
+import "./front.model"
 param SAFE: bool = false
 use Source(mode = AtLeastOnce) as events
 use Sink(input = events.output, guarantee = if SAFE then AtMostOnce else AtLeastOnce) as table

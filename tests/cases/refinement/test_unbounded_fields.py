@@ -31,7 +31,7 @@ action up
 CONCRETE = """\
 protocol Concrete
 
-import "abstract.model" (Abstract)
+import "./abstract.model" (Abstract)
 
 state
   box

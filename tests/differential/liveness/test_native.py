@@ -270,7 +270,7 @@ def test_a_search_that_is_cut_decides_no_liveness(tmp_path: Path) -> None:
 
 REFINES = """\
 protocol Worker
-import "ABSTRACT" (Job)
+import "./ABSTRACT" (Job)
 
 state
   worker

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
 from modelcheck.shipped import specs_directory
@@ -13,4 +12,8 @@ def beside_mutant(model: Path, module: str, old: str, new: str, folder: Path) ->
     text = (specs_directory() / module).read_text("utf-8")
     assert text.count(old) == 1, f"{module} has {old!r} {text.count(old)} times"
     (folder / module).write_text(text.replace(old, new), "utf-8")
-    return Path(shutil.copy(model, folder))
+    importing = model.read_text("utf-8")
+    assert f'import "{module}"' in importing
+    copy = folder / model.name
+    copy.write_text(importing.replace(f'import "{module}"', f'import "./{module}"'), "utf-8")
+    return copy

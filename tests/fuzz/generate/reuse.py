@@ -43,7 +43,7 @@ def import_library(d: Draft) -> None:
     if d.chance.feature("imported template", 0.3):
         names.append(declare_template(d, library, sorts_only=False))
     _write(d, _LIBRARY, library)
-    d.add("import", "", [f'import "{_LIBRARY}" ({", ".join(d.chance.shuffled(names))})'])
+    d.add("import", "", [f'import "./{_LIBRARY}" ({", ".join(d.chance.shuffled(names))})'])
 
 
 def use_imported(d: Draft) -> None:
@@ -80,7 +80,7 @@ def declare_refinement(d: Draft) -> None:
         abstract.add("liveness", "Moves", ["liveness Moves", f"  {goal} total.value == 0"])
     name = d.world.new_upper(["Abstract"])
     _write(d, _ABSTRACT, abstract, f"protocol {name}")
-    d.add("import", "", [f'import "{_ABSTRACT}" ({name})'])
+    d.add("import", "", [f'import "./{_ABSTRACT}" ({name})'])
     tail = ""
     if d.chance.feature("its liveness", 0.8):
         tail = " and its liveness"
@@ -153,7 +153,7 @@ def declare_object(d: Draft) -> list[str]:
     d.world.upper.add(name)
     if d.chance.roll(0.4):
         d.others["objects.model"] = text + "\n"
-        d.add("import", "", [f'import "objects.model" ({name})'])
+        d.add("import", "", [f'import "./objects.model" ({name})'])
     else:
         d.add("object", name, text.split("\n"))
     bindings = f"Value = {kind.ref}, " + ("first = 0" if register else "ROOM = 2")

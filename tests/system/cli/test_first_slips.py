@@ -12,20 +12,20 @@ from modelcheck.commands.new import text_of
 
 LEASE = text_of("lease")
 FAULT = "fault pause\n  store.token := 0\n"
-USES = 'protocol P\nimport "lease.model" (Lease)\nsort N\nuse Lease(Holder = N, TERM = 2) as l\n'
+USES = 'protocol P\nimport "lease.model" (Node)\nstate\n  each Node\n    up: bool = true\n'
 
 
 @pytest.mark.parametrize(
     ("text", "more", "said"),
     [
-        (USES, "", "your own `lease.model` hides the shipped file"),
+        (USES, "", 'to import your own, write `"./lease.model"`'),
         (LEASE + FAULT, "--without pause", "`faults pause = 0`"),
         (LEASE, "--without send", "`some_name: action send`"),
         (LEASE, "correct Node=3", "write `-D Node=3`"),
         (LEASE + "proof P\n  without fenced\n", "", "prove FILE --without fenced"),
         (LEASE + "invariant I\n  network.writes subseteq {}\n", "", "write `subset`"),
     ],
-    ids=["hidden", "fault", "action", "setting", "proof", "subseteq"],
+    ids=["import", "fault", "action", "setting", "proof", "subseteq"],
 )
 def test_a_slip_is_answered(
     text: str, more: str, said: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

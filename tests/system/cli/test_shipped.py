@@ -40,7 +40,7 @@ def test_a_shipped_file_is_found_with_and_without_its_suffix(here: Path) -> None
 def test_an_installed_package_looks_inside_itself(here: Path) -> None:
     inside = here.parent / "tool" / "modelcheck" / "shipped" / "specs"
     inside.mkdir(parents=True)
-    assert shipped.import_directories()[0] == inside
+    assert shipped.specs_directory() == inside
 
 
 def test_a_file_on_disk_wins(here: Path) -> None:

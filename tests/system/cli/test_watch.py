@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import cli, shipped
+from modelcheck import cli, import_paths
 from modelcheck.cli import main
 from modelcheck.commands import watch
 from tests.unit.solver.tokens import PROOF, TOKENS
@@ -23,7 +23,7 @@ GUARD = "when w.token >= store.fence"
 
 COUNTER = """\
 protocol Counter
-import "most.model" (most)
+import "./most.model" (most)
 state
   v
     n: 0..4000000000 = 0
@@ -144,7 +144,7 @@ def test_watching_proofs_goes_with_no_other_mode(
 
 
 def test_a_new_file_in_a_folder_is_checked(tmp_path: Path) -> None:
-    text = COUNTER.replace('import "most.model" (most)', "let most = 2")
+    text = COUNTER.replace('import "./most.model" (most)', "let most = 2")
     save(tmp_path / "a.model", text)
     with watching(tmp_path, ".") as process:
         answer(process)
@@ -176,7 +176,7 @@ def test_a_save_is_noticed_where_the_clock_of_the_disk_is_coarse(tmp_path: Path)
     for text in ("let a = 1", "let a = 2"):
         save(path := tmp_path / "a.model", text)
         os.utime(path, ns=(0, 0))
-        stamps.add(shipped.stamp([path]))
+        stamps.add(import_paths.stamp([path]))
     assert len(stamps) == 2
 
 

@@ -81,7 +81,7 @@ def test_a_file_means_the_same_with_all_its_names_renamed(path: Path) -> None:
 
 TEXT = """\
 protocol P
-import "abstract.model" (Abstract)
+import "./abstract.model" (Abstract)
 param LIMIT: int = 2
 param OTHER: int = 3
 type Msg = Ask(n: 0..1) | Tell(n: 0..1) | Done(m: 0..1)

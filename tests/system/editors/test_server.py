@@ -29,7 +29,7 @@ LEADER = (shipped.protocols_directory() / "fencing/fenced_leader.model").read_te
 LIBRARY = "## Twice as much.\nlet double(x: int) = x + x\n"
 USER = """\
 protocol User
-import "library.model" (double)
+import "./library.model" (double)
 state
   store
     value: 0..4 = double(1)
@@ -160,11 +160,11 @@ def test_what_takes_a_search_is_at_the_same_place_after_a_run(
 def test_columns_count_utf16_units_whatever_ends_a_line(editor: Editor, tmp_path: Path) -> None:
     path = tmp_path / "wide.model"
     (tmp_path / "😀.model").write_text(LIBRARY, "utf-8")
-    editor.write(path, '# é😀\r\n\r\nimport "😀.model" (double, nothing)\r\n')
+    editor.write(path, '# é😀\r\n\r\nimport "./😀.model" (double, nothing)\r\n')
     editor.until(lambda: editor.ids(path))
     (found,) = editor.diagnostics[path.as_uri()]
-    assert (found.code, repr(found.range)) == ("unknown-import", "2:27-2:34")
-    assert repr(editor.ask("hover", path, "(^double").range) == "2:19-2:25"
+    assert (found.code, repr(found.range)) == ("unknown-import", "2:29-2:36")
+    assert repr(editor.ask("hover", path, "(^double").range) == "2:21-2:27"
 
 
 def test_an_import_counts_as_the_editor_has_it(editor: Editor, tmp_path: Path) -> None:

@@ -60,7 +60,7 @@ def test_what_a_file_imports_is_read_beside_it(lamp: pytest.Pytester) -> None:
     directory.mkdir()
     (directory / "colours.model").write_text("type Colour = Red | Blue\n", "utf-8")
     (directory / "light.model").write_text(
-        'protocol Light\n\nimport "colours.model" (Colour)\n\n'
+        'protocol Light\n\nimport "./colours.model" (Colour)\n\n'
         "state\n  lamp\n    colour: Colour = Red\n\n"
         "action switch\n  lamp.colour := Blue\n\nstops when lamp.colour == Blue\n\n"
         "check one\n  expect holds\n",

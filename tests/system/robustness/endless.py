@@ -90,7 +90,7 @@ ABSTRACT = protocol("").replace("Endless", "Abstract")
 def refining(mapped: str) -> str:
     """A counter that refines the one in `abstract.model`, whose `s.x` is the given expression."""
     text = protocol(f"refines Abstract with (s.x = {mapped})")
-    return text.replace("\nstate\n", '\nimport "abstract.model" (Abstract)\n\nstate\n', 1)
+    return text.replace("\nstate\n", '\nimport "./abstract.model" (Abstract)\n\nstate\n', 1)
 
 
 SLOW_TRACE = protocol(

@@ -30,15 +30,15 @@ FILES = {
     "crowded.model": CROWDED,
     "bad.model": GOOD.replace("store.value >= 0", "store.valeu >= 0"),
     "empty.model": "",
-    "self.model": 'import "self.model" (x)\nlet x = 1\n',
-    "one.model": 'import "two.model" (y)\nlet x = y\n',
-    "two.model": 'import "one.model" (x)\nlet y = x\n',
-    "nowhere.model": 'import "gone.model" (x)\nlet y = x\n',
-    "folder.model": 'import "folder" (x)\nlet y = x\n',
-    "long.model": f'import "{"a" * 5_000}.model" (x)\nlet y = x\n',
+    "self.model": 'import "./self.model" (x)\nlet x = 1\n',
+    "one.model": 'import "./two.model" (y)\nlet x = y\n',
+    "two.model": 'import "./one.model" (x)\nlet y = x\n',
+    "nowhere.model": 'import "./gone.model" (x)\nlet y = x\n',
+    "folder.model": 'import "./folder" (x)\nlet y = x\n',
+    "long.model": f'import "./{"a" * 5_000}.model" (x)\nlet y = x\n',
     "high.model": f'import "{"../" * 3_000}x.model" (x)\nlet y = x\n',
     "nul.model": GOOD.replace("store.value >= 0", "tr\0ue"),
-    "worse.model": 'import "nul.model" (T)\nlet y = 1\n',
+    "worse.model": 'import "./nul.model" (T)\nlet y = 1\n',
 }
 
 

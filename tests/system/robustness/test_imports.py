@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api, describe, shipped
+from modelcheck import api, describe, import_paths, shipped
 from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
 from modelcheck.lsp.workspace import Workspace
@@ -51,18 +51,18 @@ def importing(folder: Path, path: str) -> Path:
 @pytest.mark.parametrize(
     ("path", "error"),
     [
-        ("secret.env", "not-a-model-file"),
-        ("link.model", "not-a-model-file"),
-        ("chain.model", "not-a-model-file"),
-        ("folder.model/inside", "not-a-model-file"),
-        ("library.model/../secret.env", "not-a-model-file"),
+        ("./secret.env", "not-a-model-file"),
+        ("./link.model", "not-a-model-file"),
+        ("./chain.model", "not-a-model-file"),
+        ("./folder.model/inside", "not-a-model-file"),
+        ("./library.model/../secret.env", "not-a-model-file"),
         pytest.param(
             "/proc/self/environ",
             "not-a-model-file",
             marks=pytest.mark.skipif(sys.platform != "linux", reason="needs /proc"),
         ),
-        ("pipe.model", "no-such-import"),
-        ("folder.model", "no-such-import"),
+        ("./pipe.model", "no-such-import"),
+        ("./folder.model", "no-such-import"),
     ],
 )
 def test_an_import_of_another_kind_of_file_is_rejected_unread(
@@ -74,10 +74,10 @@ def test_an_import_of_another_kind_of_file_is_rejected_unread(
     assert [each.id for each in refused.value.diagnostics] == [error]
     assert f'import "{path}"' in describe(refused.value)
     assert [each.id for each in Workspace().analysis(str(file)).diagnostics] == [error]
-    assert shipped.stamp([file])  # as `--watch` and `browse` do
+    assert import_paths.stamp([file])  # as `--watch` and `browse` do
 
 
-@pytest.mark.parametrize("path", ["library.model", "alias.model", "alias"])
+@pytest.mark.parametrize("path", ["./library.model", "./alias.model", "./alias"])
 def test_an_import_that_leads_to_a_model_file_is_read(folder: Path, path: str) -> None:
     assert api.load_file(importing(folder, path)).path
 

@@ -52,7 +52,7 @@ def test_imports_are_read_beside_the_file_and_then_from_the_specs(tmp_path: Path
     (tmp_path / "colours.model").write_text("type Colour = Red | Blue\n", encoding="utf-8")
     path = tmp_path / "light.model"
     path.write_text(
-        'protocol Light\n\nimport "colours.model" (Colour)\n\n'
+        'protocol Light\n\nimport "./colours.model" (Colour)\n\n'
         "state\n  lamp\n    colour: Colour = Red\n\n"
         "action switch\n  lamp.colour := Blue\n\nstops when lamp.colour == Blue\n\n"
         "check one\n  expect holds\n",

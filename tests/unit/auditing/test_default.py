@@ -81,7 +81,7 @@ template Lamp()
     lamp.light != 2
 """
     (tmp_path / "lamp.model").write_text(module, "utf-8")
-    text = changed(TANK, ("\n\nstate", '\nimport "lamp.model" (Lamp)\nstate'))
+    text = changed(TANK, ("\n\nstate", '\nimport "./lamp.model" (Lamp)\nstate'))
     (tmp_path / "example.model").write_text(f"{text}use Lamp() as hall\n", "utf-8")
     audit = modelcheck.audit(tmp_path / "example.model")
     assert [each.mutant.line for each in audit.mutants] == [8, 8, 9]

@@ -194,7 +194,7 @@ def test_a_comment_accepts_a_tautology():
 )
 def test_vacuity_in_an_imported_template_is_a_finding_at_its_use(tmp_path, body, id):
     (tmp_path / "lib.model").write_text(f"template T(p: bool, q: bool)\n  {body}\n", "utf-8")
-    text = TANK.replace("\n\nstate", '\nimport "lib.model" (T)\nstate')
+    text = TANK.replace("\n\nstate", '\nimport "./lib.model" (T)\nstate')
     text += "use T(p = tank.level == 3, q = tank.level == 0)"
     text += " as starter" if "state" in body else ""
     path = tmp_path / "example.model"

@@ -112,7 +112,7 @@ def test_the_mutants_of_a_refinement_have_the_same_results_together_and_alone(
     (tmp_path / "rising.model").write_text(RISING, "utf-8")
     text = changed(
         TANK,
-        ("\n\nstate", '\nimport "rising.model" (Rising)\nstate'),
+        ("\n\nstate", '\nimport "./rising.model" (Rising)\nstate'),
         (
             "invariant Safe\n  tank.level <= 2",
             "refines Rising with (gauge.value = tank.level mod 3)",

@@ -248,7 +248,7 @@ action answer(i in Item)
 
 def test_an_imported_let_is_listed(tmp_path):
     (tmp_path / "rules.model").write_text("let next(n: int) = min(n + 1, 2)\n", "utf-8")
-    text = framed("action go\n  g.n := next(g.n)", 'import "rules.model" (next)')
+    text = framed("action go\n  g.n := next(g.n)", 'import "./rules.model" (next)')
     (tmp_path / "main.model").write_text(text, "utf-8")
     file = modelcheck.load(tmp_path / "main.model")
     assert parts_of(file)[1] == [("next", "an imported definition")]

@@ -136,7 +136,7 @@ def test_a_refinement_is_a_gap(tmp_path: Path, check: str) -> None:
     claims = "invariant Either\n  g.on or not g.on\nrefines Abstract with (g.on = g.on)\n"
     path = tmp_path / "concrete.model"
     path.write_text(
-        f'protocol Concrete\nimport "abstract.model" (Abstract)\n{body}{claims}{check}', "utf-8"
+        f'protocol Concrete\nimport "./abstract.model" (Abstract)\n{body}{claims}{check}', "utf-8"
     )
     (result,) = modelcheck.prove(path)
     assert (result.verdict.value, result.status) == ("proved", Status.UNDECIDED)

@@ -26,7 +26,7 @@ template AtMostOne(Member: type, inside(m: Member): bool)
 MAIN = """\
 protocol Mail
 
-import "network.model" (Message, is_late)
+import "./network.model" (Message, is_late)
 
 state
   channel network
@@ -67,24 +67,24 @@ def test_an_imported_parameter_can_be_set_where_it_is_imported_by_name(main: Pat
 
 
 def test_an_imported_effect_sees_its_own_file(main: Path) -> None:
-    effect = 'import "network.model" (Message)\n\neffect note(m: Message)\n  log.last := m\n'
+    effect = 'import "./network.model" (Message)\n\neffect note(m: Message)\n  log.last := m\n'
     assert ids(effect, main.parent / "effects.model") == ["unknown-name"]
 
 
 def test_a_file_is_read_once_however_many_import_it(main: Path) -> None:
     (main.parent / "left.model").write_text(
-        'import "network.model" (Message)\n\nlet is_ping(m: Message) = m == Ping\n', "utf-8"
+        'import "./network.model" (Message)\n\nlet is_ping(m: Message) = m == Ping\n', "utf-8"
     )
     text = MAIN.replace(
-        'import "network.model" (Message, is_late)',
-        'import "left.model" (is_ping)\nimport "network.model" (Message, is_late)',
+        'import "./network.model" (Message, is_late)',
+        'import "./left.model" (is_ping)\nimport "./network.model" (Message, is_late)',
     ).replace("not is_late(m)", "not is_late(m) or is_ping(m)")
     assert ids(text, main) == []
 
 
 def test_files_that_import_each_other_are_refused_once(tmp_path: Path) -> None:
-    (tmp_path / "a.model").write_text('import "b.model" (T)\n\ntype S = 0..3\n', "utf-8")
-    (tmp_path / "b.model").write_text('import "a.model" (S)\n\ntype T = S\n', "utf-8")
+    (tmp_path / "a.model").write_text('import "./b.model" (T)\n\ntype S = 0..3\n', "utf-8")
+    (tmp_path / "b.model").write_text('import "./a.model" (S)\n\ntype T = S\n', "utf-8")
     assert ids((tmp_path / "a.model").read_text("utf-8"), tmp_path / "a.model") == ["import-cycle"]
 
 
@@ -94,7 +94,7 @@ def test_a_file_may_be_called_like_the_shipped_one_that_it_imports(tmp_path: Pat
     mine.write_text(text, "utf-8")
     assert ids(text, mine) == []
     (tmp_path / "other.model").write_text("type Epoch = 0..3\n", "utf-8")
-    assert ids(text.replace("epochs", "other"), tmp_path / "other.model") == ["import-cycle"]
+    assert ids(text.replace("epochs", "./other"), tmp_path / "other.model") == ["import-cycle"]
 
 
 def test_a_missing_file_hides_nothing_else_in_the_importing_one(main: Path) -> None:
@@ -106,7 +106,7 @@ def test_a_missing_file_hides_nothing_else_in_the_importing_one(main: Path) -> N
 LOCK = """\
 protocol Lock
 
-import "network.model" (AtMostOne)
+import "./network.model" (AtMostOne)
 
 sort Client
 
@@ -175,7 +175,7 @@ action give
 CONCRETE = """\
 protocol Server
 
-import "lock.model" (Lock)
+import "./lock.model" (Lock)
 
 sort Customer
 

@@ -24,7 +24,7 @@ state
 # Every property but `Small` is false.
 DIAL = """\
 protocol Dial
-import "still.model" (Still)
+import "./still.model" (Still)
 import "register.model" (Register)
 
 sort Client

@@ -112,7 +112,7 @@ def test_imported_names_are_used_too(tmp_path: Path) -> None:
         "type Colour = Red | Green\n\nlet is_red(c: Colour) = c == Red\n\nlet two = 2\n", "utf-8"
     )
     head, rest = BASE.split("\n", 1)
-    text = f'{head}\n\nimport "votes.model" (Colour, is_red, two)\n{rest}{READS_A}'
+    text = f'{head}\n\nimport "./votes.model" (Colour, is_red, two)\n{rest}{READS_A}'
     path = tmp_path / "example.model"
     assert told(text, path) == [f"unused import `{name}`" for name in ("Colour", "is_red", "two")]
     assert told(text + "\nstops when is_red(Red) and two == 2\n", path) == []
@@ -125,7 +125,7 @@ def test_what_an_abstract_protocol_takes_over_is_used(tmp_path: Path) -> None:
         "utf-8",
     )
     head, rest = BASE.split("\n", 1)
-    text = f'{head}\n\nimport "cell.model" (Cell)\n\nparam MAX: int = 3\nsort Disk\n{rest}'
+    text = f'{head}\n\nimport "./cell.model" (Cell)\n\nparam MAX: int = 3\nsort Disk\n{rest}'
     refines = "\nrefines Cell with ({}cell.n = box.a, cell.at = none)\n"
     path = tmp_path / "example.model"
     assert told(text + refines.format(""), path) == []

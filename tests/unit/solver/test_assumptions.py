@@ -166,6 +166,6 @@ def test_an_overridden_default_is_not_named() -> None:
 
 def test_the_default_of_an_imported_file_is_named(tmp_path: Path) -> None:
     (tmp_path / "policy.model").write_text("param SPARE: int = 0\nlet spare = SPARE\n", "utf-8")
-    text = PAYMENT.replace("param RETRIES: int = 0", 'import "policy.model" (spare)')
+    text = PAYMENT.replace("param RETRIES: int = 0", 'import "./policy.model" (spare)')
     (tmp_path / "payment.model").write_text(text.replace("RETRIES", "spare"), "utf-8")
     assert "policy.SPARE = 0" in proved(api.load(tmp_path / "payment.model")).caveats.assumptions

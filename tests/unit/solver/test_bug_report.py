@@ -12,7 +12,7 @@ from modelcheck.commands.bug_report import save
 COUNTER = """\
 protocol Counter
 
-import "lib/numbers.model" (Small)
+import "./lib/numbers.model" (Small)
 
 state
   box

@@ -133,7 +133,7 @@ def test_a_refinement_is_checked_on_disk(mapped: str) -> None:
     abstract = "protocol Walk\nstate\n  s\n    n: 0..61 = 0\n"
     abstract += "action move(d in {-1, 1})\n  when s.n + d >= 0\n  s.n += d\n"
     text = GRID.format(claims=f"refines Walk with (s.n = {mapped})")
-    text = text.replace("state\n", 'import "walk.model" (Walk)\nstate\n', 1)
+    text = text.replace("state\n", 'import "./walk.model" (Walk)\nstate\n', 1)
     check = load({"main.model": text, "walk.model": abstract}).check("c")
     assert_as_in_memory(check)
     assert cramped(check)["Walk"].steps == (25 if "if" in mapped else None)

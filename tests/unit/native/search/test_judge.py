@@ -223,7 +223,7 @@ liveness Late
 
 WATCH = """protocol Watch
 
-import "clock.model" (Clock)
+import "./clock.model" (Clock)
 
 param KIND: int = 0
 

@@ -309,7 +309,7 @@ check small
   expect holds
 """
     Path("gate.model").write_text(module)
-    Path("imports.model").write_text(f'protocol P\nimport "gate.model" (Gate)\n{rest}')
+    Path("imports.model").write_text(f'protocol P\nimport "./gate.model" (Gate)\n{rest}')
     Path("declares.model").write_text(f"protocol P\n{module}{rest}")
 
     def warned(file: str) -> set[str]:

@@ -240,7 +240,7 @@ def test_a_violation_in_an_imported_file_points_at_the_use_from_the_workspace(mo
     monkeypatch.chdir("sub")
     Path("lib.model").write_text("template Low(n: int)\n  invariant Is\n    n <= 2\n")
     text = WRONG.replace("invariant Small\n  centre.ticks <= 2", "use Low(n = centre.ticks)")
-    made = reports(text.replace("\nparam MAX", '\nimport "lib.model" (Low)\nparam MAX'), "large")
+    made = reports(text.replace("\nparam MAX", '\nimport "./lib.model" (Low)\nparam MAX'), "large")
     assert made.rules == ["violated/Low.Is"] and ",file=sub/a.model," in made.log
     monkeypatch.chdir("..")
     assert text_at(made.run["results"][0]["locations"][0]) == "use Low"
