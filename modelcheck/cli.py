@@ -183,8 +183,8 @@ def check(
     """Run all checks in the files, or only the named ones.
 
     FILE is a path (`.model` is optional), a directory, or the name of a shipped protocol such as
-    fencing/fenced_leader. A directory stands for all *.model files below it, except hidden ones
-    and those in virtual environments.
+    fencing/fenced_leader (without `.model`). A directory stands for all *.model files below it,
+    except hidden ones and those in virtual environments.
 
     A check passes if its verdict is the one that the file expects. The exit code is 0 if all
     checks pass, 1 if one fails, 2 if a file or the command line is invalid, and 3 if a limit left

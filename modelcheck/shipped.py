@@ -1,10 +1,12 @@
 """Finds and reads model files, both the user's own and those shipped with the package.
 
-A path on disk wins, as written or with `.model` appended; then the shipped
-protocols, then the shipped specs: `fencing/fenced_leader`. A directory stands
-for its files, but for hidden ones and those in virtual environments. A copy of a
-shipped protocol below `protocols` in the working
-directory takes its place, so that an edit in a checkout counts.
+An argument that is spelled as a path is never a shipped file: one that ends in `.model`, begins
+with `./` or `../`, is absolute, or is a `Path`. Any other, such as `fencing/fenced_leader`, is
+looked up on disk, then among the shipped protocols, and then in the library. A copy of a shipped
+protocol below `./protocols` takes its place, so that an edit in a checkout counts.
+
+A directory stands for its files, except hidden ones and those in virtual environments.
+Imports have their own rule, in `import_paths.py`.
 """
 
 from __future__ import annotations
@@ -45,9 +47,10 @@ def _directory(name: str) -> Path:
     return installed if installed.is_dir() else _PACKAGE.parent / name
 
 
-def find(path: str) -> Path:
+def find(argument: str | os.PathLike[str]) -> Path:
     """Resolve a path or a shipped name to a file or directory. Raises SpecError if none exists."""
-    found = look_up(path)
+    path = os.fspath(argument)
+    found = look_up(path) if isinstance(argument, str) else on_disk(path)
     if found is not None:
         return found
     from modelcheck.text import visible  # it loads the terminal library
@@ -55,6 +58,8 @@ def find(path: str) -> Path:
     names = [*siblings(path), *shipped_names()]
     close = [visible(each) for each in near(path, names)]
     help = (f"did you mean {listing(close, 'or')}?",) if close else ()
+    if (name := path.removesuffix(SUFFIX)) in shipped_names():
+        help = (f"a path never names a shipped file; for that, use the name `{name}`",)
     if re.fullmatch(r"[A-Z]\w*=.+", path):
         help = (f"to set it, write `-D {path}`",)
     raise _file_error("no-such-file", f"no file `{path}`", help=help)
@@ -77,7 +82,9 @@ def look_up(path: str) -> Path | None:
     if found := on_disk(path):
         return found
     # `./consensus` is explicitly local. If it is missing, the shipped folder must not stand in.
-    if is_local(path):
+    if is_local(path) or path.endswith(SUFFIX) or ".." in Path(path).parts:
+        return None
+    if os.path.lexists(path) or os.path.lexists(path + SUFFIX):  # nor for a broken link
         return None
     if found := _below(protocols_directory(), path):
         return shown(_own_copy(found))
@@ -88,7 +95,11 @@ def look_up(path: str) -> Path | None:
 def _below(root: Path, path: str) -> Path | None:
     if not path or "\0" in path:
         return None
-    return next(filter(os.path.exists, (root / path, root / f"{path}{SUFFIX}")), None)
+    with_suffix = root / f"{path}{SUFFIX}"
+    is_complete = path.endswith(SUFFIX) or os.path.basename(path) in ("", ".", "..")
+    if not is_complete and os.path.isfile(with_suffix):
+        return with_suffix
+    return root / path if os.path.exists(root / path) else None
 
 
 def _own_copy(protocol: Path) -> Path:
@@ -123,6 +134,11 @@ def files(path: str) -> list[Path]:
     """Return the file at `path`, or the sorted model files of a directory. Raises SpecError."""
     found = find(path)
     if not found.is_dir():
+        if os.path.isdir(path) and _models_in(Path(path)):
+            # To choose either would let a command pass without a look at the other.
+            headline = f"`{path}` is both a model file and a directory of models"
+            advice = f"write `{path}{SUFFIX}` for the file, or `{path}/` for the directory"
+            raise _file_error("ambiguous-argument", headline, help=(advice,))
         return [found]
     inside = _models_in(found)
     if not inside:
@@ -176,6 +192,11 @@ def read(path: Path) -> bytes:
 def protocols() -> list[Path]:
     """Return the paths of all shipped protocols, preferring copies in `./protocols`."""
     return [shown(_own_copy(each)) for each in _models_in(protocols_directory())]
+
+
+def library() -> list[Path]:
+    """Return the paths of all shipped library files."""
+    return [shown(each) for each in _models_in(specs_directory())]
 
 
 def shipped_names() -> list[str]:

@@ -397,7 +397,7 @@ def load(path: str | os.PathLike[str]) -> File:
     Traceback (most recent call last):
     modelcheck.diagnostics.SpecError: no file `fencing/fence_leader`
     """
-    return load_file(shipped.find(os.fspath(path)))
+    return load_file(shipped.find(path))
 
 
 def load_file(path: Path) -> File:

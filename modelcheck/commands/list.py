@@ -17,7 +17,7 @@ def list_files(files: Sequence[str]) -> int:
     """Print the checks and proofs of the files, or of all shipped ones; return the exit code."""
     out = Console(Printer("never"))
     loader = Loader(out)
-    for argument in files or shipped.shipped_names():
+    for argument in files or map(str, [*shipped.protocols(), *shipped.library()]):
         loader.load_path(argument)
     for file in loader.files:
         out.printer.show(_listing(file))

@@ -15,6 +15,7 @@ from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.effort import charged_to
 from modelcheck.model.model import Check
 from modelcheck.report.usage_errors import ambiguous_argument, unknown_proof
+from modelcheck.source import real_path
 
 _CHECK, _PROOF = re.compile(r"[a-z][a-z0-9_]*"), re.compile(r"[A-Z][A-Za-z0-9_]*")
 
@@ -45,7 +46,7 @@ class Loader:
     proofs: bool = False
     files: list[api.File] = Factory(list)
     inside: list[api.File] = Factory(list)
-    _paths: set[Path] = Factory(set)
+    _paths: set[str] = Factory(set)
 
     def load(self, selection: Selection) -> list[tuple[api.File, list[str]]]:
         """Load the selected files; return each with its selected names, or none to mean all.
@@ -118,8 +119,8 @@ class Loader:
             if disk_only:
                 shipped.require_on_disk(argument)
             for path in shipped.files(argument):
-                if path not in self._paths:
-                    self._paths.add(path)
+                if real_path(path) not in self._paths:
+                    self._paths.add(real_path(path))
                     self.out.start_item()
                     with self.out.guarded(f"reading {path.as_posix()}"):
                         self.files.append(api.load_file(path))

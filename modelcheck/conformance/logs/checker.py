@@ -140,7 +140,7 @@ def conform(
     >>> conform("fencing/fenced_leader", "fenced", "docs/examples/logs/store.jsonl").verdict
     'explained'
     """
-    loaded = file if isinstance(file, api.File) else api.load(os.fspath(file))
+    loaded = file if isinstance(file, api.File) else api.load(file)
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
     request = Request(loaded, check, Settings.of(settings), require_stop=require_stop)
     actions, types = list(as_names(unlogged)), list(as_names(opaque))

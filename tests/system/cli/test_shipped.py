@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import shipped
+from modelcheck import api, shipped
 from modelcheck.diagnostics import Diagnostic, SpecError
+from tests.command import run
 
 
 @pytest.fixture
@@ -31,9 +32,8 @@ def refusal(path: str) -> Diagnostic:
     return diagnostic
 
 
-def test_a_shipped_file_is_found_with_and_without_its_suffix(here: Path) -> None:
-    for name in ("fencing/fenced_leader", "fencing/fenced_leader.model"):
-        assert shipped.find(name).as_posix().endswith("protocols/fencing/fenced_leader.model")
+def test_a_shipped_file_is_found_by_its_name(here: Path) -> None:
+    assert shipped.find("fencing/fenced_leader").match("protocols/fencing/fenced_leader.model")
     assert shipped.find("register").as_posix().endswith("specs/register.model")
 
 
@@ -130,3 +130,59 @@ def test_a_broken_link_is_not_offered_in_its_own_place(tmp_path: Path) -> None:
     with pytest.raises(SpecError) as refused:
         shipped.find(str(link))
     assert not refused.value.diagnostics[0].help
+
+
+@pytest.mark.parametrize(
+    "path",
+    [
+        "register.model",
+        "fencing/fenced_leader.model",
+        "./register",
+        "fencing/../fencing/fenced_leader",
+        Path("register"),
+        Path("fencing/fenced_leader.model"),
+    ],
+    ids=repr,
+)
+def test_a_path_is_never_a_shipped_file(here: Path, path: str | Path) -> None:
+    with pytest.raises(SpecError, match="no file"):
+        api.load(path)
+
+
+@pytest.mark.parametrize(
+    "command",
+    ["check", "check --watch", "prove", "simulate", "audit", "record", "list", "format", "matrix"],
+)
+def test_no_command_takes_a_shipped_file_for_a_missing_one(tmp_path: Path, command: str) -> None:
+    ran = run(*command.split(), "atomic_commit.model", cwd=tmp_path)
+    assert ran.code == 2
+    assert "use the name `atomic_commit`" in ran.out + ran.err
+
+
+def test_a_shipped_file_does_not_stand_in_for_a_broken_link(here: Path) -> None:
+    (here / "register.model").symlink_to("gone.model")
+    assert refusal("register").id == "no-such-file"
+
+
+def test_a_directory_does_not_hide_the_model_of_its_name(here: Path) -> None:
+    (here / "a").mkdir()
+    (here / "a.model").touch()
+    assert shipped.files("a") == [Path("a.model")]
+    (here / "a" / "b.model").touch()
+    assert refusal("a").id == "ambiguous-argument"
+    assert shipped.files("a/") == [Path("a/b.model")]
+    assert shipped.files("a.model") == [Path("a.model")]
+
+
+def test_a_file_that_is_named_in_several_ways_is_loaded_once(here: Path) -> None:
+    (here / "a.model").write_text("type T = 0..1\n", "utf-8")
+    (here / "link.model").symlink_to("a.model")
+    assert run("list", "a.model", "../work/a.model", "link.model").out == "a.model  (library)\n"
+
+
+def test_the_list_of_shipped_files_has_none_of_the_users(here: Path) -> None:
+    for path in [*shipped.protocols(), *shipped.library()]:
+        path.write_text("type T = 0..1\n", "utf-8")
+    (here / "register.model").write_text("not a model", "utf-8")
+    ran = run("list")
+    assert (ran.code, ran.out.count("(library)")) == (0, 2)

@@ -96,7 +96,7 @@ REFUSED = {
     "an import from far above": ("high.model", "no-such-import"),
     "an import of a damaged file": ("worse.model", "control-character"),
     "an empty file": ("empty.model", "empty-file"),
-    "an empty directory": ("folder", "empty-directory"),
+    "an empty directory": ("folder/", "empty-directory"),
     "a directory with a file's name": ("file.model", "empty-directory"),
     "a file that is not there": ("gone.model", "no-such-file"),
     "a file in a directory that is not there": ("gone/gone.model", "no-such-file"),
