@@ -851,8 +851,8 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
     consumers), commit (two-phase commit) or log (a replicated log). Or it is a design from daily
     work: payment (an idempotent handler), outbox, migration (of a schema, online), reconcile (a
     Kubernetes controller), worker (with dead letters) or pipeline (Debezium, Kafka and Flink).
-    Without STARTER, the command asks you. FILE defaults to STARTER.model, or to my_pipeline.model.
-    An existing file is never overwritten.
+    Without STARTER, the command asks you. FILE defaults to STARTER.model. An existing file is never
+    overwritten; it is checked again if it still has the starter's text.
 
     `modelcheck new adapter FILE` instead writes a Python test for the model FILE, with the skeleton
     of an adapter that connects the model to your code.

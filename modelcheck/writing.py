@@ -5,7 +5,7 @@ in a folder that a command was given, where someone else may have put links: a c
 can contain them, and its models choose the names. Nothing outside that folder is changed.
 
 The rule holds for the links that exist when a function is called. It does not protect against a
-process that changes the folder at the same time. All functions raise OSError.
+process that changes the folder at the same time. Functions that write raise OSError.
 """
 
 from __future__ import annotations
@@ -71,6 +71,14 @@ def remove_inside(folder: Path, path: Path) -> None:
     """Delete a file in `folder`. Of a link, only the link is deleted."""
     require_inside(folder, path.parent)
     path.unlink()
+
+
+def has_content(path: Path, content: bytes) -> bool:
+    """Return true if `path` leads to a readable regular file with exactly these bytes."""
+    with suppress(OSError):
+        if path.is_file() and path.stat().st_size == len(content):
+            return path.read_bytes() == content
+    return False
 
 
 def _forbidden(reason: str, path: Path) -> PermissionError:

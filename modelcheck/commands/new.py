@@ -1,8 +1,7 @@
 """The `new` command, which copies a starter model, checks it, and suggests next steps.
 
 The starters are the files in modelcheck/starters. Each begins with a line about itself, has the
-check `correct`, and ends with a check that fails. A new file is never named like a library file
-that it imports, which it would hide from the files beside it.
+check `correct`, and ends with a check that fails.
 """
 
 from __future__ import annotations
@@ -20,6 +19,7 @@ from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.settings import Options
 from modelcheck.diagnostics import Diagnostic, SpecError, did_you_mean
 from modelcheck.text import command_line, visible
+from modelcheck.writing import has_content
 
 STARTERS = {
     "lock": "cleans_up",
@@ -48,16 +48,17 @@ def new(options: Options, out: Console, starter: str | None, file: str | None) -
     path = _path(starter, file)
     name = path.as_posix()
     with out.guarded(f"writing {name}"):
-        other = _command("new", starter, path.with_stem(f"my_{path.stem}").as_posix())
-        advice = f"choose another name: `{other}`"
-        if os.path.lexists(path):
+        text = renamed(text_of(starter), path.stem)
+        if not os.path.lexists(path):
+            write_file(path, text, "x")
+            out.say(f"wrote {visible(name)}", blank_after=True)
+        elif has_content(path, text.encode()):
+            out.say(f"{visible(name)} already contains this starter", blank_after=True)
+        else:
+            other = _command("new", starter, path.with_stem(f"my_{path.stem}").as_posix())
+            advice = f"choose another name: `{other}`"
             headline = f"cannot write `{name}`: the file already exists"
             raise SpecError([Diagnostic("unwritable-file", headline, help=(advice,))])
-        if _imports(starter, path.name):
-            headline = f"cannot write `{name}`: the starter imports a library file of that name"
-            raise SpecError([Diagnostic("unwritable-file", headline, help=(advice,))])
-        write_file(path, renamed(text_of(starter), path.stem), "x")
-        out.say(f"wrote {visible(name)}", blank_after=True)
         loaded = api.load_file(path)
         Checking(options, out).check_file(loaded)
         out.summarize()
@@ -95,14 +96,9 @@ def _ask(out: Console, file: str | None) -> str:
     return str(click.prompt(prompt, type=click.Choice(list(STARTERS)), prompt_suffix=" "))
 
 
-def _imports(starter: str, name: str) -> bool:
-    return f'import "{name}"' in text_of(starter)
-
-
 def _path(starter: str, file: str | None) -> Path:
     if not file or os.path.isdir(file) or file.endswith(("/", os.sep)):
-        name = starter + shipped.SUFFIX
-        return Path(file or "", f"my_{name}" if _imports(starter, name) else name)
+        return Path(file or "", starter + shipped.SUFFIX)
     return Path(file.removesuffix(shipped.SUFFIX) + shipped.SUFFIX)
 
 

@@ -58,16 +58,18 @@ def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> No
     assert file.protocol == "FirstTry" and file.reachable
 
 
-def test_a_new_file_cannot_hide_a_library_file_that_it_imports() -> None:
-    code, output = run("new payment sql")
-    assert code == 2 and "modelcheck new payment my_sql.model" in output
-    assert not Path("sql.model").exists()
+def test_a_new_file_may_have_the_name_of_a_library_file_that_it_imports() -> None:
+    assert 'import "sql.model"' in text_of("payment")
+    assert run("new payment sql")[0] == 0
 
 
-def test_the_default_name_of_a_starter_does_not_hide_its_library() -> None:
-    Path("my_pipeline.model").touch()
-    code, output = run("new pipeline")
-    assert code == 2 and "cannot write `my_pipeline.model`: the file already exists" in output
+def test_the_command_can_be_repeated_until_the_file_is_edited() -> None:
+    assert run("new lock")[0] == 0
+    code, output = run("new lock")
+    assert code == 0 and "\n2 passed in " in output
+    assert output.startswith("lock.model already contains this starter\n")
+    Path("lock.model").write_text(text_of("lock") + "# mine\n", "utf-8")
+    assert run("new lock")[0] == 2
 
 
 def test_every_starter_is_offered_and_is_short() -> None:
@@ -75,9 +77,6 @@ def test_every_starter_is_offered_and_is_short() -> None:
     assert {path.stem for path in folder.iterdir()} == set(STARTERS)
     for starter in STARTERS:
         assert 35 <= text_of(starter).count("\n") <= 75
-        imported = re.findall(r'^import "(\w+)\.model"', text_of(starter), re.MULTILINE)
-        others = set(STARTERS) - {starter}
-        assert not set(imported) & others, "another starter would hide this library file"
         assert starter in run("new --help")[1]
 
 
