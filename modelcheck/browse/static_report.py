@@ -3,17 +3,14 @@
     DIR/index.html
     DIR/traces/FILE-CHECK-PROPERTY.html
 
-The last line of each file is a checksum of its name and content. A file is replaced or deleted only
-if that line is right, so a file that the user has added, renamed or edited stays as it is.
+The files are sealed (see `sealed.py`), so one that the user has added or edited stays as it is.
 """
 
 from __future__ import annotations
 
 import errno
-import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from hashlib import sha256
 from itertools import chain, count
 from pathlib import Path
 
@@ -29,12 +26,11 @@ from modelcheck.report.reports import Report
 from modelcheck.results.expectations import is_listed
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.results.recorded import Recorded
+from modelcheck.sealed import is_replaceable, remove_if_sealed, write_sealed
 from modelcheck.text import command_line, prose, visible_lines
-from modelcheck.writing import remove_inside, write_inside
 
 INDEX = "index.html"
 _TRACES = "traces"
-_SEAL = "<!-- written by modelcheck: {} -->\n"
 
 _FIRST = ("failed", "error", "outdated", "undecided", "warning")
 """The statuses that come first in an index, in this order. The others follow by file."""
@@ -158,7 +154,7 @@ def write_report(folder: Path, title: str, entries: Iterable[Document]) -> None:
     """Write a report into a folder, and delete the pages of an earlier one. Raises OSError."""
 
     def is_free(name: str) -> bool:
-        return not os.path.lexists(folder / name) or _is_ours(folder, name)
+        return is_replaceable(folder, folder / name)
 
     if not is_free(INDEX):
         reason = f"its `{INDEX}` is not a report of modelcheck, or was edited"
@@ -166,21 +162,7 @@ def write_report(folder: Path, title: str, entries: Iterable[Document]) -> None:
     stale = {f"{_TRACES}/{path.name}" for path in (folder / _TRACES).glob("*.html")}
     for name, document in rendered(title, entries, is_free):
         content = page(document).encode(errors="replace")
-        write_inside(folder, folder / name, content + _seal(name, content))
+        write_sealed(folder, folder / name, content)
         stale.discard(name)
     for name in stale:
-        if _is_ours(folder, name):
-            remove_inside(folder, folder / name)
-
-
-def _seal(name: str, content: bytes) -> bytes:
-    return _SEAL.format(sha256(os.fsencode(name) + content).hexdigest()).encode()
-
-
-def _is_ours(folder: Path, name: str) -> bool:
-    """Return true if the file is exactly as `write_report` wrote it under this name."""
-    path = folder / name
-    if path.is_symlink() or not path.is_file():
-        return False
-    data, length = path.read_bytes(), len(_seal(name, b""))
-    return data[-length:] == _seal(name, data[:-length])
+        remove_if_sealed(folder, folder / name)

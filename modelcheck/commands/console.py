@@ -37,6 +37,7 @@ from modelcheck.report import snippet
 from modelcheck.report.reports import Report, ReportOptions, diagnostic_report, with_own_problem
 from modelcheck.report.status import summary_line
 from modelcheck.results.result import Result, Status
+from modelcheck.sealed import ForeignFile
 from modelcheck.source import Span
 from modelcheck.text import visible, wrap
 from modelcheck.writing import write_named
@@ -366,4 +367,6 @@ def rejecting_unwritable(path: Path) -> Iterator[None]:
     except OSError as error:
         reason = (error.strerror or type(error).__name__).lower()
         headline = f"cannot write `{path.as_posix()}`: {reason}"
-        raise SpecError([Diagnostic("unwritable-file", headline)]) from None
+        advice = "move that file away, or choose another directory"
+        help = (advice,) if isinstance(error, ForeignFile) else ()
+        raise SpecError([Diagnostic("unwritable-file", headline, help=help)]) from None

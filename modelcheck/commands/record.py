@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path, PurePath
 
 from modelcheck import api, shipped
@@ -20,8 +20,9 @@ from modelcheck.report.checks import markdown, recorded, summary
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.recorded import Recorded
+from modelcheck.sealed import is_replaceable, remove_if_sealed, require_replaceable, write_sealed
 from modelcheck.text import plural
-from modelcheck.writing import remove_inside, require_inside, write_inside
+from modelcheck.writing import require_inside
 
 INDEX = "README.md"
 
@@ -47,8 +48,9 @@ class Recording:
                 with rejecting_unwritable(self.into):
                     require_inside(Path(), self.into)
             index = self.into / INDEX
-            if index.exists() and not _read(index).startswith(markdown.TITLE):
-                raise SpecError([_not_ours(index)])
+            with rejecting_unwritable(index):
+                if not is_replaceable(self.into, index):
+                    raise SpecError([_not_ours(index)])
         return not self.out.codes
 
     def record(self, file: api.File, names: Sequence[str] = ()) -> None:
@@ -87,8 +89,7 @@ class Recording:
             with self.out.guarded(f"record of {name} of {file.path}"):
                 made = {f"{name}.json": recorded.write(called, file.about, outcome, shown)}
                 made |= markdown.pages(called, file.about, outcome.check, shown)
-                for each_name, text in made.items():
-                    self._write(directory / each_name, text)
+                self._write(directory, made)
                 self._remove(directory, name, but=made)
                 written += shown
         if not names and not interruption.came:
@@ -107,19 +108,24 @@ class Recording:
         with self.out.guarded(f"index of {self.into.as_posix()}"):
             found = [each for _, each in known(self.into)]
             if found:
-                self._write(self.into / INDEX, markdown.index(found))
+                self._write(self.into, {INDEX: markdown.index(found)})
 
-    def _write(self, path: Path, text: str) -> None:
-        with rejecting_unwritable(path):
-            write_inside(self.into, path, text.encode())
+    def _write(self, directory: Path, texts: Mapping[str, str]) -> None:
+        """Write files that refer to each other: none of them, if a user's file is in the way."""
+        for name in texts:
+            with rejecting_unwritable(directory / name):
+                require_replaceable(self.into, directory / name)
+        for name, text in texts.items():
+            with rejecting_unwritable(directory / name):
+                write_sealed(self.into, directory / name, text.encode())
 
     def _remove(self, directory: Path, check: str, but: Collection[str] = ()) -> None:
-        """Delete what was recorded of a check."""
+        """Delete what was recorded of a check, unless the user has edited it."""
         ours = re.compile(re.escape(check) + r"\.(json|md|([\w.-]+\.)?svg)")
         for path in list(directory.iterdir()):
             if ours.fullmatch(path.name) and path.name not in but:
                 with rejecting_unwritable(path):
-                    remove_inside(self.into, path)
+                    remove_if_sealed(self.into, path)
 
 
 def worth_keeping(file: api.File, outcome: Outcome) -> list[PropertyResult]:
@@ -177,6 +183,6 @@ def _read(path: Path) -> str:
 def _not_ours(path: Path) -> Diagnostic:
     return Diagnostic(
         "unwritable-file",
-        f"`{path.as_posix()}` would be overwritten, but it is not an index of counterexamples",
-        help=("choose another directory with `--into`",),
+        f"`{path.as_posix()}` would be overwritten, but it is your own file, or was edited",
+        help=("move that file away, or choose another directory with `--into`",),
     )

@@ -17,9 +17,9 @@ from typing import Any, Literal
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define
+from modelcheck.sealed import write_sealed
 from modelcheck.solver.order import has_quantifier
 from modelcheck.solver.queries import Query
-from modelcheck.writing import write_inside
 
 INDEX = "certificate.json"
 
@@ -59,7 +59,7 @@ class Certificate:
         self._write(INDEX, json.dumps(document, indent=2) + "\n")
 
     def _write(self, name: str, text: str) -> None:
-        write_inside(self.directory.parent, self.directory / name, text.encode())
+        write_sealed(self.directory.parent, self.directory / name, text.encode())
 
 
 def _plain(words: str) -> str:

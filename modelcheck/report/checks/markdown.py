@@ -18,9 +18,6 @@ from modelcheck.results.outcome import VIOLATED, PropertyResult
 from modelcheck.results.recorded import Recorded, Run
 from modelcheck.text import command_line, plural, visible
 
-TITLE = "# Counterexamples"
-"""The first line of an index."""
-
 
 def pages(
     file: str,
@@ -96,7 +93,7 @@ def _code(text: str) -> str:
 def index(recorded: Iterable[Recorded]) -> str:
     """Render the Markdown index of recorded counterexamples, grouped by folder and file."""
     lines = [
-        TITLE,
+        "# Counterexamples",
         "",
         "How each protocol fails when a rule is removed: the shortest trace of each failing check.",
         "Where something *is reached*, the trace is a witness: it shows what can happen.",

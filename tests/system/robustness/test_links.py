@@ -73,10 +73,10 @@ def link(name: str, target: Path | str, *, is_hard: bool = False) -> Path:
         ("README.md", "missing", False),
     ],
 )
-def test_record_replaces_a_link(outside: Path, name: str, target: str, is_hard: bool) -> None:
+def test_record_leaves_a_link_alone(outside: Path, name: str, target: str, is_hard: bool) -> None:
     path = link(f"counterexamples/{name}", outside / target, is_hard=is_hard)
-    assert run("record", "m.model").code == 0
-    assert not path.is_symlink() and path.read_text("utf-8") != "precious"
+    assert run("record", "m.model").code == 2
+    assert path.samefile(outside / target) if is_hard else path.is_symlink()
 
 
 @pytest.mark.parametrize("name", ["counterexamples", "counterexamples/m"])
@@ -125,12 +125,10 @@ def test_format_follows_a_link_within_the_directory_and_keeps_the_permissions() 
     assert model.stat().st_mode & 0o777 == 0o640
 
 
-@pytest.mark.parametrize(
-    ("name", "target", "code"), [("P", "", 2), ("P/certificate.json", "precious", 0)]
-)
-def test_a_certificate_stays_inside(outside: Path, name: str, target: str, code: int) -> None:
+@pytest.mark.parametrize(("name", "target"), [("P", ""), ("P/certificate.json", "precious")])
+def test_a_certificate_stays_inside(outside: Path, name: str, target: str) -> None:
     link(f"out/{name}", outside / target)
-    assert run("prove", "m.model", "--certificate", "out").code == code
+    assert run("prove", "m.model", "--certificate", "out").code == 2
 
 
 @pytest.mark.parametrize(
