@@ -158,8 +158,10 @@ def _write(path: Path, content: bytes) -> None:
 def _trim(folder: Path) -> None:
     """Delete the least recently used entries above the size limit, and no other files."""
     left = _MOST_BYTES
+    is_own_folder = folder == user_folder(create=False)
     entries = (each for each in os.scandir(folder) if _ENTRY.fullmatch(each.name))
     for entry in sorted(entries, key=lambda each: -each.stat().st_mtime):
         left -= entry.stat().st_size
-        if left < 0:
+        # In a folder that the user has named, another tool's files may be named by hashes too.
+        if left < 0 and (is_own_folder or _read(Path(entry), lambda _: True) is not None):
             remove_inside(folder, Path(entry))

@@ -44,6 +44,7 @@ except ImportError:  # not on Windows
     fcntl = None  # type: ignore[assignment]
 
 INDEX = "levels"
+_STATES_FILES = "states-" + "[0-9a-f]" * 16
 _FRAME = struct.Struct("<II")
 _BETWEEN_SYNCS_SECONDS = 2.0
 _TICK_SECONDS = 0.05
@@ -162,7 +163,7 @@ def discard(folder: Path) -> None:
         if fcntl is not None:
             fcntl.flock(index, fcntl.LOCK_EX | fcntl.LOCK_NB)
         index.truncate()  # first, so that an interruption leaves an empty checkpoint
-        for path in (*folder.glob("states-*"), folder / INDEX):
+        for path in (*folder.glob(_STATES_FILES), folder / INDEX):
             remove_inside(folder.parent, path)
         folder.rmdir()
 
@@ -302,7 +303,7 @@ class Checkpoint:
         sizes = {e.file: e.end for each in self._records.values() for e in each.extents}
         with suppress(OSError):
             self._index.truncate(self._before[end].bytes)
-            for path in self.folder.glob("states-*"):
+            for path in self.folder.glob(_STATES_FILES):
                 if path.name not in sizes:
                     remove_inside(self.folder.parent, path)
                 elif path.stat().st_size > sizes[path.name]:

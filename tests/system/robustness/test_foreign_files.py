@@ -8,6 +8,8 @@ from xml.etree.ElementTree import parse
 
 import pytest
 
+from modelcheck import cache
+from modelcheck.native.search.checkpoint import Checkpoint, discard
 from tests.command import run
 
 from .test_links import MODEL
@@ -86,3 +88,23 @@ def test_the_line_ends_of_a_checkout_on_windows_are_not_an_edit() -> None:
 def test_a_sealed_picture_is_valid_xml() -> None:
     assert run(*RECORD).code == 0
     assert parse("out/m/c.svg").getroot().tag.endswith("svg")
+
+
+def test_a_full_cache_keeps_a_file_that_is_only_named_like_an_entry(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(cache, "_MOST_BYTES", 0)
+    mine = Path("out", "a" * 64)
+    mine.write_bytes(b"mine")
+    for number in range(1000):
+        cache.store(Path("out"), [str(number)], b"")
+    assert len(contents()) < 1000
+    assert mine.exists()
+
+
+def test_a_checkpoint_keeps_a_file_that_the_user_has_added() -> None:
+    mine = Path("out/m/states-per-level.csv")
+    mine.write_bytes(b"mine")
+    Checkpoint(mine.parent).close()
+    discard(mine.parent)
+    assert contents() == {mine: b"mine"}
