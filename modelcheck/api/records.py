@@ -18,9 +18,11 @@ _LARGEST = 100_000_000
 
 def names_records(argument: str) -> bool:
     """Return true for a path that ends in `.json`, or a directory with such files and no model."""
+    if os.path.isfile(argument + shipped.SUFFIX):
+        return False
     path = Path(argument)
     if not os.path.isdir(path):
-        return path.suffix == ".json" and not os.path.isfile(argument + shipped.SUFFIX)
+        return path.suffix == ".json"
     return any(path.rglob("*.json")) and not any(path.rglob(f"*{shipped.SUFFIX}"))
 
 
@@ -57,6 +59,8 @@ def file_of(recorded: Recorded, path: Path, load: Callable[[str], api.File]) -> 
     if found is not None and not shipped.leads_to_model(found):
         raise Departure(0, f"`{recorded.file}` is not a `{shipped.SUFFIX}` file")
     try:
+        if recorded.is_local:
+            shipped.require_on_disk(called)
         file = load(called)
     except SpecError as error:
         first = error.diagnostics[0]

@@ -64,6 +64,7 @@ class Recording:
             Checking(self.options, self.out).report_if_no_checks(file)
             return
         called = shipped.called(file.path).removesuffix(shipped.SUFFIX)
+        is_local = shipped.called(file.path) == file.path
         place = PurePath(called)
         directory = self.into.joinpath(*(p for p in place.parts if p not in ("..", place.anchor)))
         left = set(file)
@@ -87,7 +88,8 @@ class Recording:
                 left.remove(name)
                 continue
             with self.out.guarded(f"record of {name} of {file.path}"):
-                made = {f"{name}.json": recorded.write(called, file.about, outcome, shown)}
+                trace = recorded.write(called, file.about, outcome, shown, is_local=is_local)
+                made = {f"{name}.json": trace}
                 made |= markdown.pages(called, file.about, outcome.check, shown)
                 self._write(directory, made)
                 self._remove(directory, name, but=made)

@@ -55,6 +55,8 @@ class Recorded:
     file   the specification's name, as `modelcheck check` accepts it
     about  the first paragraph of the specification's description, or ""
     story  the doc comment of the check, or ""
+
+    `is_local` is true if the model is the user's own, so that no shipped file may stand in for it.
     """
 
     file: str
@@ -62,6 +64,7 @@ class Recorded:
     check: str
     story: str
     runs: tuple[Run, ...]
+    is_local: bool = False
 
 
 def shown(data: Any) -> str:

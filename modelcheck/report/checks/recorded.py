@@ -33,12 +33,20 @@ class Unreadable(ValueError):
 # --- writing -------------------------------------------------------------------------
 
 
-def write(file: str, about: str, outcome: Outcome, findings: Sequence[PropertyResult]) -> str:
+def write(
+    file: str,
+    about: str,
+    outcome: Outcome,
+    findings: Sequence[PropertyResult],
+    *,
+    is_local: bool = False,
+) -> str:
     """Serialize a check's results and traces as the JSON text of a record, with a final newline."""
     check = outcome.check
     document = {
         "schema": SCHEMA,
         "file": file,
+        **({"local": True} if is_local else {}),
         "about": about,
         "check": check.name,
         "story": check.doc or "",
@@ -113,6 +121,7 @@ def read(text: str) -> Recorded:
             _text(data["check"]),
             _text(data["story"]),
             tuple(_run(each) for each in data["findings"]),
+            is_local=data.get("local") is True,
         )
     except (KeyError, TypeError, ValueError, AttributeError, RecursionError) as error:
         raise Unreadable(f"something is missing or misplaced in it: {error}") from None

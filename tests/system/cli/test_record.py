@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from modelcheck import shipped
 from modelcheck.cli import program
 
 STORE = """\
@@ -217,6 +218,22 @@ def test_a_record_without_its_file_says_where_that_was_looked_for(
     assert result.return_value == 1
     said = "no file `store` in the record's parent directories or in the current directory"
     assert result.output == f"FAIL  store lazy  {said}\n1 failed in 0.0 s\n"
+
+
+def test_a_shipped_file_does_not_stand_in_for_the_lost_model_of_a_record(
+    recorded: Path, store: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    Path("installed").mkdir()
+    store.rename("installed/store.model")
+    monkeypatch.setattr(shipped, "protocols_directory", Path("installed").absolute)
+    result = call("replay", "counterexamples")
+    assert result.return_value == 1
+    assert "no file `store`" in result.output
+
+
+def test_a_directory_of_records_does_not_hide_the_model_of_its_name(store: Path) -> None:
+    assert call("record", "store", "untested", "--into", ".").return_value == 0
+    assert "Full livelocks" in call("trace", "store", "lazy").output
 
 
 def test_a_directory_that_cannot_be_written_is_refused(store: Path) -> None:
