@@ -21,6 +21,6 @@ def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
         if (ROOT / name).is_dir():
             shutil.copytree(ROOT / name, copy / name, ignore=hidden)
     for path in ROOT.iterdir():
-        if path.is_file() and path.name != ".git":
+        if path.is_file() and path.name != ".git" and path.suffix != ".model":
             shutil.copy(path, copy)
     return copy

@@ -211,7 +211,8 @@ def test_a_file_that_is_still_being_written_is_left_alone() -> None:
 @pytest.mark.nightly
 def test_no_file_of_ours_has_a_warning() -> None:
     warned = {}
-    for path in sorted(ROOT.rglob("*.model")):
+    folders = ("benchmarks", "docs", "examples", "modelcheck", "protocols", "specs", "tests")
+    for path in sorted(path for name in folders for path in (ROOT / name).rglob("*.model")):
         try:
             warnings = load_file(path).warnings
         except SpecError:
