@@ -1,4 +1,4 @@
-"""The lines that install modelcheck, as a newcomer would paste them."""
+"""The lines that install modelcheck, as a newcomer would paste them. See also `.ci/readme`."""
 
 from __future__ import annotations
 
@@ -25,16 +25,10 @@ def test_one_line_installs_and_runs_the_main_job_and_another_the_tests() -> None
     assert test.endswith("-e '.[test]' && .venv/bin/pytest")
 
 
-@pytest.mark.release
-@pytest.mark.skipif(os.name == "nt", reason="the lines are for a POSIX shell")
-def test_the_line_that_installs_and_runs_the_main_job_does_so(checkout: Path) -> None:
-    """Installs the dependencies, so it needs a package index."""
-    line = lines()[0].replace("python3", sys.executable, 1)
-    done = subprocess.run(
-        ["sh", "-c", line], cwd=checkout, stdin=subprocess.DEVNULL, capture_output=True, check=False
-    )
-    assert done.returncode == 0, done.stderr.decode()
-    assert b"\n2 passed in " in done.stdout
+def test_ci_runs_the_command_of_the_first_line_before_the_tests() -> None:
+    arguments = lines()[0].rpartition("&& modelcheck ")[2]
+    script = (ROOT / ".ci" / "run").read_text("utf-8")
+    assert script.index(f'"$bin/modelcheck" {arguments}\n') < script.index('"$bin/pytest"')
 
 
 @pytest.mark.release
