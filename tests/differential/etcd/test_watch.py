@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import shutil
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -11,6 +10,7 @@ import pytest
 
 import modelcheck
 from examples.support.servers import running_etcd
+from tests.differential.servers.mutants import beside_mutant
 from tests.system.examples.availability import require
 
 from .schedules import record
@@ -18,7 +18,6 @@ from .schedules import record
 pytestmark = [pytest.mark.nightly, pytest.mark.xdist_group("etcd")]
 
 MODEL = Path(__file__).with_name("informers.model")
-MODULE = Path(__file__).resolve().parents[3] / "specs" / "watch.model"
 
 MUTANTS = {
     "the cache never lags": ("Object? = c.cache[k]", "Object? = get(k)"),
@@ -74,11 +73,7 @@ def test_the_module_explains_what_etcd_does(samples: list[Path]) -> None:
 def test_a_module_that_differs_from_etcd_is_noticed(
     name: str, samples: list[Path], tmp_path: Path
 ) -> None:
-    old, new = MUTANTS[name]
-    text = MODULE.read_text("utf-8")
-    assert text.count(old) == 1
-    (tmp_path / MODULE.name).write_text(text.replace(old, new), "utf-8")
-    model = shutil.copy(MODEL, tmp_path)
+    model = beside_mutant(MODEL, "watch.model", *MUTANTS[name], tmp_path)
     assert any(modelcheck.conform(model, "logs", each).verdict == "rejected" for each in samples)
 
 
