@@ -10,4 +10,8 @@ produce a different model as soon as the generator changes.
 This command compares proofs with searches for random systems and ranking functions:
 
     python -m tests.fuzz.ranked 0 500
+
+This one compares models with variants that must mean the same, such as after a renaming:
+
+    python -m tests.fuzz.metamorphic --variants 1000 --seed 0
 """
