@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-NO_MIXED_FAULTS = "no_mixed_faults"
-"""The rule of a module that is part of its default fault budgets; see `resolve/mixed_faults.py`."""
-
 
 class Assumption(str):
     """The name of a declared assumption, qualified with the template's name if a module has it.

@@ -28,7 +28,6 @@ from modelcheck.resolve.file import ResolvedFile
 from modelcheck.resolve.inferred_ranges import with_inferred_ranges
 from modelcheck.resolve.instantiate import SETTING, Closing
 from modelcheck.resolve.misused_modules import one_for_each_use
-from modelcheck.resolve.mixed_faults import lifted_rules
 from modelcheck.resolve.scenarios import members_in, scenarios_of
 from modelcheck.resolve.settings import excludes_other_faults, settings_of
 from modelcheck.resolve.sizes import growth_of, sizes_of
@@ -172,7 +171,6 @@ def _built(
     collector.raise_if_errors()
     budgets, written_budgets = _budgets(table, declared, overrides.faults, closing)
     collector.raise_if_errors()
-    closing.lift_rules(lifted_rules(table.rules, None if interpreted else budgets))
     restrictions = table.restrictions(declared)
     settings = settings_of(
         closing.settings.values(), written_budgets, restrictions, table.omittable

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 
 from attrs import evolve, field
 
@@ -73,10 +73,6 @@ class Closing:
             isinstance(self.declared, tree.Proof),
         )
         self.terms.without = {self.module: settings_of(self.settings.values()).removed_rules}
-
-    def lift_rules(self, rules: Iterable[str]) -> None:
-        """Remove these named rules too, unless the settings mention them."""
-        self.terms.without[self.module] += tuple(e for e in rules if e not in self.settings)
 
     def everything(self) -> None:
         """Compute the size of every sort and the value of every parameter of the file."""

@@ -25,7 +25,6 @@ from modelcheck.resolve.expressions.calls import function_alone
 from modelcheck.resolve.instance import enlarge_for_constant
 from modelcheck.resolve.instantiate import Closing
 from modelcheck.resolve.misused_modules import one_for_each_use
-from modelcheck.resolve.mixed_faults import lifted_rules
 from modelcheck.resolve.proof_table import ProofTable, reject_goal_as_lemma
 from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.names import LetEntity, Module, SortEntity
@@ -66,7 +65,6 @@ def elaborate_proof(
         frozenset(each.name for each in declared.generalised),
         sizes or {},
     )
-    closing.lift_rules(lifted_rules(table.checks.rules, None))
     used = dict(capacities or {})
     if sizes is not None:
         closing.terms.types.capacities = used

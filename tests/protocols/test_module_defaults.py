@@ -1,7 +1,8 @@
-"""With their default faults, the modules of servers stay small and yet show each kind of failure.
+"""With their default budgets, the modules of servers show each kind of failure in small searches.
 
 Each file in `module_defaults/` has two clients, two keys or messages, and a crash. Its `reachable`
-properties are what the failures look like to a client.
+properties are what the failures look like to a client. Where all faults together make too many
+states, each of several checks disables some of them.
 """
 
 from __future__ import annotations
@@ -33,11 +34,15 @@ FAULTS = {
 def test_every_fault_happens_by_default_in_a_small_search(name: str) -> None:
     file = modelcheck.load(FOLDER / f"{name}.model")
     assert file.warnings == ()
-    outcome = modelcheck.check(file["defaults"])
-    assert outcome.as_expected, modelcheck.describe(outcome)
-    assert outcome.stats.distinct <= MOST_STATES
-    enabled = dict(outcome.stats.enabled)
-    assert [fault for fault in FAULTS[name] if not enabled[fault]] == []
-    assumed = [line for line in modelcheck.describe(outcome).splitlines() if "assumed: " in line]
-    assert len(assumed) == 1
-    assert len(assumed[0].strip()) <= 100
+    happened: set[str] = set()
+    for check in file.checks:
+        assert set(check.settings.budgets.values()) <= {0}, "the other budgets are the defaults"
+        outcome = modelcheck.check(file[check.name])
+        report = modelcheck.describe(outcome)
+        assert outcome.as_expected, report
+        assert outcome.stats.distinct <= MOST_STATES
+        happened |= {action for action, count in outcome.stats.enabled if count}
+        (assumed,) = (line for line in report.splitlines() if "assumed: " in line)
+        assert len(assumed.strip()) <= 100
+    assert happened >= set(FAULTS[name])
+    assert not set.intersection(*(set(check.settings.left_out) for check in file.checks))

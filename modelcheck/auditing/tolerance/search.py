@@ -30,7 +30,6 @@ from modelcheck.checking.faults.frontiers import (
     verdicts_of,
 )
 from modelcheck.checking.faults.lattice import Point
-from modelcheck.model.assumption import NO_MIXED_FAULTS
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Action, Check, ExpectHolds
 from modelcheck.model.stopping import OutOfTime, stopping_when
@@ -95,9 +94,7 @@ class BudgetSearch(FrontierSearch):
         """Explore the budgets, then build the traces, then count the unlimited faults."""
         own = tuple(e.index(f.at_most) for e, f in zip(self.levels, self.faults, strict=True))
         known = self._verdicts(own, self.base)
-        # With default budgets, a check may not have combined the faults of a module.
-        if all(each.name != NO_MIXED_FAULTS for each in self.base.check.model.assumptions):
-            self.lattice.record(own, {n: v for n, v in known.items() if v is not Verdict.UNDECIDED})
+        self.lattice.record(own, {n: v for n, v in known.items() if v is not Verdict.UNDECIDED})
         self.lattice.explore(lambda: self.searcher.is_over() or self.allowance.is_spent)
         is_cut_short = self.allowance.is_spent and any(
             map(self.lattice.least_undecided, self.names)

@@ -23,7 +23,6 @@ from modelcheck.analysis.equations import variables_read
 from modelcheck.diagnostics import Collector, Label
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
-from modelcheck.model.assumption import NO_MIXED_FAULTS
 from modelcheck.model.removed_rules import RemovedRule, Replacement
 from modelcheck.model.subtypes import agree, covers, join
 from modelcheck.model.types import (
@@ -153,8 +152,7 @@ class ElaborationContext(ABC):
     def record_removed(self, part: tree.Node, becomes: Replacement) -> None:
         """Remember what a named rule that the check removes turns into, for the report."""
         assert isinstance(part, tree.MayBeRule) and part.rule is not None
-        if part.rule.name != NO_MIXED_FAULTS:  # It is no part of a design.
-            self.removed[part.span] = RemovedRule(part.rule.name, part.span, becomes)
+        self.removed[part.span] = RemovedRule(part.rule.name, part.span, becomes)
 
     def constant(self, term: tree.Term, module: Module) -> int | None:
         """Evaluate a constant number expression; None if a parameter is unset or after an error."""
