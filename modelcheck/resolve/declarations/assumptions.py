@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from modelcheck.model.assumption import Assumption
 from modelcheck.model.model import Action
-from modelcheck.model.statements import Guard
-from modelcheck.model.terms import Truth
 from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
+from modelcheck.resolve.declarations.disabled_faults import is_disabled
 from modelcheck.resolve.declarations.parts import Placed, parts_of
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.duplicates import twice
@@ -29,6 +28,9 @@ def assumptions_in_force(
     actions  those of the protocol and its modules, with the budgets of the check
     """
     templates = {part.name.name: part.template.name for part in parts_of(protocol)}
+    # The faults of a module that `use ... if` leaves out are declared, but have no action.
+    faults: dict[str, Action | None] = {n: None for n, e in protocol.actions.items() if e.fault}
+    faults |= {action.name: action for action in actions if action.fault}
     first: dict[tuple[Module, str], tree.Identifier] = {}
     for declared, module in placed:
         if not isinstance(declared, tree.Assumption):
@@ -37,7 +39,9 @@ def assumptions_in_force(
         if (other := first.setdefault((module, name.name), name)) is not name:
             twice("duplicate-assumption", name.name, name.span, other.span, terms.collector)
         is_lifted = declared.unless is not None and is_true(
-            _with_faults_as_booleans(declared.unless, module, actions), Scope(module, UNLESS), terms
+            _with_faults_as_booleans(declared.unless, module, faults, terms),
+            Scope(module, UNLESS),
+            terms,
         )
         if not is_lifted and name.name not in terms.without.get(module, ()):
             template = templates.get(module.instance)
@@ -52,25 +56,22 @@ def is_true(condition: tree.Term, scope: Scope, terms: Elaborator) -> bool:
 
 
 def _with_faults_as_booleans(
-    condition: tree.Term, module: Module, actions: Sequence[Action]
+    condition: tree.Term, module: Module, faults: Mapping[str, Action | None], terms: Elaborator
 ) -> tree.Term:
     """Replace the name of each fault by `true` if the fault is enabled, and else by `false`."""
     prefix = f"{module.instance}." if module.instance else ""
-    faults = {action.name for action in actions if action.fault}
-    enabled = {action.name for action in actions if _is_enabled(action)}
 
     def edit(original: tree.Node, copy: tree.Node) -> tree.Node:
         name = prefix + dotted_name(original)
-        return tree.BoolLiteral(name in enabled, span=original.span) if name in faults else copy
+        if name not in faults:
+            return copy
+        fault = faults[name]
+        # Without settings, or after an error, the condition is only type-checked.
+        can_evaluate = terms.closed and not terms.collector.errors
+        is_enabled = can_evaluate and fault is not None and not is_disabled(fault)
+        return tree.BoolLiteral(is_enabled, span=original.span)
 
     return rewritten(condition, edit)
-
-
-def _is_enabled(fault: Action) -> bool:
-    """Return false if a budget of 0, `without` or a guard such as `when FLAG` disables a fault."""
-    conditions = (each.condition for each in fault.guards if isinstance(each, Guard))
-    is_blocked = any(isinstance(each, Truth) and not each.value for each in conditions)
-    return fault.at_most != 0 and not is_blocked
 
 
 def dotted_name(node: tree.Node) -> str:
