@@ -13,6 +13,7 @@ from modelcheck.model.terms import Count, Term, Truth
 from modelcheck.model.types import INT
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.model.visit import dependence
+from modelcheck.parse import tree
 from modelcheck.resolve.declarations.state import evaluate
 
 
@@ -32,22 +33,42 @@ def validate_choices(
             evaluate(Count(line.binders, Truth(False), type=INT), collector, line.span)
 
 
-def validate_axioms(axioms: list[Axiom], collector: Collector) -> tuple[Term, ...]:
-    """Report axiom lines that are false; return, unevaluated, those that read variables."""
+def validate_axioms(
+    axioms: list[Axiom], collector: Collector, refined: tree.Identifier | None = None
+) -> tuple[Term, ...]:
+    """Report axiom lines that are false; return, unevaluated, those that read variables.
+
+    refined  the name after `refines`, if these are the axioms of an abstract protocol
+    """
     reading: list[Term] = []
     for axiom in axioms:
         for part in axiom.parts:
             if dependence(part) is None:
-                _validate_line(axiom, part, collector)
+                _validate_line(axiom, part, collector, refined)
             else:
                 reading.append(part)
     return tuple(reading)
 
 
-def _validate_line(axiom: Axiom, part: Term, collector: Collector) -> None:
+def _validate_line(
+    axiom: Axiom, part: Term, collector: Collector, refined: tree.Identifier | None
+) -> None:
     assert part.span is not None and axiom.span is not None
     value = evaluate(part, collector, part.span)
-    if value is not None and not value:
+    if value is None or value:
+        return
+    if refined is not None:
+        collector.error(
+            "axiom-false",
+            f"the axiom `{axiom.name}` of `{refined.name}` is false for these settings",
+            refined.span,
+            labels=(Label(part.span, "the abstract protocol assumes this"),),
+            help=(
+                "choose settings that satisfy the axiom, or end the `refines` line with `if` and "
+                "a condition that excludes these",
+            ),
+        )
+    else:
         collector.error(
             "axiom-false",
             f"the axiom `{axiom.name}` is false for these settings",

@@ -16,13 +16,14 @@ from attrs import evolve
 from modelcheck.analysis.equations import any_value
 from modelcheck.diagnostics import Collector, Label, SpecError, did_you_mean, hint, listing
 from modelcheck.model import terms as core
-from modelcheck.model.model import Property, Refinement
+from modelcheck.model.model import Liveness, Property, Refinement
 from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Place
 from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import hygienic, walk
 from modelcheck.parse import tree
+from modelcheck.resolve.axioms import validate_axioms
 from modelcheck.resolve.declarations.abstract_fields import Sizes, field_sizes
 from modelcheck.resolve.declarations.parts import Part, part_alone
 from modelcheck.resolve.declarations.properties import validate_values
@@ -65,6 +66,11 @@ def refine(concrete: Protocol, declared: tree.Refines) -> Property | None:
         if first.choice == any_value(variable.type):
             # All values of the type will be enumerated: report it if they are too many.
             universe(abstract.terms, variable.type, variable.span or declared.span)
+    if len(collector.errors) == before:
+        _validate_liveness(abstract, declared)
+        if concrete.terms.is_for_check:
+            # The abstract protocol guarantees nothing in an instance that its axioms exclude.
+            validate_axioms(abstract.axioms, collector, refined=declared.protocol)
     if len(collector.errors) > before:
         return None
     return Refinement(
@@ -75,6 +81,20 @@ def refine(concrete: Protocol, declared: tree.Refines) -> Property | None:
         declared.liveness,
         doc=declared.doc,
         span=declared.protocol.span,
+    )
+
+
+def _validate_liveness(abstract: Protocol, declared: tree.Refines) -> None:
+    """Report an `and its liveness` that would check nothing."""
+    if not declared.liveness or any(isinstance(each, Liveness) for each in abstract.properties):
+        return
+    name = declared.protocol.name
+    abstract.collector.error(
+        "no-abstract-liveness",
+        f"`and its liveness` has nothing to check: `{name}` has no liveness property",
+        declared.protocol.span,
+        notes=("only `liveness` properties are checked, not the fairness of abstract actions",),
+        help=(f"add a `liveness` property to `{name}`, or remove `and its liveness`",),
     )
 
 

@@ -75,14 +75,15 @@ def declare_refinement(d: Draft) -> None:
     if sort is not None:
         mappings += _flags(d, abstract, sort)
     abstract.add("stops", "", ["stops when true"])
-    if d.chance.roll(0.7):
+    has_liveness = d.chance.roll(0.7)
+    if has_liveness:
         goal = d.chance.pick(["always eventually", "eventually always", "eventually"])
         abstract.add("liveness", "Moves", ["liveness Moves", f"  {goal} total.value == 0"])
     name = d.world.new_upper(["Abstract"])
     _write(d, _ABSTRACT, abstract, f"protocol {name}")
     d.add("import", "", [f'import "./{_ABSTRACT}" ({name})'])
     tail = ""
-    if d.chance.feature("its liveness", 0.8):
+    if d.chance.feature("its liveness", 0.8) and has_liveness:
         tail = " and its liveness"
     d.add("refines", name, [f"refines {name} with ({', '.join(mappings)}){tail}"])
 
