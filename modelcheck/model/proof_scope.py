@@ -6,6 +6,19 @@ from modelcheck.lazy_attrs import frozen
 
 
 @frozen
+class ExcessBudget:
+    """A check's fault budget that is larger than the declared one, which a proof uses.
+
+    wanted  the check's budget; None for any number
+    """
+
+    check: str
+    fault: str
+    wanted: int | None
+    declared: int
+
+
+@frozen
 class ChosenScope:
     """The choices behind a default proof. Its report states all of them.
 
@@ -17,6 +30,8 @@ class ChosenScope:
     unattempted     the safety properties that a check expects to hold and that are no goals, each
                     with the reason as a clause
     other_checks    the checks that hold with settings that the proof does not cover
+    excess_budgets  the largest for each fault, among the checks from which the goals come
+    restored_rules  the named rules that `check` removes, but the proof has
     """
 
     check: str | None
@@ -26,3 +41,5 @@ class ChosenScope:
     constants: tuple[str, ...]
     unattempted: tuple[tuple[str, str], ...]
     other_checks: tuple[str, ...]
+    excess_budgets: tuple[ExcessBudget, ...]
+    restored_rules: tuple[str, ...]

@@ -5,7 +5,8 @@ that bound a type or a `limit`. Any other parameter, such as a quorum or a switc
 and not an instance, so it keeps its value unless an axiom describes it.
 
 The goals are what the checks of that design expect to hold. Any other safety property that a check
-expects to hold is a gap. The result is an ordinary proof, which states what it covers.
+expects to hold is a gap, and so is a fault budget of these checks that exceeds the declared one.
+The result is an ordinary proof, which states what it covers.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import count
+from math import inf
 from typing import TypeAlias
 
 from attrs import evolve
@@ -20,7 +22,7 @@ from attrs import evolve
 from modelcheck.diagnostics import Collector, SpecError
 from modelcheck.model.model import ExpectHolds, ExpectProperty
 from modelcheck.model.proof import Proof
-from modelcheck.model.proof_scope import ChosenScope
+from modelcheck.model.proof_scope import ChosenScope, ExcessBudget
 from modelcheck.model.settings import LINES, Settings, is_rule
 from modelcheck.model.types import Int
 from modelcheck.parse import tree
@@ -71,6 +73,8 @@ def with_default_proof(
     added = tuple(each for each in axioms if isinstance(each, tree.Axiom))
     table = evolve(draft.table(proof.general), added_axioms=added)
     gaps = (each for each in unattempted.items() if not draft.lacks(each[0], proof.general))
+    alike = [] if check is None else _same_design(file, check, settings_of(given))
+    removed = () if check is None else check.settings.removed_rules
     scope = ChosenScope(
         None if check is None else check.name,
         axiom,
@@ -79,6 +83,8 @@ def with_default_proof(
         tuple(_constants(file)),
         tuple(gaps),
         tuple(_other_checks(file, proof)),
+        _largest_excess_budgets(file, alike, proof),
+        tuple(rule for rule in removed if rule not in proof.settings.rules),
     )
     return evolve(file, proof_table=table, proofs=(proof_info(table.proofs[draft.name]),)), scope
 
@@ -365,8 +371,34 @@ def _other_checks(file: ResolvedFile, proof: Proof) -> Iterator[str]:
     """
     for check in file.checks:
         changed = _differences(file, proof.settings, check.settings) - {*proof.general, *LINES}
-        if _held(file, check) and (changed or _has_more_faults(file, check)):
+        if _held(file, check) and (changed or any(_excess_budgets(file, check, proof))):
             yield check.name
+
+
+def _largest_excess_budgets(
+    file: ResolvedFile, checks: Sequence[CheckInfo], proof: Proof
+) -> tuple[ExcessBudget, ...]:
+    """Return for each fault the largest uncovered budget under which a goal is expected to hold."""
+    found: list[ExcessBudget] = []
+    for check in checks:
+        if any(_expected(check, name) == "holds" for name in proof.goal_names):
+            found += _excess_budgets(file, check, proof)
+    found.sort(key=lambda each: inf if each.wanted is None else each.wanted)
+    largest = {each.fault: each for each in found}
+    return tuple(largest[fault] for fault in sorted(largest))
+
+
+def _excess_budgets(file: ResolvedFile, check: CheckInfo, proof: Proof) -> Iterator[ExcessBudget]:
+    """Yield the budgets of a check that exceed those of the proof. Raises SpecError."""
+    for fault in proof.model.actions:
+        if fault.at_most is None:
+            continue  # also a budget that depends on an open size: the proof does not rely on it
+        wanted = check.settings.budgets.get(fault.name, 0)
+        if isinstance(wanted, str):
+            _, evaluated = sizes_and_budgets(file, check.name)
+            wanted = evaluated[fault.name]
+        if wanted is None or wanted > fault.at_most:
+            yield ExcessBudget(check.name, fault.name, wanted, fault.at_most)
 
 
 def _has_more_faults(file: ResolvedFile, check: CheckInfo) -> bool:

@@ -15,6 +15,8 @@ from modelcheck.model.proof import (
     Argument,
     Proof,
 )
+from modelcheck.model.proof_scope import ChosenScope
+from modelcheck.model.settings import value_text
 from modelcheck.model.size_conditions import SizeCondition
 from modelcheck.model.terms import Term
 from modelcheck.model.variables import Variable
@@ -281,14 +283,32 @@ class ProofResult(Result):
         """The gaps of `proved`, and the assumptions on which it rests. Other verdicts have none."""
         if self.verdict is not ProofVerdict.PROVED:
             return Caveats()
-        unattempted = () if self.proof.chosen is None else self.proof.chosen.unattempted
-        gaps = tuple(Gap(name, f"`{name}`, because {reason}") for name, reason in unattempted)
+        gaps = () if self.proof.chosen is None else tuple(_gaps(self.proof.chosen))
         return Caveats(gaps, tuple(assumptions(self.proof, self.size_conditions)), self.waivers)
 
     def _status_of_verdict(self) -> Status:
         if self.verdict is ProofVerdict.UNKNOWN:
             return Status.UNDECIDED
         return Status.PASS if self.verdict is ProofVerdict.PROVED else Status.FAIL
+
+
+def _gaps(scope: ChosenScope) -> Iterator[Gap]:
+    """Yield what the checks ask for and the default proof does not cover."""
+    for name, reason in scope.unattempted:
+        yield Gap(name, f"`{name}`, because {reason}")
+    for budget in scope.excess_budgets:
+        yield Gap(
+            budget.fault,
+            f"`faults {budget.fault} = {value_text(budget.wanted)}` of the check `{budget.check}`, "
+            f"because a proof uses the declared `at most {budget.declared}`",
+            "raise or remove the bound in the fault's declaration",
+        )
+    for rule in scope.restored_rules:
+        yield Gap(
+            rule,
+            f"`without {rule}` of the check `{scope.check}`, because a proof keeps all named rules",
+            f"pass `--without {rule}`",
+        )
 
 
 @frozen
