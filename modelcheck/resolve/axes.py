@@ -41,10 +41,18 @@ def axes(file: ResolvedFile) -> tuple[Axis, ...]:
             continue
         found.append(Axis(each.name, tuple(show(type_, value) for value in values_of(type_))))
     collector.raise_if_errors()
-    lines = (each for each in file.module.declarations if isinstance(each, tree.RuleAxis))
-    rules = dict.fromkeys(name.name for line in lines for name in line.names)
-    found += (Axis(name, (WITH, WITHOUT)) for name in rules)
+    found += (Axis(name, (WITH, WITHOUT)) for name in _rule_axes(file))
     return tuple(found)
+
+
+def axis_names(file: ResolvedFile) -> set[str]:
+    """Return the names of the parameters and named rules that are axes."""
+    return {*(each.name for each in _parameters(file) if each.axis), *_rule_axes(file)}
+
+
+def _rule_axes(file: ResolvedFile) -> list[str]:
+    lines = (each for each in file.module.declarations if isinstance(each, tree.RuleAxis))
+    return list(dict.fromkeys(name.name for line in lines for name in line.names))
 
 
 def _is_listable(type_: Type) -> bool:

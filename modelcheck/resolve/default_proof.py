@@ -26,6 +26,7 @@ from modelcheck.model.proof_scope import ChosenScope, ExcessBudget
 from modelcheck.model.settings import LINES, Settings, is_rule
 from modelcheck.model.types import Int
 from modelcheck.parse import tree
+from modelcheck.resolve.absent_modules import Absent, absent_modules, applied_settings, is_absent
 from modelcheck.resolve.axes import set_apart
 from modelcheck.resolve.declarations.parts import parts_of
 from modelcheck.resolve.declarations.protocol import REFINES_IF
@@ -54,6 +55,8 @@ def with_default_proof(
     Raises SpecError if the file cannot be proved even with every size fixed.
     Cost: the model is built once, and once more for each size if one of them cannot be open.
     """
+    declared_checks = file.checks
+    file = evolve(file, checks=tuple(_as_applied(file, each) for each in declared_checks))
     check = _basis(file)
     attempted, unattempted = _goals(file, check, given)
     draft = _Draft(file, check, attempted, given, parse)
@@ -86,7 +89,8 @@ def with_default_proof(
         _largest_excess_budgets(file, alike, proof),
         tuple(rule for rule in removed if rule not in proof.settings.rules),
     )
-    return evolve(file, proof_table=table, proofs=(proof_info(table.proofs[draft.name]),)), scope
+    proofs = (proof_info(table.proofs[draft.name]),)
+    return evolve(file, checks=declared_checks, proof_table=table, proofs=proofs), scope
 
 
 class _Draft:
@@ -154,6 +158,22 @@ class _Draft:
 # --- goals ---------------------------------------------------------------------------
 
 
+def _absent(
+    file: ResolvedFile, check: CheckInfo | None, given: Sequence[tree.Setting] = ()
+) -> Absent:
+    """Return the modules that a check lacks, if the caller's settings override its own."""
+    own = {} if check is None else file.table.settings(file.table.checks[check.name])
+    return absent_modules(file.module, own | {each.name.name: each for each in given})
+
+
+def _as_applied(file: ResolvedFile, check: CheckInfo) -> CheckInfo:
+    """Return a check that sets nothing in its absent modules, and leaves out their properties."""
+    absent = _absent(file, check)
+    lacking = {name: False for name in file.proof_table.named if is_absent(name, absent)}
+    settings = applied_settings(check.settings, absent) | Settings(properties=lacking)
+    return evolve(check, settings=settings)
+
+
 def _provable(file: ResolvedFile) -> list[str]:
     """The names of the invariants, `step` properties and the file's own lemmas."""
     table = file.proof_table
@@ -201,15 +221,19 @@ def _goals(
     """
     table, provable = file.proof_table, _provable(file)
     alike = [] if basis is None else _same_design(file, basis, settings_of(given))
+    absent = _absent(file, basis, given)
     attempted: list[str] = []
     reasons: dict[str, str] = {}
     for name, declared in table.named.items():
         holding = [each for each in file.checks if _expected(each, name) == "holds"]
         if file.checks and not holding:
             continue
+        if is_absent(name, absent) and (basis is None or basis in holding):
+            continue  # the defaults or the caller have selected a design without it
+        is_expected = basis is None or any(each in alike for each in holding)
         if isinstance(declared, tree.Refines | tree.Claim):
             reasons[name] = f"it is {table.kind(name)}, which `prove` does not support"
-        elif name in provable and (basis is None or any(each in alike for each in holding)):
+        elif name in provable and is_expected and not is_absent(name, absent):
             attempted.append(name)
         elif name in provable:
             others = f"checks with other settings, such as `{holding[0].name}`"

@@ -18,6 +18,8 @@ from modelcheck.model.terms import Number, Term, Truth
 from modelcheck.model.types import Bag, Range, Seq, Set, Sort
 from modelcheck.model.values import cardinality
 from modelcheck.parse import tree
+from modelcheck.resolve.absent_modules import applied_settings, requested_names, validate_presence
+from modelcheck.resolve.axes import axis_names
 from modelcheck.resolve.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.baselines import undone_settings
 from modelcheck.resolve.checks import CheckTable, changed
@@ -191,11 +193,16 @@ def _built(
     validate_axioms(protocol.axioms, collector)
     present = {*protocol.skipped, *(each.name for each in protocol.properties)}
     table.validate_conditions(declared, present, collector)
+    if protocol.absent:
+        requested = _requested_for_this_design(file, declared, overrides)
+        validate_presence(
+            requested, protocol.absent, f"the check `{declared.name.name}`", collector
+        )
     if not interpreted:
         validate_choices(protocol.properties, collector)
     collector.raise_if_errors()
     model = evolve(
-        protocol.model(settings),
+        protocol.model(applied_settings(settings, protocol.absent)),
         shown=tuple((text, _shown(term, protocol)) for text, term in overrides.shown),
         shows_private=overrides.private,
         scenarios=() if interpreted else scenarios_of(declared, protocol),
@@ -213,6 +220,19 @@ def _built(
         doc=declared.doc,
         span=declared.name.span,
     )
+
+
+def _requested_for_this_design(
+    file: ResolvedFile, declared: tree.Check, overrides: Overrides
+) -> Iterator[tree.Identifier]:
+    """Yield the rules and faults whose modules the check must have."""
+    if file.table.checks.get(declared.name.name) is not declared:
+        return  # a derived check, such as a baseline, copies the settings of another design
+    if not overrides.settings:
+        yield from requested_names(declared.settings, declared.faults)
+    # All cells of a matrix get the same overrides, whichever modules they have.
+    if axis_names(file).isdisjoint(each.name.name for each in overrides.settings):
+        yield from requested_names(overrides.settings, overrides.faults)
 
 
 def enlarge_for_constant(error: Diagnostic, capacities: dict[Inferred, int]) -> bool:

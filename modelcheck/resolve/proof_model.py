@@ -18,6 +18,7 @@ from modelcheck.model.terms import Function, Parameter
 from modelcheck.model.types import Bool
 from modelcheck.model.visit import dependencies, walk
 from modelcheck.parse import tree
+from modelcheck.resolve.absent_modules import Absent, is_absent, requested_names, validate_presence
 from modelcheck.resolve.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
@@ -120,6 +121,8 @@ class _Proving:
         protocol.elaborate()
         for axiom in self.table.added_axioms:
             protocol.add_axiom(axiom)
+        subject = f"the proof `{self.declared.name.name}`"
+        validate_presence(self._mentioned(), protocol.absent, subject, self.closing.collector)
         self.closing.collector.raise_if_errors()
         model = self._model(protocol)
         arguments = tuple(self._argument(each, model, protocol) for each in self.declared.goals)
@@ -150,12 +153,20 @@ class _Proving:
                 *implied_conditions(model, numbers),
                 *self.closing.terms.types.size_conditions,
             ),
-            module_lemmas=self._module_lemmas(model),
+            module_lemmas=self._module_lemmas(model, protocol.absent),
             doc=self.declared.doc,
             span=self.declared.name.span,
         )
         # Last, so that what the proof assumes does not depend on a `let` that it does not use.
         return proof if self.finite else evolve(proof, lets=(*proof.lets, *self._hints(proof)))
+
+    def _mentioned(self) -> Iterator[tree.Identifier]:
+        """Yield the qualified names of the proof's removed rules and goals."""
+        yield from requested_names(self.declared.settings)
+        for goal in self.declared.goals:
+            for path in goal.names:
+                name = ".".join(part.name for part in path)
+                yield tree.Identifier(name, span=path[0].span.to(path[-1].span))
 
     def _functions(self, wanted: Callable[[str, LetEntity], bool]) -> Iterator[Function]:
         """Yield some `let`s for their declared parameter types, until one of them has an error.
@@ -177,9 +188,10 @@ class _Proving:
         others = self._functions(lambda name, let: let.module is self.module and name not in used)
         return (each for each in others if dependencies(each.body) <= available)
 
-    def _module_lemmas(self, model: Model) -> tuple[Argument, ...]:
+    def _module_lemmas(self, model: Model, absent: Absent) -> tuple[Argument, ...]:
         lemmas = {each.name: each for each in model.properties if isinstance(each, Invariant)}
-        groups = (tuple(lemmas[name] for name in e) for e in self.table.offered(self.declared))
+        offered = (e for e in self.table.offered(self.declared) if not is_absent(e[0], absent))
+        groups = (tuple(lemmas[name] for name in names) for names in offered)
         return tuple(Argument(each, (), "induction", span=each[0].span) for each in groups)
 
     def _defaults(self) -> Settings:

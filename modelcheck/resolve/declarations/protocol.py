@@ -96,6 +96,7 @@ class Protocol:
     alone     `let`s, effects, scenarios and ranking functions, whether or not they are used
     lines     the scope and premise of each liveness line, for its ranking function
     skipped   the names of the properties that `safety_only` has skipped
+    absent    the condition of each `use ... if` that the settings leave out, by its name
     """
 
     module: Module
@@ -122,6 +123,7 @@ class Protocol:
     alone: list[core.Function | stmt.Effect | core.Term | Scenario] = Factory(list)
     lines: Lines = Factory(dict)
     skipped: list[str] = Factory(list)
+    absent: dict[str, Span] = Factory(dict)
     _views: dict[str, View] = Factory(dict)
     _processes: dict[str, Expansion] = Factory(dict)
 
@@ -193,11 +195,12 @@ class Protocol:
         if self.terms.settled(condition) and self.terms.constant_value(condition):
             return False
         name = (use.alias or use.template).name
-        if self.terms.for_proof:
-            headline = f"a proof needs settings that satisfy the condition of `{name}`"
-            advice = "set its parameters after `with`, or prove a file that has only one design"
+        if not self.terms.settled(condition):
+            headline = f"a proof needs settings that decide the condition of `{name}`"
+            advice = "set its parameters after `with`, and write one proof for each design"
             self.collector.error("absent-module", headline, use.condition.span, help=(advice,))
             return False
+        self.absent[name] = use.condition.span
         self.terms.absent[self.module, name] = use.condition.span
         # The symbol table is shared by all checks, so it has the names of an earlier instance.
         for each in [each for each in self.module.lower if each.startswith(f"{name}.")]:

@@ -279,7 +279,8 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
     if group and (condition := e.absent.get((scope.module, group))):
         return e.error(
             "absent-module",
-            f"this check lacks `{group}`, because its condition is false",
+            f"this {'proof' if e.for_proof else 'check'} lacks `{group}`, because its "
+            "condition is false",
             term.span,
             labels=(Label(condition, "the condition"),),
             help=(f"read it only if the condition is true: `if ... then {group}.{name} else ...`",),

@@ -227,6 +227,8 @@ class Elaborator(ElaborationContext):
         reads_local = not _names_in(term.condition).isdisjoint({*scope.names, "result"})
         if reads_local or condition.lets or read_in(condition.term) or self.collector.errors:
             return None
+        if not self.settled(condition.term):
+            return None  # a proof leaves the condition open, and must cover both branches
         is_true = self.constant_value(condition.term)
         chosen, other = (term.then, term.otherwise) if is_true else (term.otherwise, term.then)
         return None if absent.isdisjoint(_names_in(other)) else chosen

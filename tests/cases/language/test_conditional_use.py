@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck import Settings, Status, api
 from modelcheck.diagnostics import SpecError
 
 from .small import counts, loaded, refused, run, verdicts
@@ -93,7 +93,86 @@ def test_the_condition_cannot_read_the_state() -> None:
     assert refused(COUNTERS.replace("if not LARGE", "if large.n == 0"))
 
 
-@pytest.mark.parametrize("scope", ["", "  for any LARGE\n"])
-def test_a_proof_never_leaves_a_module_out(scope: str) -> None:
-    with pytest.raises(SpecError, match="a proof needs settings that satisfy the condition"):
-        api.prove(loaded(f"{COUNTERS}proof All\n{scope}  large.Low by induction\n"))
+# --- settings of an absent module -------------------------------------------------------
+
+RULED = COUNTERS.replace("when counter.n < MAX", "capped: when counter.n < MAX")
+REQUESTS = {
+    "faults large.slip = 1": Settings(budgets={"large.slip": 1}),
+    "faults large.slip = any": Settings(budgets={"large.slip": None}),
+    "without large.capped": Settings(rules={"large.capped": False}),
+}
+
+
+@pytest.mark.parametrize("line", REQUESTS)
+def test_a_budget_or_rule_of_an_absent_module_is_rejected(line: str) -> None:
+    assert refused(f"{RULED}check few\n  {line}\n  expect holds\n") == ["absent-module"]
+    file = loaded(RULED + BOTH)
+    assert line in str(file.instance("many", REQUESTS[line]).model.settings)
+    with pytest.raises(SpecError, match="the check `few` lacks `large"):
+        file.instance("few", REQUESTS[line])
+
+
+@pytest.mark.parametrize("line", REQUESTS)
+def test_a_setting_that_designs_share_is_shown_only_where_it_applies(line: str) -> None:
+    many = f"check many\n  LARGE = true\n  {line}\n  expect holds\n"
+    few = "check few like many\n  LARGE = false\n  expect holds\n"
+    file = loaded(RULED.replace("param LARGE", "axis LARGE") + many + few)
+    (cell,) = file.cells("many", ["false"], REQUESTS[line])
+    for check in (file["few"], file.instance("many", {"LARGE": False}), cell.check):
+        assert str(check.model.settings) == "LARGE = false"
+    assert line in str(file["many"].model.settings)
+
+
+def test_a_fault_of_an_absent_module_can_be_disabled() -> None:
+    file = loaded(f"{COUNTERS}check few\n  faults large.slip = 0\n  expect holds\n")
+    assert not file["few"].model.settings
+
+
+# --- proofs -----------------------------------------------------------------------------
+
+PROVABLE = RULED.replace("  invariant Low", "  lemma Natural\n    counter.n >= 0\n  invariant Low")
+FEW = "invariant Few\n  (if LARGE then large.n else small.n) <= 2\n"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "block", ["", "proof All\n  Few by induction\n", "proof All\n  Few by pdr\n"]
+)
+def test_each_of_two_exclusive_designs_gets_its_own_verdict(block: str) -> None:
+    file = loaded(PROVABLE + FEW + BOTH + block)
+    assert api.prove(file).status is Status.PASS
+    (large,) = api.prove(file, settings={"LARGE": True})
+    assert large.verdict.value == "violated"
+
+
+@pytest.mark.slow
+def test_the_property_of_another_design_is_a_gap_of_the_default_proof() -> None:
+    file = loaded(PROVABLE + BOTH.replace("large.Low fails", "holds"))
+    (small,) = api.prove(file)
+    assert small.proof.goal_names == ("small.Low",)
+    assert [gap.name for gap in small.caveats.open] == ["large.Low"]
+    (large,) = api.prove(file, settings={"LARGE": True})
+    assert large.proof.goal_names == ("large.Low",)
+
+
+@pytest.mark.parametrize(
+    ("lines", "message"),
+    [
+        ("for any LARGE\n  large.Low by induction", "needs settings that decide the condition"),
+        ("large.Low by induction", "the proof `All` lacks `large.Low`"),
+    ],
+)
+def test_a_proof_cannot_be_about_a_module_that_may_be_absent(lines: str, message: str) -> None:
+    with pytest.raises(SpecError, match=message):
+        api.prove(loaded(f"{PROVABLE}proof All\n  {lines}\n"))
+
+
+def test_a_proof_cannot_remove_a_rule_of_an_absent_module() -> None:
+    with pytest.raises(SpecError, match=r"lacks `large\.capped`"):
+        api.prove(loaded(RULED), settings=REQUESTS["without large.capped"])
+
+
+def test_a_proof_does_not_drop_a_branch_that_an_open_parameter_selects() -> None:
+    claim = "param OTHER: bool = false\n" + FEW.replace("LARGE", "OTHER")
+    with pytest.raises(SpecError, match="this proof lacks `large`"):
+        api.prove(loaded(f"{COUNTERS}{claim}proof All\n  for any OTHER\n  Few by induction\n"))
