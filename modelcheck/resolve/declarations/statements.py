@@ -16,10 +16,11 @@ from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.lose import Losing
 from modelcheck.resolve.declarations.markers import Markers
+from modelcheck.resolve.declarations.old_values import warn_of_old_values
 from modelcheck.resolve.declarations.operations import Operation, split_operation, validate_returns
 from modelcheck.resolve.declarations.privacy import validate_call, validate_write
 from modelcheck.resolve.declarations.sequential import validate_order
-from modelcheck.resolve.declarations.simultaneous import reject_double_writes, warn_of_old_values
+from modelcheck.resolve.declarations.simultaneous import reject_double_writes
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import instead_of_method, parameter_types
 from modelcheck.resolve.expressions.constructors import number_of
@@ -77,7 +78,10 @@ class Statements:
         self, statements: Sequence[tree.Statement], scope: Scope, written: BodyWrites
     ) -> tuple[stmt.Statement, ...]:
         """Elaborate a whole body, and record in `written` what it writes and returns."""
-        return evolve(self, written=written).sequence(statements, scope)[0]
+        body, _ = evolve(self, written=written).sequence(statements, scope)
+        if not self.terms.closed:
+            warn_of_old_values(body, self.terms.collector)
+        return body
 
     def sequence(
         self, statements: Sequence[tree.Statement], scope: Scope
@@ -97,8 +101,6 @@ class Statements:
                 more = more[:1]
             done += more
         reject_double_writes(done, self.terms.collector)
-        if not self.terms.closed:
-            warn_of_old_values(done, self.terms.collector)
         return tuple(done), scope
 
     def statement(
