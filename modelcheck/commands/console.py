@@ -6,7 +6,7 @@ import json
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from time import monotonic
@@ -80,6 +80,7 @@ class Console:
     _cached: int = 0
     _errors: int = 0
     _remarks: list[str] = Factory(list)
+    _skipped: list[dict[str, str]] = Factory(list)
     _needs_summary: bool = False
     _diagnostics: dict[str, Diagnostic] = Factory(dict)
     _reports: list[Report] = Factory(list)
@@ -179,6 +180,13 @@ class Console:
         if text not in self._remarks:
             self._remarks.append(text)
 
+    def skip(self, paths: Sequence[str], reason: str) -> None:
+        """Say that the command does not examine these files, in the text and in JSON."""
+        if paths:
+            note = f"skipped ({reason}): {', '.join(map(visible, paths))}"
+            self.say_apart("\n".join(wrap(note, terminal_width(), "  ")))
+            self._skipped += ({"path": path, "reason": reason} for path in paths)
+
     def summarize(self) -> None:
         """Print the summary line. `close` does so if there are results and it was not done yet."""
         self._needs_summary = False
@@ -263,7 +271,10 @@ class Console:
             for key, value in report.data.items():
                 entry = answer or files.setdefault(report.path, {})
                 entry[key] = entry.get(key, []) + value if isinstance(value, list) else value
-        return answer or {"files": [{"path": path, **entry} for path, entry in files.items()]}
+        results = answer or {"files": [{"path": path, **entry} for path, entry in files.items()]}
+        if self._skipped:
+            results["skipped"] = self._skipped
+        return results
 
     def say(self, text: str, *, blank_after: bool = False) -> None:
         """Print a text, unless the output format is JSON."""

@@ -39,7 +39,7 @@ class Loader:
     """Loads the files of a command. A file that cannot be loaded is reported and skipped.
 
     proofs  whether names select proofs instead of checks
-    inside  the files that were found in a directory
+    inside  the files that were found in a directory, and that no argument names itself
     """
 
     out: Console
@@ -79,6 +79,10 @@ class Loader:
                 if w not in known
             )
         selected = [(file, [n for n in self._names(file) if n in words]) for file in self.files]
+        if words and not self.out.codes:
+            unmatched = [f.path for f, names in selected if not names and f not in self.inside]
+            kind = "proof" if self.proofs else "check"
+            self.out.skip(unmatched, f"no {kind} of a selected name")
         selected = [(file, names) for file, names in selected if names or not words]
         self.out.selected = {file.path: len(names or self._names(file)) for file, names in selected}
         for file, names in selected:
@@ -126,6 +130,9 @@ class Loader:
                         self.files.append(api.load_file(path))
             if shipped.find(argument).is_dir():
                 self.inside += self.files[before:]
+            else:  # an earlier directory may have brought the same file
+                named = shipped.find(argument).resolve()
+                self.inside = [each for each in self.inside if Path(each.path).resolve() != named]
 
 
 def instance(options: Options, out: Console, file: api.File, name: str) -> Check | None:

@@ -81,6 +81,9 @@ class Proving:
         self.out.selected |= {file.path: 1 for file in unwritten if file not in skipped}
         if skipped and len(skipped) == len(selected):
             self.out.report([no_proof_blocks(skipped[0].path)])
+        else:
+            protocols = [file.path for file in skipped if file.protocol]
+            self.out.skip(protocols, "no `proof` block; name a file to run its default proof")
         for file, names in selected:
             self.out.files.setdefault(file.path, {"proofs": []})
             if file in skipped:
