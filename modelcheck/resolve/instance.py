@@ -20,9 +20,9 @@ from modelcheck.model.values import cardinality
 from modelcheck.parse import tree
 from modelcheck.resolve.absent_modules import applied_settings, requested_names, validate_presence
 from modelcheck.resolve.axes import axis_names
-from modelcheck.resolve.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.baselines import undone_settings
 from modelcheck.resolve.checks import CheckTable, changed
+from modelcheck.resolve.declarations.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.declarations.protocol import Budgets, Protocol
 from modelcheck.resolve.declarations.refinement import refine
 from modelcheck.resolve.declarations.views import SHOWN

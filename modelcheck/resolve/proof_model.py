@@ -19,7 +19,7 @@ from modelcheck.model.types import Bool
 from modelcheck.model.visit import dependencies, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.absent_modules import Absent, is_absent, requested_names, validate_presence
-from modelcheck.resolve.axioms import validate_axioms, validate_choices
+from modelcheck.resolve.declarations.axioms import validate_axioms, validate_choices
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.rank import rankings
 from modelcheck.resolve.expressions.calls import function_alone

@@ -23,8 +23,8 @@ from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Uni
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import hygienic, walk
 from modelcheck.parse import tree
-from modelcheck.resolve.axioms import validate_axioms
 from modelcheck.resolve.declarations.abstract_fields import Sizes, field_sizes
+from modelcheck.resolve.declarations.axioms import validate_axioms
 from modelcheck.resolve.declarations.parts import Part, part_alone
 from modelcheck.resolve.declarations.properties import validate_values
 from modelcheck.resolve.declarations.protocol import Protocol
