@@ -39,7 +39,7 @@ from modelcheck.resolve.symbols import names
 from modelcheck.resolve.symbols.builtins import BUILTINS
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.uses import Uses
-from modelcheck.resolve.symbols.variables import member_variables
+from modelcheck.resolve.symbols.variables import readable_variables
 from modelcheck.source import NotAModelFile, Source
 
 _PROBE: Final = "name_being_completed"
@@ -252,9 +252,8 @@ def _in_term(
     elif subject is not None:
         for form in subject.forms if isinstance(subject, Union) and not subject.is_fresh else ():
             yield from (Item(each.name, "field", written(each.type)) for each in form.fields)
-        for each in member_variables(module, subject, None):
-            if not each.is_process:
-                yield Item(each.name, "variable", written(each.type))
+        for name, each in readable_variables(module, subject).items():
+            yield Item(name, "variable", written(each.type))
         for process in processes_of_member(scope, subject) if scope else ():
             yield from (Item(name, "bound name") for name in process.locals)
     elif re.search(r"\bis (not )?$", head):

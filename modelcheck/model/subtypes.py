@@ -125,7 +125,9 @@ def agree(left: Type, right: Type) -> bool:
             return True
         case Sort(name), Sort(other):
             return name == other
-        case Union(_, forms), Union(_, others):
+        case Union(_, forms) as one, Union(_, others) as other_union:
+            if one.origin != other_union.origin and one.is_fresh:
+                return False  # each fresh type numbers its values by itself
             return len(forms) == len(others) and all(map(_forms_agree, forms, others))
         case (Option(a), Option(b)) | (Set(a), Set(b)) | (Bag(a), Bag(b)) | (Seq(a), Seq(b)):
             return agree(a, b)
@@ -225,8 +227,8 @@ def _joined(left: Type, right: Type) -> Type:
             return Seq(join(a, b) or a, _larger(k, m))
         case Map(key, a), Map(_, b):
             return Map(key, join(a, b) or a)
-        case Union(name, forms), Union(_, others) if left != right:
-            return Union(name, tuple(map(_joined_form, forms, others)))
+        case Union(name, forms, origin=origin), Union(_, others) if left != right:
+            return Union(name, tuple(map(_joined_form, forms, others)), origin=origin)
         case _:
             return left
 

@@ -8,7 +8,7 @@ In the open model of a proof a variable may be an `Int`, and a sort may have no 
 
 from __future__ import annotations
 
-from typing import Any, TypeAlias
+from typing import Any, NamedTuple, TypeAlias
 
 from attrs import field
 
@@ -23,6 +23,18 @@ FRESH_FIELD = "Number"
 
 Bound: TypeAlias = Any
 """A `Term` used as a bound. `terms.py` imports this module, so the type cannot be named here."""
+
+
+class TypeOrigin(NamedTuple):
+    """Identifies a declared type. It has no path or position, because caches are keyed by models.
+
+    file      the position of the declaring file in the order of loading
+    instance  the module instance that declares it; "" at the top level of the file
+    """
+
+    file: int
+    instance: str
+    name: str
 
 
 @frozen
@@ -63,6 +75,7 @@ class DeclaredRange:
 
     name: str
     numbers: Range | Int
+    origin: TypeOrigin | None = None
 
 
 @frozen
@@ -119,11 +132,13 @@ class Union:
     Two unions are equal if their variants are. The name is only for display.
 
     ordered  whether the file may compare values of this enum with `<`; only the resolver reads it
+    origin   its declaration, which decides the `each` groups that its values are members of
     """
 
     name: str = field(eq=False)
     forms: tuple[Form, ...]
     ordered: bool = field(default=False, eq=False, repr=False, kw_only=True)
+    origin: TypeOrigin | None = field(default=None, eq=False, repr=False, kw_only=True)
 
     @property
     def is_enum(self) -> bool:
@@ -207,6 +222,13 @@ def identity(type_: Type) -> object:
     if isinstance(type_, Union):
         return type_, type_.ordered
     return type_, type_.declared if isinstance(type_, Int | Range) else None
+
+
+def origin_of(type_: Type) -> TypeOrigin | None:
+    """Return the declaration of a union or a named range; None for any other type."""
+    if isinstance(type_, Int | Range) and type_.declared is not None:
+        return type_.declared.origin
+    return type_.origin if isinstance(type_, Union) else None
 
 
 BOOL = Bool()

@@ -25,6 +25,11 @@ class Owner(Spanned):
     key: Type | None = None
 
 
+def is_within(inner: str, outer: str) -> bool:
+    """Return true if a module instance is `outer` or inside it. "" stands for the protocol."""
+    return not outer or f"{inner}.".startswith(f"{outer}.")
+
+
 def is_named_after(name: str, group: str) -> bool:
     """Return true if a value is named after a group, as `LeaseKeeper` is after `lease_keeper`."""
     return name.replace("_", "").lower() == group.replace("_", "").lower()
@@ -37,7 +42,7 @@ class Variable(Documented):
     position  its index in a State
     for_proofs  a ghost that only lemmas read; in a check it never changes
     module    the module instance that declares it, such as `orders.rpc`; "" for the protocol. If
-              several modules give a member variables of one name, `name` begins with this
+              the member has something else of the same name, `name` begins with this
     private   only its module writes it, and traces show it only on request
     ghost_locals  for a process that has any, the positions of the fields of each control point that
               only ghosts and properties depend on; else ()
@@ -55,11 +60,8 @@ class Variable(Documented):
     private: bool = field(default=False, repr=False, kw_only=True)
 
     def is_within(self, module: str) -> bool:
-        """Return true if a module instance, or one inside it, declares the variable.
-
-        All variables are within "", which stands for the protocol.
-        """
-        return not module or f"{self.module}.".startswith(f"{module}.")
+        """Return true if a module instance, or one inside it, declares the variable."""
+        return is_within(self.module, module)
 
     @property
     def whole_type(self) -> Type:
@@ -77,9 +79,19 @@ class Variable(Documented):
         return self.name.rpartition(".")[2]
 
     @property
+    def qualified_name(self) -> str:
+        """The name of a member's variable with that of its module, if it has one: `s3.reply`."""
+        return f"{self.module}.{self.short_name}" if self.module else self.name
+
+    @property
+    def written_name(self) -> str:
+        """What a protocol writes after a member to read the variable."""
+        return self.qualified_name if self.private else self.name
+
+    @property
     def spellings(self) -> tuple[str, ...]:
         """The names that can follow a member: `name`, and the one with the module, `s3.reply`."""
-        return (self.name, f"{self.module}.{self.short_name}") if self.module else (self.name,)
+        return (self.name, self.qualified_name) if self.module else (self.name,)
 
     @property
     def full_name(self) -> str:

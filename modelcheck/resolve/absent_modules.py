@@ -15,7 +15,7 @@ from modelcheck.diagnostics import Collector, Label
 from modelcheck.model.settings import WITHOUT, Settings, is_rule
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.assumptions import is_true
-from modelcheck.resolve.declarations.protocol import USE_IF
+from modelcheck.resolve.declarations.instances import USE_IF
 from modelcheck.resolve.instantiate import Closing
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Scope
@@ -36,7 +36,7 @@ def absent_modules(module: Module, settings: Mapping[str, tree.Setting]) -> Abse
         # Errors are dropped here, because building the model reports them.
         closing = Closing(module, check, dict(settings), Collector())
         negation = tree.Not(use.condition, span=use.condition.span)
-        if is_true(negation, Scope(module, USE_IF), closing.terms):
+        if is_true(negation, Scope(closing.module, USE_IF), closing.terms):
             absent[name.name] = use.condition.span
     return absent
 

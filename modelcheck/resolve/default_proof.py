@@ -142,7 +142,9 @@ class _Draft:
         proof = self._declaration(opened)
         settings = {each.name.name: each for each in (*proof.settings, *self._given)}
         closing = Closing(module, proof, settings, Collector(), frozenset(opened))
-        condition = closing.terms.constant_condition(declared.condition, Scope(module, REFINES_IF))
+        condition = closing.terms.constant_condition(
+            declared.condition, Scope(closing.module, REFINES_IF)
+        )
         return not closing.collector.errors and closing.constant_value(condition) == 0
 
     def table(self, opened: Sequence[str]) -> ProofTable:

@@ -19,6 +19,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.model.types import Sort, Type
 from modelcheck.parse import tree
 from modelcheck.resolve.checks import CheckTable
+from modelcheck.resolve.declarations.instances import defer_instances
 from modelcheck.resolve.declarations.parts import declare_parts
 from modelcheck.resolve.declarations.processes.lowering import lower_processes
 from modelcheck.resolve.declarations.proof_ghosts import validate_proof_ghosts
@@ -29,9 +30,10 @@ from modelcheck.resolve.declarations.unused import warn_of_unused
 from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.misused_modules import one_for_each_use
+from modelcheck.resolve.observations import elaborate_check_lines, record_observations
 from modelcheck.resolve.proof_table import ProofTable
-from modelcheck.resolve.scenarios import scenarios_of
 from modelcheck.resolve.settings import settings_of
+from modelcheck.resolve.symbols.copies import unelaborated
 from modelcheck.resolve.symbols.imports import Importer
 from modelcheck.resolve.symbols.names import (
     Module,
@@ -195,13 +197,11 @@ def elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol
 
 def _elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protocol:
     terms = open_elaborator(collector, uses)
+    terms.rules = module.facts.rules
+    defer_instances(module, terms)
     protocol = Protocol(module, terms, collector, refine=refine)
     protocol.elaborate()
-    checks = [each for each in protocol.module.declarations if isinstance(each, tree.Check)]
-    protocol.restrict(line for check in checks for line in check.restrictions)
-    protocol.find_decisive_reads()
-    for check in checks:
-        protocol.alone += scenarios_of(check, protocol)
+    lines = elaborate_check_lines(protocol)
     proofs = (each for each in protocol.module.declarations if isinstance(each, tree.Proof))
     for proof in proofs:
         for goal in proof.goals:
@@ -212,6 +212,7 @@ def _elaborate_open(module: Module, collector: Collector, uses: Uses) -> Protoco
         parts = [*protocol.actions, *protocol.properties, *initial, *protocol.alone]
         validate_proof_ghosts([*parts, *protocol.messages], module, collector)
     protocol.unused()
+    record_observations(protocol, lines)
     return protocol
 
 
@@ -317,7 +318,7 @@ class _Loader:
 
     def module(self, source: Source, file: tree.File) -> Module:
         """Build the symbol table of a file, loading its imports recursively."""
-        module = declare(file, source, self.collector)
+        module = declare(file, source, len(self.done) + len(self.open), self.collector)
         self.uses.enter(module)
         self.open[source.real_path] = source
         importer = Importer(module, self.collector)
@@ -378,7 +379,8 @@ class _Loader:
                 file.protocol is None and not self.uses.wanted and self.is_verified(source)
             )
             if not self.collector.errors and not is_needless:
-                elaborate_open(imported, self.collector, self.uses)
+                # A copy, so that a `let` of an imported protocol finds no state to read.
+                elaborate_open(unelaborated(imported), self.collector, self.uses)
         return imported
 
     def _report_missing(self, declared: tree.Import, module: Module) -> None:

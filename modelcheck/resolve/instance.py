@@ -143,7 +143,7 @@ def sizes_and_budgets(file: ResolvedFile, name: str) -> tuple[dict[str, int], Bu
     closing.collector.raise_if_errors()
     sizes = {key: each.size or 0 for key, each in closing.sorts.items() if isinstance(each, Sort)}
     for entity, term in closing.values.items():
-        if isinstance(term, Number | Truth) and file.module.upper.get(entity.name) is entity:
+        if isinstance(term, Number | Truth) and closing.module.upper.get(entity.name) is entity:
             sizes[entity.name] = int(term.value)
     return sizes, budgets
 
@@ -156,7 +156,10 @@ def _closing(
     known = [e for e in overrides.settings if file.table.validate_setting(e, collector)]
     settings = changed(file.table.settings(declared), known)
     file.table.validate_left_out(declared, settings, collector)
-    closing = Closing(file.module, declared, settings, collector)
+    lines = tuple(file.table.restrictions(declared))
+    closing = Closing(
+        file.module, declared, settings, collector, lines=lines, changed=overrides.changed
+    )
     closing.terms.types.uses = file.uses.of_check(declared.name.name)
     closing.terms.is_for_check = True
     closing.terms.types.interpreted = overrides.interpreted
@@ -178,7 +181,7 @@ def _built(
         closing.settings.values(), written_budgets, restrictions, table.omittable
     )
     protocol = Protocol(
-        file.module,
+        closing.module,
         closing.terms,
         collector,
         budgets,
@@ -188,7 +191,8 @@ def _built(
         changed=overrides.changed,
     )
     protocol.elaborate()
-    protocol.restrict(restrictions)
+    for line in restrictions:
+        protocol.restrict(line)
     collector.raise_if_errors()
     validate_axioms(protocol.axioms, collector)
     present = {*protocol.skipped, *(each.name for each in protocol.properties)}
@@ -252,9 +256,10 @@ def _actions_with_proof_updates(
 
     An error in these updates must not make the check fail, so the result is () then.
     """
-    module, errors = first.module, Collector()
-    closing = Closing(module, first.declared, first.settings, errors)
-    closing.terms.without[module] = first.terms.without[module]
+    errors = Collector()
+    closing = Closing(
+        first.file, first.declared, first.settings, errors, lines=first.lines, changed=first.changed
+    )
     # No search enlarges the capacities of `proof` variables, so they get large ones at once.
     names = {(each.owner.name, each.name) for each in model.variables if each.for_proofs}
     closing.terms.types.capacities = {
@@ -263,7 +268,7 @@ def _actions_with_proof_updates(
     }
     try:
         closing.everything()
-        protocol = Protocol(module, closing.terms, errors, budgets, formulas=False)
+        protocol = Protocol(closing.module, closing.terms, errors, budgets, formulas=False)
         protocol.elaborate()
         errors.raise_if_errors()
         return protocol.model(Settings()).actions

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import PurePath
 
 from attrs import evolve, field
 
@@ -16,11 +17,13 @@ from modelcheck.model.values import Value, misfit
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.model.visit import dependence, hygienic
 from modelcheck.parse import tree
+from modelcheck.resolve.declarations.instances import Changes, defer_instances
 from modelcheck.resolve.declarations.state import evaluate, shown_misfit
 from modelcheck.resolve.expressions.binders import subsets_of
 from modelcheck.resolve.expressions.context import bare
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.settings import settings_of
+from modelcheck.resolve.symbols.copies import unelaborated
 from modelcheck.resolve.symbols.intervals import exactly, is_number, narrowed
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.resolve.symbols.scope import Scope, Site
@@ -37,20 +40,27 @@ FIXED = "parameters"
 class Closing:
     """Applies the settings of a check or proof: computes sort sizes and parameter values.
 
+    file       the symbol table of the file, which is only read
+    module     the copy of that table into which the model is elaborated
     general    the names that a proof leaves open. Such a sort has no size, a number or Boolean is
                a `Parameter`, and any other parameter is a variable that nothing writes
     sizes      for a finite instance of a proof, the values of the open sorts, numbers and Booleans
+    lines      the `init` and `constraint` lines of a check, with the inherited ones
+    changed    arguments that replace those of the file
     fixed      the variables that stand for parameters
     truncated  whether one of these has an unbounded type, so that an instance has only some of its
                values
     """
 
-    module: Module
+    file: Module
     declared: tree.Check | tree.Proof
     settings: dict[str, tree.Setting]
     collector: Collector
     general: frozenset[str] = frozenset()
     sizes: Mapping[str, int] = field(factory=dict)
+    lines: tuple[tree.Restriction, ...] = ()
+    changed: Changes = ()
+    module: Module = field(init=False)
     fixed: list[Variable] = field(factory=list)
     truncated: bool = False
     terms: Elaborator = field(init=False)
@@ -60,6 +70,8 @@ class Closing:
     pending: list[ParameterEntity] = field(factory=list)
 
     def __attrs_post_init__(self) -> None:
+        check = [self.declared.span, *(each.span for each in self.lines)]
+        self.module = unelaborated(self.file, check)
         self.stems = stems(
             [e.name for e in self.module.upper.values() if isinstance(e, SortEntity)]
         )
@@ -72,7 +84,8 @@ class Closing:
             bool(self.general),
             isinstance(self.declared, tree.Proof),
         )
-        self.terms.without = {self.module: settings_of(self.settings.values()).removed_rules}
+        self.terms.without = settings_of(self.settings.values()).removed_rules
+        defer_instances(self.module, self.terms, self.changed)
 
     def everything(self) -> None:
         """Compute the size of every sort and the value of every parameter of the file."""
@@ -111,6 +124,9 @@ class Closing:
 
     def sort(self, entity: SortEntity) -> Type:
         """Return the type of a sort with the size that the settings give it, computed once."""
+        if self.module.upper.get(entity.name) is not entity:
+            self._reject_unset(entity, own=False)
+            return NOTHING
         if entity.name not in self.sorts:
             self.sorts[entity.name] = self._sort(entity)
         return self.sorts[entity.name]
@@ -253,7 +269,12 @@ class Closing:
                 f"write `for any {name}` to cover every value, or `with {setting}` for one value"
             )
         elif not own:
-            advice = f"import `{name}` by name to set it, or give it a default"
+            advice = f"import `{name}` by name to set it"
+            if name in self.module.upper:
+                what += f" of `{PurePath(entity.span.source.path).name}`"
+                advice += f", in place of this file's `{name}`"
+            if not is_sort:
+                advice += ", or give it a default"
         self.collector.error(
             "unset-in-proof" if can_be_open else "unset-sort" if is_sort else "unset-parameter",
             f"{self._block} does not set {what}",
@@ -289,7 +310,10 @@ class Closing:
         if isinstance(type_, Set) and type_.bound is None:
             choice = subsets_of(type_.element, entity.span)
         if not self.fixed:
-            self.module.owners.append(Owner(FIXED, "single", span=entity.span))
+            name = FIXED
+            while name in self.module.lower:
+                name += "_"
+            self.module.owners.append(Owner(name, "single", span=entity.span))
         variable = Variable(
             entity.name,
             self.module.owners[0],

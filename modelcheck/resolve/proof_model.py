@@ -79,7 +79,7 @@ def elaborate_proof(
             return None
 
     try:
-        proof = _Proving(module, table, declared, closing, sizes is not None).proof()
+        proof = _Proving(closing.module, table, declared, closing, sizes is not None).proof()
     except SpecError as error:
         if enlarge_for_constant(error.diagnostics[0], used):
             return elaborate_proof(table, name, sizes, others, used, unbounded)

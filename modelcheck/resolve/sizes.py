@@ -32,7 +32,8 @@ def growth_of(model: Model, closing: Closing, restrictions: Sequence[tree.Restri
     restrictions  the check's own `init` and `constraint` lines
     """
     module = closing.module
-    numbers = {e.name: e for e, value in closing.values.items() if isinstance(value, core.Number)}
+    settable = (each for each in closing.values if module.upper.get(each.name) is each)
+    numbers = {e.name: e for e in settable if isinstance(closing.values[e], core.Number)}
     written = {name: _written_value(entity, closing) for name, entity in numbers.items()}
     # A parameter such as `TOP = MAX + 1` follows `MAX`. Setting it would break that relation.
     derived = {

@@ -24,6 +24,7 @@ from modelcheck.parse import tree
 from modelcheck.parse.fragments import parse_object
 from modelcheck.parse.stored import parse
 from modelcheck.resolve.file import elaborate_open
+from modelcheck.resolve.symbols.copies import unelaborated
 from modelcheck.resolve.symbols.uses import UNWANTED
 from modelcheck.source import Source
 
@@ -74,7 +75,7 @@ def load_object(text: str, file: api.File | None = None) -> Linearizable:
 
     whole = evolve(protocol, declarations=(*imports, *kept, claim))
     module = api.load_parsed(source, whole).resolved.module
-    (resolved,) = elaborate_open(module, Collector(), UNWANTED).properties
+    (resolved,) = elaborate_open(unelaborated(module), Collector(), UNWANTED).properties
     assert isinstance(resolved, Linearizable)
     _require_no_sizes(resolved.object, claim.object)
     return evolve(resolved, name=claim.object.name)

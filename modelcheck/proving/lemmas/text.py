@@ -262,7 +262,7 @@ class _Printer:
             case Read(variable, None):
                 return variable.full_name
             case Read(variable, index) if index is not None:
-                return f"{self.format(_ATOM, index)}.{variable.name}"
+                return f"{self.format(_ATOM, index)}.{variable.written_name}"
             case Get(subject, field):
                 return f"{self.format(_ATOM, subject)}.{field}"
             case Lookup(whole, key) | At(whole, key) | Multiplicity(whole, key):

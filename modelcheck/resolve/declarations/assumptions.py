@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from modelcheck.diagnostics import Label
 from modelcheck.model.assumption import Assumption
 from modelcheck.model.model import Action
 from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
 from modelcheck.resolve.declarations.disabled_faults import is_disabled
-from modelcheck.resolve.declarations.parts import Placed, parts_of
+from modelcheck.resolve.declarations.parts import parts_of
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.duplicates import twice
-from modelcheck.resolve.symbols.names import Module
+from modelcheck.resolve.symbols.names import LetEntity, Module, Placed
 from modelcheck.resolve.symbols.scope import Scope, Site
 
 UNLESS = Site("the condition of an assumption", state=False)
@@ -43,7 +44,7 @@ def assumptions_in_force(
             Scope(module, UNLESS),
             terms,
         )
-        if not is_lifted and name.name not in terms.without.get(module, ()):
+        if not is_lifted and module.qualified(name.name) not in terms.without:
             template = templates.get(module.instance)
             yield module.instance, Assumption(f"{template}.{name.name}" if template else name.name)
 
@@ -65,6 +66,20 @@ def _with_faults_as_booleans(
         name = prefix + dotted_name(original)
         if name not in faults:
             return copy
+        written = dotted_name(original)
+        namesake = module.lower.get(written)
+        if (
+            isinstance(namesake, LetEntity)
+            and not namesake.parameters
+            and written not in module.unlisted
+        ):
+            terms.error(
+                "ambiguous-variable",
+                f"`{written}` is ambiguous: it is a fault, and also a value",
+                original.span,
+                labels=(Label(namesake.span, "the value"),),
+                help=("rename one of the two",),
+            )
         fault = faults[name]
         # Without settings, or after an error, the condition is only type-checked.
         can_evaluate = terms.closed and not terms.collector.errors

@@ -16,6 +16,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
+from modelcheck.model.types import origin_of
 from modelcheck.model.visit import walk
 from modelcheck.resolve.expressions.fresh import is_placeholder
 from modelcheck.source import Span, one_line
@@ -73,7 +74,7 @@ class _Checker:
 
     def _add(self, made: Iterable[_Made], above: list[_Made]) -> list[_Made]:
         """Check the values of one place against those above it, and return them all."""
-        new = list({each.value.type: each for each in made}.values())
+        new = list({origin_of(each.value.type): each for each in made}.values())
         for one, other in product(new, above):
             if (one.is_in_call or other.is_in_call) and agree(one.value.type, other.value.type):
                 self._reject(one, other)

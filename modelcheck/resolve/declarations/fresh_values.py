@@ -17,7 +17,7 @@ from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.model import Action
 from modelcheck.model.subtypes import agree
-from modelcheck.model.types import INT, Bag, Map, Option, Range, Seq, Set, Type, Union
+from modelcheck.model.types import INT, Bag, Map, Option, Range, Seq, Set, Type, TypeOrigin, Union
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import children, rebuilt, walk
 from modelcheck.resolve.expressions.fresh import is_fresh, is_placeholder
@@ -26,16 +26,18 @@ from modelcheck.source import Spanned
 
 def with_fresh_values(actions: Sequence[Action], variables: Sequence[Variable]) -> list[Action]:
     """Return the actions with each placeholder of `fresh(T)` replaced by a call of a function."""
-    functions: dict[Union, core.Function] = {}
+    functions: dict[TypeOrigin | None, core.Function] = {}
     done: dict[int, Any] = {}
 
     def expand(part: Any) -> Any:
         if isinstance(part, Variable | Type):
             return part
         if is_placeholder(part) and is_fresh(type_ := part.type):
-            if type_ not in functions:
-                functions[type_] = core.Function(part.name, (), type_, _unused(type_, variables))
-            return core.Call(functions[type_], (), type=type_, span=part.span)
+            if type_.origin not in functions:
+                functions[type_.origin] = core.Function(
+                    part.name, (), type_, _unused(type_, variables)
+                )
+            return core.Call(functions[type_.origin], (), type=type_, span=part.span)
         # What is shared stays shared, also with the properties, so that it is compiled once.
         if id(part) not in done:
             is_same = all(expand(each) is each for each in children(part))

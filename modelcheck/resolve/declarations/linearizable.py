@@ -24,6 +24,7 @@ from modelcheck.resolve.declarations.state import StateBlock
 from modelcheck.resolve.declarations.statements import BodyWrites, Statements
 from modelcheck.resolve.expressions.calls import parameter_types
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import GroupEntity, LowerEntity, Module, ObjectEntity
 from modelcheck.resolve.symbols.scope import Scope, Site
 
@@ -106,6 +107,10 @@ class Objects:
     def _body(self, entity: ObjectEntity, instance: Module) -> SequentialObject:
         owner = Owner(entity.name, "single", span=entity.span)
         instance.owners.append(owner)
+        parameters = {each.name.name: each.name.span for each in entity.declaration.parameters}
+        for name in (each.name for each in entity.declaration.variables):
+            if first := parameters.get(name.name):
+                twice("duplicate-name", name.name, name.span, first, self.terms.collector)
         state = StateBlock(self.terms, instance)
         state.variables(entity.declaration.variables, owner)
         state.begin()

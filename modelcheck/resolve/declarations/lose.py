@@ -21,8 +21,8 @@ from modelcheck.resolve.symbols.types import describe
 from modelcheck.resolve.symbols.variables import (
     all_of_one_type,
     ambiguous_member,
+    groups_of,
     is_member,
-    member_variables,
 )
 from modelcheck.source import Span
 
@@ -103,8 +103,8 @@ class Losing:
 
     def _owners(self, type_: Type) -> list[Owner]:
         """Return the `each` groups that a value of a type may be a member of."""
-        found = member_variables(self.scope.module, type_, None)
-        return list(dict.fromkeys(variable.owner for variable in found))
+        tables = self.scope.module.enclosing()
+        return groups_of(type_, list(dict.fromkeys(e for table in tables for e in table.owners)))
 
     def _of_member(
         self, lose: tree.Lose, member: core.Term
@@ -142,7 +142,7 @@ class Losing:
     def _union_keys(self) -> list[Union]:
         """Return the unions that have an `each` group or an `on lose` block, each once."""
         keys = [*(each.key for each in self.scope.module.owners), *map(self._key, self.reactions)]
-        return list({each.name: each for each in keys if isinstance(each, Union)}.values())
+        return list({each.origin: each for each in keys if isinstance(each, Union)}.values())
 
     def _with_connections(
         self,

@@ -30,12 +30,14 @@ Signature: TypeAlias = tuple[tuple[Type, ...], Type | None]
 class Markers:
     """Elaborates the `call`, `return` and `abandon` statements that mark operations in actions.
 
+    protocol      the symbol table that has the claims, even if a marker is in a module
     objects       the consistency claims, by the name that `call` uses
     operations    returns the signatures of the operations of a claim's object
     reads_result  whether some `step` property may read `result`
     """
 
     terms: Elaborator
+    protocol: Module
     objects: dict[str, tree.Claim] = Factory(dict)
     operations: Callable[[tree.Claim, Module], dict[str, Signature]] = lambda *_: {}
     reads_result: bool = False
@@ -69,8 +71,8 @@ class Markers:
                 "unknown-object", f"unknown object `{name}`", call.object.span, help=(advice,)
             )
         else:
-            self._validate_operation(call, scope.module)
-            signatures = self.operations(self.objects[name], scope.module)
+            self._validate_operation(call, self.protocol)
+            signatures = self.operations(self.objects[name], self.protocol)
             types, _ = signatures.get(call.operation.name, ((), None))
         if len(types) == len(call.arguments):
             arguments = tuple(
@@ -117,7 +119,7 @@ class Markers:
         """Elaborate a returned value, which must have the result type of some operation."""
         types: list[Type] = []
         for claim in self.objects.values():
-            signatures = self.operations(claim, scope.module)
+            signatures = self.operations(claim, self.protocol)
             if not signatures:
                 # The object is unknown, so accept any type.
                 return self.terms.term(value, scope)

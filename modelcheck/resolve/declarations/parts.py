@@ -8,7 +8,8 @@ calls a module a `Part`; `Module` is a symbol table.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import partial
 from itertools import islice
 from typing import Final, TypeAlias
 
@@ -28,6 +29,7 @@ from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import (
     Declarer,
     GroupEntity,
+    Instance,
     Module,
     TemplateEntity,
     declare_single_forms,
@@ -35,9 +37,6 @@ from modelcheck.resolve.symbols.names import (
 
 MOST_INSTANCES: Final = 100
 """The maximum number of instances that one `use` creates. Nesting can multiply them."""
-
-Placed: TypeAlias = tuple[tree.AnyDeclaration, Module]
-"""A declaration, and the symbol table in which its names are resolved."""
 
 Named: TypeAlias = tree.Property | tree.Claim | tree.Refines
 """A declaration of a property, which checks and proofs can name."""
@@ -145,12 +144,8 @@ class Part:
             return reaction
         return evolve(reaction, type=tree.NamedType(keys[0].name, span=keys[0].span))
 
-    def instantiate(
-        self, user: Module, terms: Elaborator, *, alone: bool = False
-    ) -> tuple[Module, list[Placed]]:
+    def instantiate(self, user: Module, terms: Elaborator, *, alone: bool = False) -> Instance:
         """Build the module's symbol table, and add the names that it offers to the table `user`.
-
-        Return the table, and the declarations of the module and of those that it uses.
 
         alone  leave the parameters opaque, to check the template without a use
         """
@@ -162,7 +157,9 @@ class Part:
         made.initial = user.initial
         made.processes = user.processes
         made.observed = user.observed
-        made.users = self._users(user)
+        made.facts = user.facts
+        made.file_number = library.file_number
+        made.is_in_protocol = user.is_in_protocol
         made.use = user.use or self.use
         for each in self.members:
             Declarer(made, terms.collector).declare(each)
@@ -179,33 +176,48 @@ class Part:
             at = self.use.template.span
             bind_parameters(what, head, given, made, user, at, terms, CLOSED)
         declare_single_forms(made)
-        rules = (rule.partition(".") for rule in terms.without.get(user, ()))
-        terms.without[made] = tuple(rule for part, _, rule in rules if part == self.alias.name)
         placed = [(each, made) for each in self.declarations()]
         private = made.lower.keys() - offered
         for part in filter(None, map(self.inner, self.members)):
             part.declare(made, terms.collector)
-            placed += part.instantiate(made, terms)[1]
+            part.defer(made, partial(part.instantiate, made, terms), terms.collector)
+        for instantiate in made.instances.values():
+            if inner := instantiate():
+                placed += inner.placed
         for name, entity in made.lower.items():
             if name not in private:
                 user.lower[f"{self.alias.name}.{name}"] = entity
-        return made, placed
+        return Instance(made, placed)
 
-    def _users(self, user: Module) -> tuple[tree.AnyDeclaration, ...] | None:
-        """Return the declarations that can mention the instance's names; None without a file."""
-        if self.outer is not None:
-            return None if user.users is None else (*user.users, self.outer.template.declaration)
-        if user.file is None:
-            return None
-        # A template of the user's own file can see the instance too.
-        declarations = user.file.declarations
-        uses = (each for each in tree.nodes(declarations) if isinstance(each, tree.Use))
-        templates = {each.template.name for each in uses} - {self.use.template.name}
-        return tuple(
-            each
-            for each in declarations
-            if not isinstance(each, tree.Template) or each.name.name in templates
-        )
+    def defer(
+        self, user: Module, instantiate: Callable[[], Instance | None], collector: Collector
+    ) -> None:
+        """Arrange for one call of `instantiate`, when the table `user` first needs the instance.
+
+        So an argument or a setting can read a constant of any module, wherever its `use` stands.
+        """
+        alias = self.alias
+
+        def reject_cycle() -> None:
+            collector.error(
+                "setting-cycle",
+                f"the module `{alias.name}` depends on itself",
+                alias.span,
+                notes=("an argument or the condition of this `use` needs a name of the module",),
+                help=("compute that value from parameters and literals",),
+            )
+            collector.raise_if_errors()
+
+        def first_call() -> Instance | None:
+            user.instances[alias.name] = reject_cycle
+            instance = None
+            try:
+                instance = instantiate()
+            finally:
+                user.instances[alias.name] = lambda: instance
+            return instance
+
+        user.instances[alias.name] = first_call
 
     def declare(self, user: Module, collector: Collector) -> None:
         """Enter the name of the instance into the symbol table that contains its `use`."""
@@ -219,7 +231,7 @@ class Part:
             )
         own = [each for each in self.groups if each.kind != "each"]
         group = own[0] if own else tree.Group("single", alias, (), span=alias.span)
-        entity = GroupEntity(alias.name, alias.span, group)
+        entity = GroupEntity(alias.name, alias.span, user, group, is_module=True)
         Declarer(user, collector).lower(entity)
         if user.lower[alias.name] is entity:
             user.lower[alias.name] = evolve(entity, name=self.name.name)
@@ -287,12 +299,19 @@ def declare_parts(module: Module, collector: Collector) -> None:
     for entity in (each for each in module.upper.values() if isinstance(each, TemplateEntity)):
         if entity.module is module and isinstance(entity.written, tree.Template):
             _validate_nesting(part_alone(entity), collector)
+    # A step of a process can have a qualified name too, such as `worker.commit`.
+    steps = dict(module.actions)
     for part in parts_of(module):
         if part.outer is None:
             part.declare(module, collector)
-        module.actions |= {
-            e.name.name: e for e in part.declarations() if isinstance(e, tree.Action)
-        }
+        for action in part.declarations():
+            if isinstance(action, tree.Action):
+                name = action.name.name
+                if name in steps:
+                    twice(
+                        "duplicate-action", name, steps[name].name.span, part.alias.span, collector
+                    )
+                module.actions[name] = action
 
 
 def _validate_nesting(part: Part, collector: Collector) -> None:

@@ -313,6 +313,7 @@ def open_parameters(
 
     Their defaults are type-checked, so that an error in one is found even if no use needs it.
     """
+    _reject_duplicates(parameters, instance, terms.collector)
     for position, each in enumerate(parameters):
         if default := default_argument(each):
             header = _header(instance, parameters[:position])
@@ -322,6 +323,17 @@ def open_parameters(
             if isinstance(let := trial.lower.get(each.name.name), LetEntity):
                 function_alone(terms, let)
         _open_one(each, instance, terms)
+
+
+def _reject_duplicates(
+    parameters: Sequence[tree.HeadParameter], instance: Module, collector: Collector
+) -> None:
+    """Report the parameters that share a name with each other or with a declaration in the body."""
+    seen: dict[str, Span] = {}
+    for name in (each.name for each in parameters):
+        is_new("duplicate-name", name, seen, collector)
+        if other := instance.upper.get(name.name) or instance.lower.get(name.name):
+            twice("duplicate-name", name.name, other.span, name.span, collector)
 
 
 def default_argument(parameter: tree.HeadParameter) -> tree.Binding | None:
@@ -386,6 +398,7 @@ def bind_parameters(
     at    where a missing argument is reported
     """
     collector = terms.collector
+    _reject_duplicates(parameters, instance, collector)
     given = {each.name.name: each for each in bindings}
     known = [each.name.name for each in parameters]
     for binding in bindings:

@@ -7,7 +7,7 @@ for each check or proof with its settings, to build its model.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import chain, takewhile
 from typing import TypeAlias
 
@@ -31,11 +31,12 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.assumptions import assumptions_in_force, is_true
 from modelcheck.resolve.declarations.fairness import fairness_of, make_process_fair, share_fairness
 from modelcheck.resolve.declarations.fresh_values import validate_fresh_values, with_fresh_values
+from modelcheck.resolve.declarations.instances import Changes, is_ruled_out, with_changes
 from modelcheck.resolve.declarations.linearizable import Objects
 from modelcheck.resolve.declarations.lose import reaction_of
 from modelcheck.resolve.declarations.markers import Markers
 from modelcheck.resolve.declarations.operations import with_guards_first
-from modelcheck.resolve.declarations.parts import Named, Placed, part_alone, part_of, parts_of
+from modelcheck.resolve.declarations.parts import Named, part_alone, part_of, parts_of
 from modelcheck.resolve.declarations.processes.decisive_reads import DecisiveReads
 from modelcheck.resolve.declarations.processes.expansion import (
     Expansion,
@@ -46,7 +47,8 @@ from modelcheck.resolve.declarations.proof_ghosts import is_for_proofs
 from modelcheck.resolve.declarations.properties import Lines, Properties, validate_values
 from modelcheck.resolve.declarations.requirements import validate_requirements
 from modelcheck.resolve.declarations.sequential import validate_order
-from modelcheck.resolve.declarations.state import StateBlock, shared_names
+from modelcheck.resolve.declarations.state import StateBlock
+from modelcheck.resolve.declarations.state_names import state_names
 from modelcheck.resolve.declarations.statements import ACTION, BodyWrites, Statements
 from modelcheck.resolve.declarations.views import add_view
 from modelcheck.resolve.expressions.binders import bind
@@ -60,6 +62,7 @@ from modelcheck.resolve.symbols.names import (
     Module,
     ObjectEntity,
     ParameterEntity,
+    Placed,
     TemplateEntity,
     TypeEntity,
 )
@@ -73,7 +76,6 @@ STOPS = Site("`stops when`")
 CONSTRAINT = Site("a constraint")
 BOUND = Site("a fault bound", state=False)
 REFINES_IF = Site("the condition of a refinement", state=False)
-USE_IF = Site("the condition of a `use`", state=False)
 AXIOM = Site("an axiom", state=False)
 
 Refine: TypeAlias = Callable[["Protocol", tree.Refines], Property | None]
@@ -85,6 +87,7 @@ Budgets: TypeAlias = Mapping[str, int | None]
 class Protocol:
     """Elaborates one protocol's declarations in order, and assembles them into a model.
 
+    module    a symbol table that has not been elaborated: see `unelaborated`, `defer_instances`
     budgets   the fault budgets that replace those of the file
     refine    elaborates a `refines`; None to skip these, as in an abstract protocol
     only      for a proof, the names of its properties; what it does not need is skipped
@@ -96,7 +99,6 @@ class Protocol:
     alone     `let`s, effects, scenarios and ranking functions, whether or not they are used
     lines     the scope and premise of each liveness line, for its ranking function
     skipped   the names of the properties that `safety_only` has skipped
-    absent    the condition of each `use ... if` that the settings leave out, by its name
     """
 
     module: Module
@@ -108,7 +110,7 @@ class Protocol:
     left_out: tuple[str, ...] = ()
     formulas: bool = True
     safety_only: bool = False
-    changed: tuple[tuple[str, tree.ValueBinding], ...] = ()
+    changed: Changes = ()
     statements: Statements = field(init=False)
     objects: Objects = field(init=False)
     actions: list[Action] = Factory(list)
@@ -123,23 +125,25 @@ class Protocol:
     alone: list[core.Function | stmt.Effect | core.Term | Scenario] = Factory(list)
     lines: Lines = Factory(dict)
     skipped: list[str] = Factory(list)
-    absent: dict[str, Span] = Factory(dict)
     _views: dict[str, View] = Factory(dict)
     _processes: dict[str, Expansion] = Factory(dict)
 
     def __attrs_post_init__(self) -> None:
-        self.module.owners.clear()
-        self.module.variables.clear()
-        self.module.initial.clear()
-        self.module.processes.clear()
         claims = {
             each.name.name: each
             for each in self.module.declarations
             if isinstance(each, tree.Claim)
         }
         self.objects = Objects(self.terms)
-        markers = Markers(self.terms, claims, self.objects.operations, self._reads_result())
+        markers = Markers(
+            self.terms, self.module, claims, self.objects.operations, self._reads_result()
+        )
         self.statements = Statements(self.terms, markers)
+
+    @property
+    def absent(self) -> dict[str, Span]:
+        """The condition of each `use ... if` that the settings leave out, by its name."""
+        return {name: condition for (_, name), condition in self.terms.absent.items()}
 
     @property
     def messages(self) -> list[Message]:
@@ -162,58 +166,27 @@ class Protocol:
 
     def elaborate(self) -> None:
         """Elaborate the state, actions and properties of the protocol and of its modules."""
-        placed, instances = list[Placed](), list[Module]()
-        for each in map(self._with_changes, self.module.declarations):
-            if isinstance(each, tree.Use) and self._leave_out_if_false(each):
-                continue
-            if (part := part_of(each, self.module)) is None:
-                placed.append((each, self.module))
-            else:
-                instance, inside = part.instantiate(self.module, self.terms)
-                instances.append(instance)
-                placed += inside
+        placed: list[Placed] = []
+        instances: list[Module] = []
+        for each in self.module.declarations:
+            if part := part_of(each, self.module):
+                if instance := self.module.instances[part.alias.name]():
+                    instances.append(instance.table)
+                    placed += instance.placed
+            elif not (isinstance(each, tree.Use) and is_ruled_out(each, self.module, self.terms)):
+                placed.append((with_changes(each, self.changed), self.module))
         self.elaborate_placed(placed)
-        for instance in () if self.terms.closed else instances:
-            validate_values(instance, self.terms)
-
-    def _with_changes(self, declared: tree.AnyDeclaration) -> tree.AnyDeclaration:
-        if not isinstance(declared, tree.Use):
-            return declared
-        user = (declared.alias or declared.template).name
-        if not (new := {each.name.name: each for name, each in self.changed if name == user}):
-            return declared
-        others = (each for each in declared.bindings if each.name.name not in new)
-        return evolve(declared, bindings=(*others, *new.values()))
-
-    def _leave_out_if_false(self, use: tree.Use) -> bool:
-        """Return true, and withdraw its names, if the settings rule out a `use ... if`."""
-        if use.condition is None:
-            return False
-        condition = self.terms.condition(use.condition, Scope(self.module, USE_IF)).term
-        if not self.terms.closed or self.collector.errors:
-            return False
-        if self.terms.settled(condition) and self.terms.constant_value(condition):
-            return False
-        name = (use.alias or use.template).name
-        if not self.terms.settled(condition):
-            headline = f"a proof needs settings that decide the condition of `{name}`"
-            advice = "set its parameters after `with`, and write one proof for each design"
-            self.collector.error("absent-module", headline, use.condition.span, help=(advice,))
-            return False
-        self.absent[name] = use.condition.span
-        self.terms.absent[self.module, name] = use.condition.span
-        # The symbol table is shared by all checks, so it has the names of an earlier instance.
-        for each in [each for each in self.module.lower if each.startswith(f"{name}.")]:
-            del self.module.lower[each]
-        return True
+        if not self.terms.closed:
+            for table in instances:
+                validate_values(table, self.terms)
 
     def elaborate_placed(self, placed: Sequence[Placed]) -> None:
         """Elaborate these declarations, whose modules have been instantiated."""
         states = [(each, module) for each, module in placed if isinstance(each, tree.State)]
-        shared = shared_names(states, self.terms)
+        names = state_names(states, self.module, self.terms)
         blocks = list[StateBlock]()
         for state, module in states:
-            blocks.append(StateBlock(self.terms, module, shared))
+            blocks.append(StateBlock(self.terms, module, names))
             with self.collector.inside(module.instance):
                 blocks[-1].groups(state)
         for each, module in placed:
@@ -257,23 +230,23 @@ class Protocol:
             if view := self._views.get(instance.partition(".")[0]):
                 self._views[view.name] = evolve(view, assumptions=(*view.assumptions, made))
 
-    def restrict(self, lines: Iterable[tree.Restriction]) -> None:
-        """Conjoin a check's `init` and `constraint` lines with those of the file."""
-        for line in lines:
-            scope = Scope(self.module, INIT if line.word == "init" else CONSTRAINT)
-            term = self.terms.condition(line.condition, scope).term
-            old = self.constraint
-            if line.word == "init":
-                self.init.append(term)
-            else:
-                self.constraint = core.And((old, term), span=term.span) if old else term
+    def restrict(self, line: tree.Restriction) -> core.Term:
+        """Conjoin a check's `init` or `constraint` line with the file's; return its condition."""
+        scope = Scope(self.module, INIT if line.word == "init" else CONSTRAINT)
+        term = self.terms.condition(line.condition, scope).term
+        old = self.constraint
+        if line.word == "init":
+            self.init.append(term)
+        else:
+            self.constraint = core.And((old, term), span=term.span) if old else term
+        return term
 
-    def find_decisive_reads(self) -> None:
-        """Record in the symbol table which reads can affect the protocol, if it has processes."""
+    def decisive_reads(self, constraint: core.Term | None) -> set[Span]:
+        """Return the reads that can affect the protocol under a constraint, if it has processes."""
         if not self._processes:
-            return
-        reads = DecisiveReads(self.module.decisive_reads)
-        reads.add((self.stops, self.constraint))
+            return set()
+        reads = DecisiveReads(set())
+        reads.add((self.stops, constraint))
         steps = {name for each in self.module.lowered for name in each.steps}
         for action in self.actions:
             if action.name not in steps:
@@ -285,6 +258,7 @@ class Protocol:
             known = len(reads.spans)
             for each in self._processes.values():
                 each.add_decisive_reads(reads)
+        return reads.spans
 
     def _properties(self) -> Properties:
         arguments = {a.name: tuple((b.name, b.type) for b in a.binders) for a in self.actions}
@@ -369,10 +343,10 @@ class Protocol:
 
     def _part_alone(self, entity: TemplateEntity) -> None:
         """Type-check a module template as if it were a whole protocol."""
-        user = Module(self.module.source)
-        module, placed = part_alone(entity).instantiate(user, self.terms, alone=True)
-        protocol = Protocol(module, self.terms, self.collector)
-        protocol.elaborate_placed(placed)
+        user = Module(self.module.source, is_in_protocol=False)
+        instance = part_alone(entity).instantiate(user, self.terms, alone=True)
+        protocol = Protocol(instance.table, self.terms, self.collector)
+        protocol.elaborate_placed(instance.placed)
         protocol.unused()
         for reaction in protocol.statements.reactions:
             protocol.statements.effect_alone(reaction)

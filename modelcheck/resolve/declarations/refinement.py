@@ -25,12 +25,14 @@ from modelcheck.model.visit import hygienic, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.abstract_fields import Sizes, field_sizes
 from modelcheck.resolve.declarations.axioms import validate_axioms
+from modelcheck.resolve.declarations.instances import defer_instances
 from modelcheck.resolve.declarations.parts import Part, part_alone
 from modelcheck.resolve.declarations.properties import validate_values
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.constructors import universe
 from modelcheck.resolve.expressions.context import CLOSED
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.copies import unelaborated
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import (
     BoundValue,
@@ -114,8 +116,8 @@ def _target(concrete: Protocol, name: tree.Identifier) -> Module | TemplateEntit
             help_ = f"to check its properties, write `use {name.name}(...)`"
         concrete.collector.error("unknown-protocol", headline, name.span, help=(help_,))
         return None
-    if entity.module.processes:
-        process = entity.module.processes[0].declaration.name
+    if entity.module.lowered:
+        process = entity.module.lowered[0].declaration.name
         concrete.collector.error(
             "abstract-process",
             f"cannot refine `{name.name}`, which has a process",
@@ -176,7 +178,7 @@ def _abstract(
         elaborator.types.first_sizes = sizes
     if isinstance(target, TemplateEntity):
         return _abstract_module(concrete, declared, target, elaborator)
-    return _abstract_protocol(concrete, declared, target, elaborator)
+    return _abstract_protocol(concrete, declared, unelaborated(target), elaborator)
 
 
 def _abstract_module(
@@ -187,15 +189,17 @@ def _abstract_module(
     alias = evolve(declared.protocol, name=next(groups, template.name.lower()))
     use = tree.Use(declared.protocol, tuple(_arguments(declared)), alias, span=declared.span)
     elaborator.types.uses = concrete.terms.uses
-    elaborator.without = dict(concrete.terms.without)
+    # The check removes no rule of this instance, even if the protocol has one of the same name.
+    elaborator.without = tuple(each for each in concrete.terms.without if "." not in each)
+    elaborator.rules = concrete.terms.rules
     # The arguments see the concrete protocol's names, but the instance has its own variables.
-    user = Module(concrete.module.source, None, concrete.module)
-    module, placed = Part(use, template).instantiate(user, elaborator)
+    user = Module(concrete.module.source, None, concrete.module, is_in_protocol=False)
+    instance = Part(use, template).instantiate(user, elaborator)
     user.lower.clear()
-    abstract = Protocol(module, elaborator, elaborator.collector)
-    abstract.elaborate_placed(placed)
+    abstract = Protocol(instance.table, elaborator, elaborator.collector)
+    abstract.elaborate_placed(instance.placed)
     if not elaborator.closed:
-        validate_values(module, elaborator)
+        validate_values(instance.table, elaborator)
     _validate_own_state(abstract, declared)
     return abstract
 
@@ -226,12 +230,18 @@ def _abstract_protocol(
     sorts: dict[str, Type] = {}
     values: dict[ParameterEntity, core.Term] = {}
 
+    # A mapping is about the names of the abstract protocol. A sort or parameter that only one of
+    # its libraries can name means the same on both sides.
     def sort(entity: SortEntity) -> Type:
+        if module.upper.get(entity.name) is not entity:
+            return terms.sort(entity)
         if entity.name not in sorts:
             sorts[entity.name] = _sort(entity, given.get(entity.name), concrete, declared)
         return sorts[entity.name]
 
     def parameter(entity: ParameterEntity, span: Span) -> core.Term:
+        if module.upper.get(entity.name) is not entity:
+            return terms.parameter_term(entity, span)
         if entity not in values:
             value = _parameter(entity, given.get(entity.name), concrete, declared, elaborator)
             values[entity] = hygienic(value, entity.name)
@@ -253,6 +263,7 @@ def _abstract_protocol(
                 each.name.span,
                 help=(hint(each.name.name, known, advice),),
             )
+    defer_instances(module, elaborator)
     abstract = Protocol(module, elaborator, collector)
     abstract.elaborate()
     return abstract

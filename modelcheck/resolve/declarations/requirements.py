@@ -13,10 +13,9 @@ from modelcheck.interpreter.message import filled
 from modelcheck.model.visit import dependence, read_in
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.messages import text_of
-from modelcheck.resolve.declarations.parts import Placed
 from modelcheck.resolve.declarations.state import evaluate
 from modelcheck.resolve.expressions.terms import Elaborator
-from modelcheck.resolve.symbols.names import Module
+from modelcheck.resolve.symbols.names import Module, Placed
 from modelcheck.resolve.symbols.scope import Scope, Site
 from modelcheck.source import Span
 

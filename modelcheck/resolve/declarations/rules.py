@@ -4,11 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from modelcheck.diagnostics import Collector, hint
+from modelcheck.diagnostics import Collector, Label, hint
 from modelcheck.model.settings import LINES
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import parts_of
-from modelcheck.resolve.symbols.names import Module
+from modelcheck.resolve.symbols.names import (
+    EffectEntity,
+    LetEntity,
+    Module,
+    ObjectEntity,
+    TemplateEntity,
+)
 from modelcheck.source import Span
 
 
@@ -18,12 +24,15 @@ def rules_in(part: tree.Node | tuple[object, ...]) -> Iterator[tree.Identifier]:
 
 
 def rules_of(module: Module) -> list[str]:
-    """Return the names of the rules that a check of the file may remove, those of modules too."""
+    """Return the names of the rules that a check of the file may remove.
+
+    These are its own, those of its modules, and those in the imported definitions that it reaches.
+    """
     own = (e for e in module.declarations if not (isinstance(e, tree.Template) and e.members))
     names = list(rules_in(tuple(own)))
     for part in parts_of(module):
         names += map(part.outside, rules_in(part.template.declaration))
-    return list(dict.fromkeys(each.name for each in names))
+    return list(dict.fromkeys([*(each.name for each in names), *module.facts.rules.values()]))
 
 
 def rule_guards(module: Module) -> dict[str, list[Span]]:
@@ -33,10 +42,11 @@ def rule_guards(module: Module) -> dict[str, list[Span]]:
     for each in tree.nodes(own):
         if isinstance(each, tree.MayBeRule) and each.rule:
             labelled.setdefault(each.rule.name, []).append(each)
+    imported = {name for at, name in module.facts.rules.items() if at.source is not module.source}
     return {
         name: [each.span for each in lines]
         for name, lines in labelled.items()
-        if all(isinstance(each, tree.When) for each in lines)
+        if name not in imported and all(isinstance(each, tree.When) for each in lines)
     }
 
 
@@ -61,7 +71,44 @@ def validate_rule_name(
         collector.error(
             "unknown-rule", f"unknown named rule `{name.name}`", name.span, help=(help,)
         )
-    return name.name in rules
+        return False
+    return _is_one_rule(name, module, collector)
+
+
+def _is_one_rule(name: tree.Identifier, module: Module, collector: Collector) -> bool:
+    """Return true, or else report an error, if all the lines with a label belong together.
+
+    The file shares its labels with the definitions that it imports. But if it reaches a label only
+    through other definitions of a library, then an equal name may be a coincidence.
+    """
+    places = [span for span, label in module.facts.rules.items() if label == name.name]
+    if len({each.source for each in places}) < 2:
+        return True
+    imported = list(_definitions(module))
+    for place in places:
+        if place.source is not module.source and not any(e.contains(place) for e in imported):
+            other = next(each for each in places if each.source is not place.source)
+            collector.error(
+                "ambiguous-rule",
+                f"two files have a named rule `{name.name}`",
+                name.span,
+                labels=(Label(other, "one rule"), Label(place, "not imported by this file")),
+                help=("rename one of them; to remove both, import the definitions that have them",),
+            )
+            return False
+    return True
+
+
+def _definitions(module: Module) -> Iterator[Span]:
+    """Yield the text of each definition that a file can name and that may have named rules."""
+    for entity in (*module.upper.values(), *module.lower.values()):
+        match entity:
+            case LetEntity():
+                yield entity.value.span
+            case EffectEntity() | ObjectEntity():
+                yield entity.declaration.span
+            case TemplateEntity():
+                yield entity.written.span
 
 
 def validate_rules(module: Module, rules: Sequence[str], collector: Collector) -> None:

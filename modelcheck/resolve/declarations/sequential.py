@@ -63,7 +63,7 @@ def validate_order(
     if terms.makes_fresh_values and not terms.closed:
         validate_fresh_calls(body, terms.collector)
     # A check adds nothing to what the file was accepted with, unless it removes a guard `a != b`.
-    if terms.closed and not any(terms.without.values()):
+    if terms.closed and not terms.without:
         return
     accesses = _accesses_for(terms, tuple(module.variables))
     checker = _Checker(accesses, module.instance, terms.collector, sequential, not terms.closed)

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Container, Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from attrs import Factory
@@ -34,7 +33,7 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import Value, cardinality, is_finite, misfit, show
-from modelcheck.model.variables import Owner, Variable
+from modelcheck.model.variables import Owner, Variable, is_within
 from modelcheck.model.visit import read_in, walk
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.privacy import reject_private_outside_module
@@ -45,8 +44,8 @@ from modelcheck.resolve.expressions.fresh import reject_restored_value
 from modelcheck.resolve.expressions.mismatch import help_for_initial_entry
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.builtins import number_of_values
-from modelcheck.resolve.symbols.duplicates import is_new
-from modelcheck.resolve.symbols.intervals import is_number
+from modelcheck.resolve.symbols.duplicates import is_new, twice
+from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.scope import Scope, Site
 from modelcheck.resolve.symbols.types import WIDEST_BIT_SET, describe
@@ -63,12 +62,12 @@ CHOICE = Site("a set of initial values", state=False)
 class StateBlock:
     """Elaborates the state variables of a protocol or object and adds them to its symbol table.
 
-    shared  (group, variable) for the names that several modules declare; see `shared_names`
+    names  what the model calls the groups and variables, where that may differ from the text
     """
 
     terms: Elaborator
     module: Module
-    shared: Container[tuple[str, str]] = ()
+    names: Mapping[Declared, str] = Factory(dict)
     _waiting: list[tuple[tree.Variable, Variable, tree.Identifier | None]] = Factory(list)
 
     def groups(self, state: tree.State) -> None:
@@ -83,7 +82,7 @@ class StateBlock:
                 self.variables(group.variables, self.owner(group), group.member)
 
     def owner(self, group: tree.Group) -> Owner:
-        """Declare the owner of a group. All `each` groups with one name share their owner."""
+        """Declare the owner of a group. The `each` blocks over one type share their owner."""
         name = group.name
         if group.kind != "each":
             return self._add(Owner(name.name, group.kind, span=name.span))
@@ -104,9 +103,24 @@ class StateBlock:
                 help=("name such a type, or keep a set of records in a single group instead",),
             )
             key = Range(0, 0)
-        called = _group_name(group, key, self.module)
+        called = self._called(name)
         known = (each for each in self.module.owners if each.name == called)
         return next(known, None) or self._add(Owner(called, "each", key, span=name.span))
+
+    def _called(self, name: tree.Identifier) -> str:
+        return self.names.get(Declared(self.module.instance, name.span), name.name)
+
+    def _clash(self, declared: tree.Variable, owner: Owner) -> Span | None:
+        """Return the position of a namesake in the group, if one of the two declarers sees both."""
+        instance = self.module.instance
+        for other in self.module.variables:
+            if other.owner is not owner or other.short_name != declared.name.name:
+                continue
+            sees_other = other.is_within(instance) and not other.private
+            is_seen = is_within(instance, other.module) and not declared.private
+            if other.module == instance or sees_other or is_seen:
+                return other.span
+        return None
 
     def _add(self, owner: Owner) -> Owner:
         self.module.owners.append(owner)
@@ -120,23 +134,15 @@ class StateBlock:
     ) -> None:
         """Declare the variables of one group in order; `begin` sets their initial values later."""
         instance = self.module.instance
-        # Two modules may declare the same name, unless one of them uses the other: there the short
-        # name would silently refer to the wrong variable.
-        seen = {
-            v.short_name: v.span
-            for v in self.module.variables
-            if v.owner is owner and v.span
-            if v.is_within(instance) or not v.module or instance.startswith(f"{v.module}.")
-        }
         for each in variables:
             name = each.name
-            if not is_new("duplicate-variable", name, seen, self.terms.collector):
+            if first := self._clash(each, owner):
+                twice("duplicate-variable", name.name, name.span, first, self.terms.collector)
                 continue
             if each.private and not instance:
                 reject_private_outside_module(each, self.terms.collector)
             type_ = self.terms.types.of(each.type, self.module)
-            is_shared = (owner.name, name.name) in self.shared
-            called = f"{instance}.{name.name}" if is_shared else name.name
+            called = self._called(name)
             type_ = self.terms.types.sized(type_, owner.name, called)
             self._validate_type(type_, each, owner)
             variable = Variable(
@@ -438,27 +444,6 @@ class StateBlock:
                 help=("choose an initial value within the type, or widen the type",),
                 subject=outside[1],
             )
-
-
-def shared_names(
-    blocks: Iterable[tuple[tree.State, Module]], terms: Elaborator
-) -> set[tuple[str, str]]:
-    """Return (group, variable) for each name that several modules declare in one `each` group."""
-    counts = Counter[tuple[str, str]]()
-    for state, module in blocks:
-        for group in state.groups:
-            if module.instance and group.kind == "each":
-                key = terms.types.named(group.name.name, group.name.span, module)
-                name = _group_name(group, key, module)
-                counts.update((name, each.name.name) for each in group.variables)
-    return {each for each, count in counts.items() if count > 1}
-
-
-def _group_name(group: tree.Group, key: Type, module: Module) -> str:
-    """Return the name of an `each` group. A module has its own name for the key type."""
-    if module.file is not None:
-        return group.name.name
-    return getattr(key.declared if is_number(key) else key, "name", group.name.name)
 
 
 def _checked(variable: Variable, value: core.Term, span: Span) -> core.Term:

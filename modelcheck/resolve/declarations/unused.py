@@ -94,9 +94,11 @@ def _unused_names(module: Module) -> Iterator[tuple[str, tree.Identifier]]:
         parts = tree.nodes((each, tree.messages(each)))
         inside = {part.name for part in parts if isinstance(part, tree.Name)}
         if isinstance(each, tree.Process):
-            inside |= {local for process, _, local in module.observed if process == each.name.name}
+            inside |= {
+                local for process, _, local in module.observed.locals if process == each.name.name
+            }
         elif isinstance(each, tree.Procedure):
-            inside |= {local for _, _, local in module.observed}
+            inside |= {local for _, _, local in module.observed.locals}
         yield from ((what, name) for what, name in _bound(each) if name.name not in inside)
 
 

@@ -16,6 +16,7 @@ from modelcheck.model.types import (
     Set,
     Type,
     Union,
+    origin_of,
 )
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.context import ElaborationContext, shortened
@@ -193,7 +194,9 @@ def _union_meant(
         return form.type
     while isinstance(hint, Option | Set | Bag | Seq):
         hint = hint.item if isinstance(hint, Option) else hint.element
-    for each in form.types:
+    # Several of the unions may have the same variants, so the expected declaration comes first.
+    expected = None if hint is None else origin_of(hint)
+    for each in sorted(form.types, key=lambda each: each.origin != expected):
         if hint is not None and agree(hint, e.types.declared(each, span)):
             return each
     e.error(

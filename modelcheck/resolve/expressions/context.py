@@ -84,8 +84,12 @@ class ElaborationContext(ABC):
     _watchers: list[Reads] = Factory(list)
     bound: dict[str, Span] = Factory(dict)
     """The position at which each name was last bound, even if it is now out of scope."""
-    without: dict[Module, tuple[str, ...]] = Factory(dict)
-    """The names of the rules that the check removes, by the symbol table they belong to."""
+    without: tuple[str, ...] = ()
+    """The rules that the check removes. That of a module has its instance's name: `db.fenced`."""
+    rules: dict[Span, str] = Factory(dict)
+    """The names of the rules outside modules that have been elaborated, by their positions."""
+    asking_modules: set[str] = Factory(set)
+    """The module instances in which a `used(...)` has been elaborated."""
     removed: dict[Span, RemovedRule] = Factory(dict)
     """The places of the named rules that `without` has removed."""
     absent: dict[tuple[Module, str], Span] = Factory(dict)
@@ -138,13 +142,18 @@ class ElaborationContext(ABC):
         """The record of which declaration each name refers to, for the language server."""
         return self.types.uses
 
-    def leaves_out(self, part: tree.Node, module: Module | None) -> bool:
+    @property
+    def elaborated_lets(self) -> list[core.Function]:
+        """The `let`s and the arguments of templates that have been elaborated so far."""
+        return [function for function, _ in self._functions.values()]
+
+    def leaves_out(self, part: tree.Node, module: Module) -> bool:
         """Return true if a syntax node is a named rule that the check removes with `without`."""
         if not isinstance(part, tree.MayBeRule) or part.rule is None:
             return False
-        while module is not None and module not in self.without:
-            module = module.parent
-        is_removed = module is not None and part.rule.name in self.without[module]
+        if not module.instance:
+            self.rules[part.rule.span] = part.rule.name
+        is_removed = module.qualified(part.rule.name) in self.without
         if is_removed and part.span not in self.removed:
             self.record_removed(part, "nothing")
         return is_removed
@@ -481,7 +490,7 @@ class ElaborationContext(ABC):
         """
         self.bound[name] = span
         declared = None if scope.module.is_unlisted(name) else scope.module.find_lower(name)
-        known = scope.names.get(name) or declared
+        known = scope.names.get(name) or scope.module.object_variables.get(name) or declared
         where = also if known is None else known.span
         if where is None:
             return

@@ -10,12 +10,11 @@ from modelcheck.model import terms as core
 from modelcheck.model.types import BOOL, END, Nothing, Type, Union
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.context import ElaborationContext, bare, shortened
-from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import GroupEntity, Module
 from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.scope import Condition, Scope, Unavailable
 from modelcheck.resolve.symbols.types import describe
-from modelcheck.resolve.symbols.variables import is_member
+from modelcheck.resolve.symbols.variables import groups_of
 from modelcheck.source import Span
 
 _WHY_UNAVAILABLE: Final = {
@@ -64,22 +63,25 @@ def _protocol_table(scope: Scope) -> Module:
     return module
 
 
-def processes_of_group(scope: Scope, group: GroupEntity) -> list[ProcessEntity]:
+def processes_of_group(group: GroupEntity) -> list[ProcessEntity]:
     """Return the single process that belongs to a named group, if there is one."""
-    single = (each for each in _protocol_table(scope).processes if each.owner.key is None)
+    single = (each for each in group.module.processes if each.owner.key is None)
     return [each for each in single if each.owner.name == group.name]
 
 
 def processes_of_member(scope: Scope, type_: Type) -> list[ProcessEntity]:
-    """Return the processes that each value of a type runs.
+    """Return the processes that each value of a type runs."""
+    processes = _protocol_table(scope).processes
+    groups = groups_of(type_, [each.owner for each in processes])
+    return [each for each in processes if each.owner in groups]
 
-    As with variables, a number whose type has no process may be a member of any range.
-    """
-    keyed = [(p, p.owner.key) for p in _protocol_table(scope).processes if p.owner.key is not None]
-    own = [process for process, key in keyed if is_member(type_, key)]
-    if not own and is_number(type_):
-        return [process for process, key in keyed if is_number(key)]
-    return own
+
+def has_value(process: ProcessEntity, member: core.Term | None, local: str, scope: Scope) -> bool:
+    """Return true if a local has a value wherever the process may be, given the tests with `at`."""
+    if process.variable is None:
+        return False
+    points = scope.facts.get(core.Read(process.variable, member), range(len(process.visible)))
+    return bool(points) and all(local in process.visible[point] for point in points)
 
 
 def at(e: ElaborationContext, term: tree.At, scope: Scope) -> Condition:
@@ -108,7 +110,7 @@ def _subject(
     group = scope.module.find_lower(written.span.text) if is_global else None
     if isinstance(group, GroupEntity):
         e.uses.add(written.span, group)
-        processes = processes_of_group(scope, group)
+        processes = processes_of_group(group)
         what = f"the group `{group.name}`"
     else:
         member = e.term(subject, scope)
@@ -204,8 +206,8 @@ def state_with_local(
         for place in process.visible[point][name]:
             e.uses.add(term.field.span, place)
         if not (e.closed or e.is_for_message):
-            reads = _protocol_table(scope).observed.setdefault((process.name, point, name), set())
-            reads.add(term.subject.span)
+            observed = _protocol_table(scope).observed.locals
+            observed.setdefault((process.name, point, name), set()).add(term.subject.span)
         elif state.type.forms[point].position(name) is None:
             # Only a message or an expression from the command line can get here.
             return e.error(

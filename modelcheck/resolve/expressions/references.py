@@ -27,11 +27,15 @@ from modelcheck.resolve.expressions.calls import (
     reject_operation_in_expression,
     wrong_count,
 )
+from modelcheck.resolve.expressions.candidates import (
+    Candidates,
+    of_group,
+    of_value,
+    reject_ambiguity,
+)
 from modelcheck.resolve.expressions.context import ElaborationContext, Reads, bare, shortened
 from modelcheck.resolve.expressions.fresh import reject_inspection
 from modelcheck.resolve.expressions.processes import (
-    processes_of_group,
-    processes_of_member,
     reject_unavailable,
     state_with_local,
 )
@@ -45,16 +49,15 @@ from modelcheck.resolve.symbols.names import (
     LetEntity,
     OpaqueFunction,
 )
-from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.types import describe, fits
 from modelcheck.resolve.symbols.variables import (
     all_variables,
-    ambiguous_member,
     first_variable,
     is_member,
     member_variables,
     qualified_name,
+    readable_variables,
     written,
 )
 from modelcheck.source import Span
@@ -81,6 +84,14 @@ def lower_word(
             e.ghost_read(term.span, scope, f"`{name}`, which depends on a ghost variable, is read")
         return core.Name(bound.alias or name, type=bound.type, span=term.span)
     if name == "result" and scope.site.result is not None:
+        if (other := scope.module.find_lower(name)) and not scope.module.is_unlisted(name):
+            return e.error(
+                "ambiguous-variable",
+                "`result` is ambiguous: it is also the value that the step returns",
+                term.span,
+                labels=(Label(other.span, "declared here"),),
+                help=("rename the declaration",),
+            )
         e.note(Reads(result=term.span))
         return core.Result(type=scope.site.result, span=term.span)
     variable = scope.module.object_variables.get(name)
@@ -221,6 +232,8 @@ def _how_to_read(variables: Sequence[Variable], scope: Scope) -> str:
     variables  all the variables that have the name, at least one
     """
     name = variables[0].name
+    if variables[0].owner.key is not None:
+        name = variables[0].written_name.removeprefix(f"{scope.module.instance}.")
     for variable in variables:
         if variable.owner.name == scope.site.unnamed_member:
             member = _unused_name(written(variable), scope)
@@ -274,8 +287,11 @@ def read(
 def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
     """Elaborate `a.b`: a variable of a group or member, a name in a module, or a record field."""
     name = term.field.name
-    group = _dotted_name(term.subject, scope)
+    group = global_name(term.subject, scope)
     entity = scope.module.find_lower(group) if group else None
+    # The `let`s and effects of a module instance are declared under qualified names. This lookup
+    # instantiates the module, or finds out that the check lacks it.
+    declared = entity and scope.module.find_lower(f"{group}.{name}")
     if group and (condition := e.absent.get((scope.module, group))):
         return e.error(
             "absent-module",
@@ -286,9 +302,8 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
             help=(f"read it only if the condition is true: `if ... then {group}.{name} else ...`",),
         )
     if isinstance(entity, GroupEntity):
-        _record_groups(e, term.subject, scope)
-        # The `let`s and effects of a module instance are declared under qualified names.
-        if scope.module.find_lower(f"{group}.{name}"):
+        record_groups(e, term.subject, scope)
+        if declared:
             return lower_word(e, tree.Name(f"{group}.{name}", span=term.span), scope)
         return _group_variable(e, entity, term, scope)
     if variable := _module_variable(e, term, scope):
@@ -297,36 +312,28 @@ def get(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term:
     type_ = subject.type
     if isinstance(type_, Nothing) or reject_inspection(e.collector, type_, term.span):
         return e.wrong(term.span)
-    found = member_variables(scope.module, type_, name)
-    # A module means its own variable, whatever fields the type of its clients has.
-    is_own = bool(scope.module.instance) and any(v.is_within(scope.module.instance) for v in found)
-    has_field = isinstance(type_, Union) and any(f.position(name) is not None for f in type_.forms)
-    if isinstance(type_, Union) and has_field and not is_own:
-        return _field(e, subject, type_, term, scope)
-    if found:
-        return _member_variable(e, found, subject, term, scope)
-    if local := _process_local(e, processes_of_member(scope, type_), subject, term, scope):
-        return local
+    if found := of_value(subject, name, scope):
+        return _read_candidate(e, found, subject, term, scope)
     _no_field(e, type_, term, scope)
     return e.wrong(term.span)
 
 
-def _dotted_name(term: tree.Term, scope: Scope) -> str | None:
+def global_name(term: tree.Term, scope: Scope) -> str | None:
     """Return the text of `a` or `a.b.c` if `a` is not a local name; None for other expressions."""
     match bare(term):
         case tree.Name(name) if name not in scope.names:
             return name
-        case tree.Get(subject, field) if outer := _dotted_name(subject, scope):
+        case tree.Get(subject, field) if outer := global_name(subject, scope):
             return f"{outer}.{field.name}"
     return None
 
 
-def _record_groups(e: ElaborationContext, term: tree.Term, scope: Scope) -> None:
+def record_groups(e: ElaborationContext, term: tree.Term, scope: Scope) -> None:
     """Record what each name in the name of a group refers to, as in `orders.rpc`."""
     term = bare(term)
-    e.uses.add(term.span, scope.module.find_lower(_dotted_name(term, scope) or ""))
+    e.uses.add(term.span, scope.module.find_lower(global_name(term, scope) or ""))
     if isinstance(term, tree.Get):
-        _record_groups(e, term.subject, scope)
+        record_groups(e, term.subject, scope)
 
 
 def _module_variable(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term | None:
@@ -337,24 +344,35 @@ def _module_variable(e: ElaborationContext, term: tree.Get, scope: Scope) -> cor
         path.insert(0, subject.field)
         subject = subject.subject
         instance = ".".join(each.name for each in path)
-        if not isinstance(scope.module.find_lower(instance), GroupEntity):
+        module = scope.module.find_lower(instance)
+        if not isinstance(module, GroupEntity) or not module.is_module:
             continue
-        if isinstance(scope.module.find_lower(_dotted_name(subject, scope) or ""), GroupEntity):
+        if isinstance(scope.module.find_lower(global_name(subject, scope) or ""), GroupEntity):
             continue
         member = e.plain(subject, scope)
         if isinstance(member.type, Nothing):
             return e.wrong(term.span)
-        # A variable that has the same name as the module comes first.
-        if member_variables(scope.module, member.type, path[0].name):
-            continue
-        if found := member_variables(scope.module, member.type, f"{instance}.{term.field.name}"):
+        variables = member_variables(module.module, member.type)
+        wanted = f"{module.name}.{term.field.name}"
+        found = [each for each in variables if each.qualified_name == wanted]
+        # The member may also have a field, variable or local with the name of the module.
+        namesake = of_value(member, path[0].name, scope)
+        if found and _may_have(namesake, [*path, term.field], scope):
+            return e.error(
+                "ambiguous-variable",
+                f"`{path[0].name}` is ambiguous: it is a module, and a part of "
+                f"`{shortened(subject.span)}`",
+                term.span,
+                labels=(Label(module.span, "the module"),),
+                help=("give the module another name after `as`",),
+            )
+        if found:
             for length, each in enumerate(path, 1):
                 outer = ".".join(name.name for name in path[:length])
                 e.uses.add(each.span, scope.module.find_lower(outer))
-            return _member_variable(e, found, member, term, scope)
-        variables = member_variables(scope.module, member.type, None)
-        names = [qualified_name(each, scope.module) for each in variables]
-        if names := [each for each in names if each.startswith(f"{instance}.")]:
+            return _read_candidate(e, Candidates(found), member, term, scope)
+        names = [qualified_name(v, scope.module) for v in variables if v.is_within(module.name)]
+        if names and not namesake:
             return e.error(
                 "unknown-field",
                 f"{describe(member.type)} has no variable `{instance}.{term.field.name}`",
@@ -364,38 +382,27 @@ def _module_variable(e: ElaborationContext, term: tree.Get, scope: Scope) -> cor
     return None
 
 
-def _member_variable(
-    e: ElaborationContext, found: list[Variable], member: core.Term, term: tree.Get, scope: Scope
+def _may_have(found: Candidates, path: Sequence[tree.Identifier], scope: Scope) -> bool:
+    """Return true if one of the candidates for the first name of a path has the second one."""
+    records = [found.record, *(each.variable.type for each in found.processes if each.variable)]
+    variants = (variant for each in records if isinstance(each, Union) for variant in each.forms)
+    types = [f.type for variant in variants for f in variant.fields if f.name == path[0].name]
+    types += (each.type for each in found.variables)
+    items = (each.item if isinstance(each, Option) else each for each in types)
+    return any(of_value(core.Name("", type=each), path[1].name, scope) for each in items)
+
+
+def _read_candidate(
+    e: ElaborationContext, found: Candidates, value: core.Term | None, term: tree.Get, scope: Scope
 ) -> core.Term:
-    """Build the read of a member's variable; report an error if several have the written name."""
-    name = term.field.name
-    owners = list(dict.fromkeys(each.owner for each in found))
-    if len(owners) > 1:
-        ambiguous_member(e.collector, f"`{name}`", owners, term.span)
-    elif len(found) > 1:
-        subject = shortened(term.subject.span)
-        choices = [f"{subject}.{qualified_name(each, scope.module)}" for each in found]
-        e.error(
-            "ambiguous-variable",
-            f"several modules give `{owners[0].name}` a variable `{name}`",
-            term.span,
-            help=(f"name the module: {listing(choices[:4], 'or')}",),
-        )
-    return read(e, found[0], member, term.span, scope)
-
-
-def _process_local(
-    e: ElaborationContext,
-    processes: Sequence[ProcessEntity],
-    member: core.Term | None,
-    term: tree.Get,
-    scope: Scope,
-) -> core.Term | None:
-    """Elaborate `h.k` as a local of one of the processes; None if none has such a local."""
-    having = [each for each in processes if term.field.name in each.locals]
-    if not having:
-        return None
-    state = state_with_local(e, having, member, term, scope)
+    """Build the read of the one thing that `value.name` means; `value` is None for a group."""
+    if reject_ambiguity(e, found, value, term, scope):
+        return e.wrong(term.span)
+    if found.variables:
+        return read(e, found.variables[0], value, term.span, scope)
+    if found.record is not None and value is not None:
+        return _field(e, value, found.record, term, scope)
+    state = state_with_local(e, found.processes, value, term, scope)
     if not isinstance(state.type, Union):
         return state
     return _field(e, state, state.type, term, scope)
@@ -405,19 +412,22 @@ def _group_variable(
     e: ElaborationContext, entity: GroupEntity, term: tree.Get, scope: Scope
 ) -> core.Term:
     full_name = f"{entity.name}.{term.field.name}"
-    for variable in all_variables(scope.module):
-        if variable.owner.kind != "each" and variable.full_name == full_name:
-            if variable.is_process:
-                break
-            return read(e, variable, None, term.span, scope)
-    if local := _process_local(e, processes_of_group(scope, entity), None, term, scope):
-        return local
+    if found := of_group(entity, term.field.name):
+        return _read_candidate(e, found, None, term, scope)
     e.uses.miss(term.field.name, scope, entity)
     names = [variable.name.name for variable in entity.declaration.variables]
     if term.field.name in names and not scope.site.state:
         # Constants are elaborated before the variables.
         e.state_read(term.span, scope, f"`{full_name}` cannot be read")
         return e.wrong(term.span)
+    if term.field.name in names and not entity.module.variables:
+        return e.error(
+            "state-in-constant",
+            f"`{full_name}` cannot be read here",
+            term.span,
+            notes=("this definition is used in a constant, or by a file that imports it",),
+            help=("pass the value to the definition as an argument",),
+        )
     names += _lets_of_module(entity.name, scope)
     close = near(term.field.name, names)
     return e.error(
@@ -499,15 +509,25 @@ def _no_field(e: ElaborationContext, type_: Type, term: tree.Get, scope: Scope) 
             help=(f"unwrap it first: `{shortened(term.subject.span)} is some(x) and x.{name}`",),
         )
         return
+    variables = readable_variables(scope.module, type_)
+    if private := {text: each for text, each in variables.items() if each.short_name == name}:
+        choices = [f"{shortened(term.subject.span)}.{text}" for text in private]
+        e.error(
+            "private-access",
+            f"`{name}` is private to {listing([each.module for each in private.values()])}",
+            term.span,
+            help=(f"to read it, name the module: {listing(choices[:4], 'or')}",),
+        )
+        return
     if is_number(type_) and type_.declared is not None:
-        others = member_variables(scope.module, INT, name)
-        if others:
-            _of_another(e, type_.declared.name, others[0], term.field.span)
+        other = readable_variables(scope.module, INT).get(name)
+        if other is not None:
+            _of_another(e, type_.declared.name, other, term.field.span)
             return
     names = (
         [f.name for form in type_.forms for f in form.fields] if isinstance(type_, Union) else []
     )
-    names += [v.name for v in member_variables(scope.module, type_, None) if not v.is_process]
+    names += variables
     advice = (
         "only records and variants have fields, and only groups and their members have variables"
     )

@@ -221,6 +221,10 @@ class Elaborator(ElaborationContext):
 
     def _only_branch(self, term: tree.If, condition: Condition, scope: Scope) -> tree.Term | None:
         """Return the branch that the settings choose, if the other one reads an absent module."""
+        if self.closed and scope.module.file is not None and scope.module.instances:
+            # A constant may be needed before it is known which modules the check has.
+            for name in sorted(_names_in(term) & scope.module.instances.keys()):
+                scope.module.instances[name]()
         absent = {name for module, name in self.absent if module is scope.module}
         if not absent or absent.isdisjoint(_names_in(term)):
             return None
@@ -273,5 +277,10 @@ class Elaborator(ElaborationContext):
 
 def _names_in(term: tree.Term) -> set[str]:
     """Return the names in an expression; of a qualified one such as `job.f`, the first part."""
-    names = (each for each in tree.nodes(term) if isinstance(each, tree.Name | tree.Identifier))
-    return {each.name.partition(".")[0] for each in names}
+    names = set()
+    for each in tree.nodes(term):
+        if isinstance(each, tree.Name):
+            names.add(each.name)
+        elif isinstance(each, tree.Call):
+            names.add(each.function.name.partition(".")[0])
+    return names

@@ -10,7 +10,7 @@ from typing import TypeVar
 
 from attrs import evolve
 
-from modelcheck.diagnostics import Collector, Label, did_you_mean, listing
+from modelcheck.diagnostics import Collector, Label, Severity, did_you_mean, listing
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.names import (
@@ -18,6 +18,7 @@ from modelcheck.resolve.symbols.names import (
     GroupEntity,
     LowerEntity,
     Module,
+    ParameterEntity,
     ProtocolEntity,
     TypeEntity,
     UpperEntity,
@@ -71,10 +72,25 @@ class Importer:
             if name not in own:
                 module.unlisted.add(name)
                 self._put_upper(upper, declared.path_span)
+            elif isinstance(upper, ParameterEntity):
+                self._warn_if_hidden(upper, declared)
         for name, lower in imported.lower.items():
             if name not in own:
                 module.unlisted.add(name)
                 self._put(module.lower, lower, declared.path_span)
+
+    def _warn_if_hidden(self, parameter: ParameterEntity, declared: tree.Import) -> None:
+        """Warn of a parameter whose setting looks as if it applied to a library, but does not."""
+        own = self.module.upper[parameter.name]
+        if isinstance(own, ParameterEntity) and own is not parameter:
+            self.collector.error(
+                "hidden-parameter",
+                f"`{own.name}` hides the parameter of that name in `{declared.path}`",
+                own.span if own.module is self.module else declared.path_span,
+                labels=(Label(parameter.span, "a check cannot set this one"),),
+                help=("remove the other declaration to set the library's parameter, or rename it",),
+                severity=Severity.WARNING,
+            )
 
     def _declared_later(self) -> list[str]:
         """Return the file's names that are entered after its imports: instances and procedures."""

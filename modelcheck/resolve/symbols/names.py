@@ -6,10 +6,14 @@ keeps the table in which its declaration is resolved, so an imported `let` sees 
 There are four namespaces: upper-case names (types, constructors, parameters, sorts, templates,
 objects, protocols), lower-case names (groups, `let`s, effects, operations), actions, and
 properties.
+
+A name is looked up once, in the tables that enclose it in the text. From then on its entry stands
+for it, or the declaration together with its module instance: `TypeOrigin` and `Declared`.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from functools import cached_property
 from typing import TypeAlias
 
@@ -19,12 +23,13 @@ from modelcheck.diagnostics import Collector
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Initial
 from modelcheck.model.terms import Term
-from modelcheck.model.types import Type
+from modelcheck.model.types import Type, TypeOrigin
 from modelcheck.model.variables import Owner
 from modelcheck.model.variables import Variable as CoreVariable
 from modelcheck.parse import tree
 from modelcheck.resolve.symbols.builtins import BUILTINS
 from modelcheck.resolve.symbols.duplicates import twice
+from modelcheck.resolve.symbols.facts import FileFacts, Observations
 from modelcheck.resolve.symbols.processes import LoweredProcess, ProcessEntity
 from modelcheck.source import Source, Span
 
@@ -58,6 +63,11 @@ class TypeEntity(_Entity):
 
     module: Module = field(repr=False)
     declaration: tree.Alias | tree.Union
+
+    @property
+    def origin(self) -> TypeOrigin:
+        """What tells the type from others of the same name or structure."""
+        return TypeOrigin(self.module.file_number, self.module.instance, self.name)
 
 
 @frozen(eq=False)
@@ -131,9 +141,15 @@ UpperEntity: TypeAlias = (
 
 @frozen(eq=False)
 class GroupEntity(_Entity):
-    """The symbol table entry of a named group of state variables, or of a module instance."""
+    """The symbol table entry of a named group of state variables, or of a module instance.
 
+    module     the symbol table that declares it
+    is_module  true for the name that a `use` gives
+    """
+
+    module: Module = field(repr=False)
     declaration: tree.Group
+    is_module: bool = False
 
 
 @frozen(eq=False)
@@ -194,14 +210,13 @@ class Module:
     lowered                     the syntax trees of the processes, once they are lowered
     procedures                  each procedure, with a lowered process that consists of its body
     processes                   the processes, once they are declared
-    observed                    the locals that are read from outside their process, as in `h.k`:
-                                the reads of each (process, control point, local). Type-checking the
-                                file fills it in
-    decisive_reads              the reads that can affect the protocol, and not only its ghosts and
-                                properties. Type-checking a file with processes fills it in
+    observed                    what the model that is being built reads; while the file is
+                                type-checked, what has been found so far
+    facts                       the results of type-checking the protocol's file
+    file_number                 the position of the table's file in the order of loading
     instance                    for a module instance its full name, such as `orders.rpc`; else ""
-    users                       for a module instance, the declarations that can mention its names:
-                                those of the file and of the enclosing modules; else None
+    is_in_protocol              false for a module instance that is refined, or checked by itself
+    instances                   for each `use` of a module by name, a function that instantiates it
     use                         for a module instance, the outermost `use` around it; else None
     unlisted                    the names that come from imports without a list
     """
@@ -217,12 +232,14 @@ class Module:
     initial: list[Initial] = Factory(list)
     object_variables: dict[str, CoreVariable] = Factory(dict)
     processes: list[ProcessEntity] = Factory(list)
-    observed: dict[tuple[str, int, str], set[Span]] = Factory(dict)
-    decisive_reads: set[Span] = Factory(set)
+    observed: Observations = Factory(Observations)
+    facts: FileFacts = Factory(FileFacts)
+    file_number: int = 0
     instance: str = ""
     lowered: list[LoweredProcess] = Factory(list)
     procedures: dict[str, tuple[tree.Procedure, tree.Process]] = Factory(dict)
-    users: tuple[tree.AnyDeclaration, ...] | None = None
+    is_in_protocol: bool = True
+    instances: dict[str, Callable[[], Instance | None]] = Factory(dict)
     use: tree.Use | None = None
     unlisted: set[str] = Factory(set)
 
@@ -232,7 +249,26 @@ class Module:
 
     def find_lower(self, name: str) -> LowerEntity | None:
         """Look up a declared lower-case name in this table and its parents; None if undeclared."""
-        return self.lower.get(name) or (self.parent.find_lower(name) if self.parent else None)
+        if found := self.lower.get(name):
+            return found
+        # In `db.rows`, the table that declares `db` decides, even if its `db` has no `rows`.
+        first = name.partition(".")[0]
+        if first in self.lower:
+            if first in self.instances:
+                self.instances[first]()
+            return self.lower.get(name)
+        return self.parent.find_lower(name) if self.parent else None
+
+    def enclosing(self) -> Iterator[Module]:
+        """Yield the module instance and the file in whose text this table is, innermost first."""
+        if self.instance or self.file is not None:
+            yield self
+        if self.parent is not None:
+            yield from self.parent.enclosing()
+
+    def qualified(self, name: str) -> str:
+        """Return the name that the protocol has for a name of this table, such as `db.fenced`."""
+        return f"{self.instance}.{name}" if self.instance else name
 
     def is_unlisted(self, name: str) -> bool:
         """Return true if a name comes from an import without a list, so that it may be hidden."""
@@ -265,9 +301,21 @@ class Module:
         return None if self.file is None or self.file.protocol is None else self.file.protocol.name
 
 
-def declare(file: tree.File, source: Source, collector: Collector) -> Module:
+Placed: TypeAlias = tuple[tree.AnyDeclaration, Module]
+"""A declaration, and the symbol table in which its names are resolved."""
+
+
+@frozen(eq=False)
+class Instance:
+    """An instantiated module: its symbol table, and its declarations with those of its modules."""
+
+    table: Module
+    placed: list[Placed]
+
+
+def declare(file: tree.File, source: Source, number: int, collector: Collector) -> Module:
     """Build the symbol table of a file's own declarations; imports are added later."""
-    module = Module(source, file)
+    module = Module(source, file, file_number=number)
     declarer = Declarer(module, collector)
     for declaration in file.declarations:
         declarer.declare(declaration)
@@ -332,7 +380,7 @@ class Declarer:
         """Enter a state group into the symbol table, unless it is an `each` group."""
         if group.kind == "each":
             return
-        self.lower(GroupEntity(group.name.name, group.name.span, group))
+        self.lower(GroupEntity(group.name.name, group.name.span, self.module, group))
 
     def process_group(self, d: tree.Process) -> None:
         """Enter the group of a single process, unless the `state` block declares it."""
@@ -381,7 +429,8 @@ def declare_single_forms(module: Module) -> None:
             case TypeEntity(declaration=tree.Alias(type=tree.NamedType(name, False) as ref)):
                 old = module.find_upper(name)
                 is_type = isinstance(old, TypeEntity | SortEntity)
-                is_hidden = entity.module is module and module.is_unlisted(name) and not is_type
+                may_be_hidden = module.is_unlisted(name) or name not in module.upper
+                is_hidden = entity.module is module and may_be_hidden and not is_type
                 if old is None or is_hidden:
                     module.upper[name] = FormEntity(name, ref.span, entity)
                     module.unlisted.discard(name)

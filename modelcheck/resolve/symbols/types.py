@@ -187,9 +187,11 @@ class TypeTable:
         """Return the inferred bound of a field that occurs in a type, or None if there is none."""
         unions = (each for each in types_in(type_) if isinstance(each, Union))
         variants = (variant for union in unions for variant in union.forms)
-        fields = {(variant.name, each.name) for variant in variants for each in variant.fields}
-        bounds = self.capacities or ()
-        return next((each for each in bounds if (each.owner, each.name) in fields), None)
+        fields = (each for variant in variants for each in variant.fields)
+        for part in (part for each in fields for part in types_in(each.type)):
+            if isinstance(part, Range | Set | Bag | Seq) and part.inferred is not None:
+                return part.inferred
+        return None
 
     def option(self, item: Type, span: Span) -> Type:
         """Build the option type `T?`; report an error if `T` is already an option."""
@@ -368,17 +370,17 @@ class TypeTable:
                     if isinstance(form, FormEntity) and form.type is entity:
                         only = Form(ref.name)
                         self.uses.declare(only, ref.span)
-                        return Union(entity.name, (only,))
+                        return Union(entity.name, (only,), origin=entity.origin)
                 type_ = self.of(ref, entity.module)
                 if isinstance(ref, tree.RangeType) and is_number(type_):
-                    return evolve(type_, declared=DeclaredRange(entity.name, type_))
+                    return evolve(type_, declared=DeclaredRange(entity.name, type_, entity.origin))
                 return type_
             case tree.Union(fresh=True):
                 number = Field(FRESH_FIELD, self.sized(INT, entity.name, FRESH_FIELD))
-                return Union(entity.name, (Form(entity.name, (number,)),))
+                return Union(entity.name, (Form(entity.name, (number,)),), origin=entity.origin)
             case tree.Union():
                 forms = tuple(self._form(form, entity) for form in declaration.forms)
-                return Union(entity.name, forms, ordered=declaration.ordered)
+                return Union(entity.name, forms, ordered=declaration.ordered, origin=entity.origin)
             case _:
                 assert_never(declaration)
 

@@ -6,10 +6,11 @@ from collections.abc import Sequence
 from itertools import chain
 
 from modelcheck.diagnostics import Collector, Label, listing
-from modelcheck.model.subtypes import keys_agree
+from modelcheck.model.subtypes import agree, keys_agree
 from modelcheck.model.types import (
     Nothing,
     Type,
+    Union,
 )
 from modelcheck.model.variables import Owner, Variable
 from modelcheck.resolve.symbols.intervals import is_number
@@ -17,36 +18,45 @@ from modelcheck.resolve.symbols.names import GroupEntity, Module
 from modelcheck.source import Span
 
 
-def member_variables(module: Module, type_: Type, name: str | None) -> list[Variable]:
-    """Return the variables called `name` (all if None) of the `each` groups keyed by a type.
+def groups_of(type_: Type, owners: Sequence[Owner]) -> list[Owner]:
+    """Return those of some groups that a value of a type is a member of.
 
-    A number whose type keys no group may be a member of any group over a range. `name` is a
-    variable's short name, which several modules may declare, or a qualified one: `s3.reply`.
+    If the type has no group of its own, a number may be a member of any group over a range, and
+    the value of a union of any group over a union with the same variants.
     """
-    variables = all_variables(module)
-    if name is not None and "." not in name and not is_number(type_):
-        variables = [each for each in variables if each.name.endswith(name)]  # spares the rest
-    keyed = [(v, v.owner.key) for v in variables if v.owner.key is not None]
-    own = [variable for variable, key in keyed if is_member(type_, key)]
-    if not own and is_number(type_):
-        own = [variable for variable, key in keyed if is_number(key)]
-    if name is None:
+    keyed = [(owner, owner.key) for owner in owners if owner.key is not None]
+    if own := [owner for owner, key in keyed if is_member(type_, key)]:
         return own
-    # The state of a process is read with `at`, and never by its name.
-    named = [each for each in own if not each.is_process]
-    if "." in name:
-        full = f"{module.instance}.{name}".lstrip(".")
-        return [each for each in named if f"{each.module}.{each.short_name}" == full]
-    named = [each for each in named if each.short_name == name]
-    within = [each for each in named if each.is_within(module.instance)] or named
-    if len(within) > 1:  # A refined module can have the name of an instance in the protocol.
-        return [each for each in within if any(each is v for v in module.variables)] or within
-    return within
+    return [owner for owner, key in keyed if not isinstance(key, Nothing) and agree(type_, key)]
+
+
+def member_variables(table: Module, type_: Type) -> list[Variable]:
+    """Return the variables that a protocol or module instance, or its modules, give to a type.
+
+    The state of a process is not among them, because it is read with `at` and never by its name.
+    """
+    groups = set(map(id, groups_of(type_, table.owners)))
+    found = (each for each in table.variables if id(each.owner) in groups)
+    return [each for each in found if each.is_within(table.instance) and not each.is_process]
+
+
+def has_short_name(variable: Variable, table: Module) -> bool:
+    """Return true if a protocol or module can read a member's variable without naming a module."""
+    return variable.module == table.instance or not variable.private
 
 
 def qualified_name(variable: Variable, module: Module) -> str:
     """Return the name that identifies a member's variable in a symbol table: `s3.reply`."""
-    return f"{variable.module}.{variable.short_name}".removeprefix(f"{module.instance}.")
+    return variable.qualified_name.removeprefix(f"{module.instance}.")
+
+
+def readable_variables(module: Module, type_: Type) -> dict[str, Variable]:
+    """Return the variables of a type's values, by what is written after the value to read them."""
+    found: dict[str, Variable] = {}
+    for table in module.enclosing():
+        for each in member_variables(table, type_):
+            found.setdefault(each.written_name.removeprefix(f"{table.instance}."), each)
+    return found
 
 
 def all_of_one_type(owners: Sequence[Owner]) -> bool:
@@ -75,6 +85,8 @@ def is_member(type_: Type, key: Type) -> bool:
     """Return true if values of `type_` are members of the `each` groups keyed by `key`."""
     if is_number(type_) and is_number(key):
         return type_.declared is not None and type_.declared == key.declared
+    if isinstance(type_, Union) and isinstance(key, Union):
+        return type_.origin == key.origin
     return not isinstance(key, Nothing) and keys_agree(type_, key)
 
 

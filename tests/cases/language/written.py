@@ -26,6 +26,11 @@ def comes_out(text: str, *, solver: bool = True) -> None:
         assert not solver or isinstance(cross_check(outcome), Agreement), check.name
 
 
+def is_as_expected(file: api.File) -> bool:
+    """Whether each check is as the file expects. To test the resolver, one engine is enough."""
+    return all(api.check(file[name], engine="reference").as_expected for name in file)
+
+
 def refusal(text: str) -> str:
     """The id and the help of the first error."""
     with pytest.raises(SpecError) as refused:

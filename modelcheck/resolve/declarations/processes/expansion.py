@@ -56,6 +56,7 @@ from modelcheck.resolve.declarations.processes.local_types import (
 from modelcheck.resolve.declarations.processes.lowered import all_locals
 from modelcheck.resolve.declarations.sequential import validate_order
 from modelcheck.resolve.declarations.state import StateBlock, evaluate
+from modelcheck.resolve.declarations.state_names import group_of_process
 from modelcheck.resolve.declarations.statements import BodyWrites, Statements
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import parameter_types
@@ -137,11 +138,7 @@ def _entity(lowered: LoweredProcess, graph: Graph, owner: Owner) -> ProcessEntit
 
 def _owner(declared: tree.Process, module: Module, terms: Elaborator) -> Owner:
     """Return the group that a process belongs to, and declare it if `state` has not."""
-    name = declared.name
-    group = tree.Group("single", name, (), span=name.span)
-    if declared.member is not None:
-        key = declared.member.domain.span
-        group = tree.Group("each", tree.Identifier(key.text, span=key), (), span=key)
+    group = group_of_process(declared)
     known = (each for each in module.owners if each.name == group.name.name)
     return next(known, None) or StateBlock(terms, module).owner(group)
 
@@ -172,7 +169,7 @@ class Expansion(LocalTypes):
         self.infer(self._outer)
         visible = {node: here.scope.names for node, here in self.at_node.items()}
         observed = [
-            (n, local) for name, n, local in self.module.observed if name == self.entity.name
+            (n, local) for name, n, local in self.module.observed.locals if name == self.entity.name
         ]
         self._live = live_locals(self.graph, visible, observed, self.member, self._is_removed)
         self.entity.visible = [
@@ -180,12 +177,12 @@ class Expansion(LocalTypes):
             for point in self.graph.points
         ]
 
-    def _decisive_locals(self) -> Mapping[Node, set[str]]:
+    def _decisive_locals(self, decisive_reads: set[Span]) -> Mapping[Node, set[str]]:
         """Return the live locals of each node that can affect the protocol."""
         observed = [
             (point, local)
-            for (name, point, local), reads in self.module.observed.items()
-            if name == self.entity.name and reads & self.module.decisive_reads
+            for (name, point, local), reads in self.module.observed.locals.items()
+            if name == self.entity.name and reads & decisive_reads
         ]
         # The reads are found once for the file, so they must cover every choice of named rules.
         return live_locals(
@@ -194,7 +191,7 @@ class Expansion(LocalTypes):
             observed,
             self.member,
             self._is_removed,
-            self.module.decisive_reads,
+            decisive_reads,
             may_skip=not self.terms.closed,
         )
 
@@ -237,7 +234,7 @@ class Expansion(LocalTypes):
         """Return, for each control point, the fields that cannot affect the protocol."""
         if not self.terms.closed:
             return ()  # the decisive reads are known only after the file has been type-checked
-        decisive = self._decisive_locals()
+        decisive = self._decisive_locals(self.module.observed.decisive_reads)
         ghosts = tuple(
             tuple(n for n, each in enumerate(form.fields) if each.name not in decisive[point])
             for point, form in zip(self.graph.points, self._type.forms, strict=True)
@@ -257,7 +254,7 @@ class Expansion(LocalTypes):
             return set(self.entity.visible[point.number])
         if point.is_skipped:
             # The process never waits here, but `h at action implies h.k` must still have a type.
-            observed = self.module.observed
+            observed = self.module.observed.locals
             return {
                 local
                 for name, n, local in observed
@@ -273,7 +270,7 @@ class Expansion(LocalTypes):
     def _reject_variable_named(self, name: str) -> None:
         owner = self.entity.owner
         for other in self.module.variables:
-            if (other.owner, other.short_name) == (owner, name) and other.span is not None:
+            if (other.owner, other.name) == (owner, name) and other.span is not None:
                 self.terms.collector.error(
                     "duplicate-variable",
                     f"duplicate variable `{name}` in `{owner.name}`",
@@ -392,7 +389,7 @@ class Expansion(LocalTypes):
 
     def add_decisive_reads(self, reads: DecisiveReads) -> None:
         """Record the reads of the actions that are decisive, given those that are known so far."""
-        decisive = self._decisive_locals()
+        decisive = self._decisive_locals(reads.spans)
 
         def reading_decisive(step: Step, exits: Exits, number: int) -> tuple[stmt.Statement, ...]:
             """Stand in for a jump, which needs the locals that are decisive at its target."""

@@ -1,0 +1,62 @@
+"""Decides which modules a check or proof has, and with which arguments."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TypeAlias
+
+from attrs import evolve
+
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.parts import Part, part_of
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.names import Instance, Module
+from modelcheck.resolve.symbols.scope import Scope, Site
+
+USE_IF = Site("the condition of a `use`", state=False)
+
+Changes: TypeAlias = tuple[tuple[str, tree.ValueBinding], ...]
+"""Arguments that replace those of the file, each with the name of its `use`."""
+
+
+def defer_instances(protocol: Module, terms: Elaborator, changed: Changes = ()) -> None:
+    """Prepare a protocol's symbol table to instantiate each of its modules on demand."""
+
+    def instantiate(part: Part) -> Instance | None:
+        if is_ruled_out(part.use, protocol, terms):
+            return None
+        return part.instantiate(protocol, terms)
+
+    for declared in protocol.declarations:
+        if part := part_of(with_changes(declared, changed), protocol):
+            part.defer(protocol, partial(instantiate, part), terms.collector)
+
+
+def with_changes(declared: tree.AnyDeclaration, changed: Changes) -> tree.AnyDeclaration:
+    """Return a `use` with its replaced arguments, and any other declaration as it is."""
+    if not isinstance(declared, tree.Use):
+        return declared
+    user = (declared.alias or declared.template).name
+    if not (new := {each.name.name: each for name, each in changed if name == user}):
+        return declared
+    others = (each for each in declared.bindings if each.name.name not in new)
+    return evolve(declared, bindings=(*others, *new.values()))
+
+
+def is_ruled_out(use: tree.Use, protocol: Module, terms: Elaborator) -> bool:
+    """Return true, and record it in `terms.absent`, if the settings rule out a `use ... if`."""
+    if use.condition is None:
+        return False
+    condition = terms.condition(use.condition, Scope(protocol, USE_IF)).term
+    if not terms.closed or terms.collector.errors:
+        return False
+    if terms.settled(condition) and terms.constant_value(condition):
+        return False
+    name = (use.alias or use.template).name
+    if not terms.settled(condition):
+        headline = f"a proof needs settings that decide the condition of `{name}`"
+        advice = "set its parameters after `with`, and write one proof for each design"
+        terms.collector.error("absent-module", headline, use.condition.span, help=(advice,))
+        return False
+    terms.absent[protocol, name] = use.condition.span
+    return True

@@ -1,0 +1,104 @@
+"""Gives each `each` group and each of its variables a name that is unique in the model.
+
+Engines, reports and logs refer to the state by name. A declaration keeps the name that it is
+written with, unless another one has that name too. Then those of modules are qualified, as in
+`disk.Slot` or `s3.status`. The protocol's own names never change.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.types import Sort, Type, TypeOrigin, origin_of
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.processes.lowered import all_locals
+from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.facts import Declared
+from modelcheck.resolve.symbols.names import Module
+
+
+class _Identity(NamedTuple):
+    """What the `each` blocks of one group have in common."""
+
+    name: str
+    origin: TypeOrigin | None
+
+
+@frozen
+class _Block:
+    """One `each` block of the protocol or of a module instance, and the type of its members."""
+
+    group: tree.Group
+    table: Module
+    key: Type
+
+    @property
+    def key_identity(self) -> _Identity:
+        """Identifies the type of the members. A model's sorts all have different names."""
+        if origin := origin_of(self.key):
+            return _Identity(origin.name, origin)
+        return _Identity(
+            self.key.name if isinstance(self.key, Sort) else self.group.name.name, None
+        )
+
+    @property
+    def identity(self) -> _Identity:
+        """Identifies the group. In the protocol, an alias of a type has a group of its own."""
+        if self.table.instance:
+            return self.key_identity
+        return _Identity(self.group.name.name, origin_of(self.key))
+
+
+def state_names(
+    states: Sequence[tuple[tree.State, Module]], protocol: Module, terms: Elaborator
+) -> dict[Declared, str]:
+    """Return the names in the model of the `each` groups, and of the qualified variables."""
+    groups = [(g, table) for state, table in states for g in state.groups if g.kind == "each"]
+    of_processes: set[str] = set()
+    for process in (each.declaration for each in protocol.lowered):
+        if process.member is not None:
+            groups.append((group_of_process(process), protocol))
+            of_processes |= {process.name.name, *all_locals(process.body)}
+    blocks = []
+    for group, table in groups:
+        key = terms.types.named(group.name.name, group.name.span, table)
+        blocks.append(_Block(group, table, key))
+    return _group_names(blocks, protocol) | _variable_names(blocks, of_processes)
+
+
+def group_of_process(process: tree.Process) -> tree.Group:
+    """Return a declaration, without variables, of the group that a process belongs to."""
+    if process.member is None:
+        return tree.Group("single", process.name, (), span=process.name.span)
+    key = process.member.domain.span
+    return tree.Group("each", tree.Identifier(key.text, span=key), (), span=key)
+
+
+def _group_names(blocks: Sequence[_Block], protocol: Module) -> dict[Declared, str]:
+    counts = Counter(each.name for each in {block.identity for block in blocks})
+    names = {block.identity: block.identity.name for block in blocks if not block.table.instance}
+    for block in blocks:
+        if block.identity in names:
+            continue
+        name, origin = block.identity
+        if counts[name] > 1 and origin not in (None, TypeOrigin(protocol.file_number, "", name)):
+            name = block.table.qualified(name)
+        while name in names.values():
+            name += "_"
+        names[block.identity] = name
+    return {Declared(e.table.instance, e.group.name.span): names[e.identity] for e in blocks}
+
+
+def _variable_names(blocks: Sequence[_Block], of_processes: set[str]) -> dict[Declared, str]:
+    """Qualify the variables that have a namesake; `of_processes` names processes and locals."""
+    declared = [(block, variable) for block in blocks for variable in block.group.variables]
+    counts = Counter((block.key_identity, variable.name.name) for block, variable in declared)
+    names = {}
+    for block, variable in declared:
+        name = variable.name.name
+        if counts[block.key_identity, name] > 1 or (variable.private and name in of_processes):
+            names[Declared(block.table.instance, variable.name.span)] = block.table.qualified(name)
+    return names

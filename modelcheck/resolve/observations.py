@@ -1,0 +1,71 @@
+"""Records what a file observes, apart from what each line of a `check` block observes.
+
+A model leaves out the locals and the features of modules that nothing reads. A scenario or a
+constraint that reads them must not change the model of another check.
+"""
+
+from __future__ import annotations
+
+from modelcheck.lazy_attrs import frozen
+from modelcheck.model.scenario import Scenario
+from modelcheck.model.terms import Term
+from modelcheck.parse import tree
+from modelcheck.resolve.declarations.protocol import Protocol
+from modelcheck.resolve.declarations.usage import Usage
+from modelcheck.resolve.scenarios import scenarios_of
+from modelcheck.resolve.symbols.facts import Observations
+from modelcheck.source import Span
+
+
+@frozen
+class CheckLines:
+    """The elaborated lines of all checks, and the protocol's own lines of the same kinds.
+
+    lines  each `init`, `constraint` and `scenario` of a check, by its position
+    constraints  those of `lines` that are constraints
+    """
+
+    own_init: tuple[Term, ...]
+    own_constraint: Term | None
+    lines: dict[Span, Term | Scenario]
+    constraints: dict[Span, Term]
+
+
+def elaborate_check_lines(protocol: Protocol) -> CheckLines:
+    """Type-check the lines of all checks, and add them to an elaborated protocol."""
+    found = CheckLines(tuple(protocol.init), protocol.constraint, {}, {})
+    for check in protocol.module.declarations:
+        if not isinstance(check, tree.Check):
+            continue
+        for line in check.restrictions:
+            condition = protocol.restrict(line)
+            found.lines[line.span] = condition
+            if line.word == "constraint":
+                found.constraints[line.span] = condition
+        for written, scenario in zip(check.scenarios, scenarios_of(check, protocol), strict=True):
+            found.lines[written.span] = scenario
+            protocol.alone.append(scenario)
+    return found
+
+
+def record_observations(protocol: Protocol, checks: CheckLines) -> None:
+    """Store in the file's facts what its lines observe, once all of them are type-checked."""
+    if protocol.collector.errors:
+        return
+    facts = protocol.module.facts
+    facts.of_lines = {span: Observations() for span in checks.lines}
+
+    for local, reads in protocol.module.observed.locals.items():
+        for read in reads:
+            lines = (each for span, each in facts.of_lines.items() if span.contains(read))
+            next(lines, facts.common).locals.setdefault(local, set()).add(read)
+
+    facts.common.decisive_reads = protocol.decisive_reads(checks.own_constraint)
+    for span, constraint in checks.constraints.items():
+        facts.of_lines[span].decisive_reads = protocol.decisive_reads(constraint)
+
+    for instance in protocol.terms.asking_modules:
+        usage = Usage(protocol, instance)
+        facts.common.used |= usage.of_protocol((checks.own_init, checks.own_constraint))
+        for span, line in checks.lines.items():
+            facts.of_lines[span].used |= usage.of_line(line)

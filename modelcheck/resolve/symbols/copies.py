@@ -1,0 +1,47 @@
+"""Copies the symbol table of a protocol, so that no check sees what another one has resolved."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from functools import cache
+from typing import Any
+
+from attrs import evolve
+
+from modelcheck.resolve.symbols.names import FormEntity, Module
+from modelcheck.source import Span
+
+
+def unelaborated(file: Module, check: Iterable[Span] = ()) -> Module:
+    """Return a table with the names of a file, but without state variables or module instances.
+
+    The tables of imported files are not copied: they are never elaborated into, and none of them
+    refers to the importing file.
+
+    check  the `check` block that the table is for, and the lines that it inherits
+    """
+    copy = Module(
+        file.source,
+        file.file,
+        file_number=file.file_number,
+        actions=file.actions,
+        lowered=file.lowered,
+        procedures=file.procedures,
+        unlisted=file.unlisted,
+        facts=file.facts,
+        observed=file.facts.observations(check),
+    )
+
+    @cache  # a variant and the table must get the same copy of a type
+    def moved(entity: Any) -> Any:
+        if isinstance(entity, FormEntity):
+            first, *others = map(moved, entity.types)
+            return FormEntity(entity.name, entity.span, first, tuple(others))
+        if getattr(entity, "module", None) is file:
+            return evolve(entity, module=copy)
+        return entity
+
+    copy.upper = {name: moved(entity) for name, entity in file.upper.items()}
+    # A name with a dot belongs to a module instance.
+    copy.lower = {name: moved(entity) for name, entity in file.lower.items() if "." not in name}
+    return copy
