@@ -13,7 +13,6 @@ from pathlib import Path
 from modelcheck import shipped
 from modelcheck.lsp.index import BOUND, WORD, Place, Symbol
 from modelcheck.lsp.workspace import Analysis, Workspace
-from modelcheck.model.variables import is_named_after
 from modelcheck.parse import tree
 from modelcheck.parse.words import RESERVED
 from modelcheck.source import Span
@@ -97,30 +96,7 @@ def rename(workspace: Workspace, analysis: Analysis, symbol: Symbol, new: str) -
             raise NotRenamed(f"with `{new}`, in {name}: {after.errors[0].headline}")
         if {frozenset(map(moved, each)) for each in _groups(before)} != _groups(after):
             raise NotRenamed(f"`{new}` is already defined in {name}")
-        linked, relinked = _named_connections(before), _named_connections(after)
-        if changed := linked.keys() ^ relinked.keys():
-            group, variant = (linked | relinked)[min(changed)]
-            raise NotRenamed(
-                f"`lose {group}` crashes the client `{variant}` only if their names match: "
-                "rename both by hand"
-            )
     return spans
-
-
-def _named_connections(analysis: Analysis) -> dict[tuple[int, int], tuple[str, str]]:
-    """Return the target of each `lose` with each variant that is named after it.
-
-    The keys count the statements and the variants of the file, so a rename does not change them.
-    """
-    nodes = list(tree.nodes(analysis.parsed))
-    targets = [each.owner.span.text for each in nodes if isinstance(each, tree.Lose)]
-    variants = [each.name.name for each in nodes if isinstance(each, tree.Form) and not each.fields]
-    return {
-        (i, j): (target, variant)
-        for i, target in enumerate(targets)
-        for j, variant in enumerate(variants)
-        if target != variant and is_named_after(variant, target)
-    }
 
 
 def _is_in_a_check(analysis: Analysis, at: int) -> bool:

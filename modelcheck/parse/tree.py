@@ -605,10 +605,12 @@ class Lose(MayBeRule):
     """A statement that resets an owner's volatile variables: `lose n`, `lose coordinator`.
 
     everything  true for `lose all n`, which in a module is not limited to the module's variables
+    only        true for `lose only n`, which leaves the connections of `n` as they are
     """
 
     owner: Term
     everything: bool = False
+    only: bool = False
 
 
 @frozen

@@ -122,6 +122,7 @@ NODE_RULES: Final[dict[str, Plain | type[t.Node]]] = {
     "let_line": Plain(t.LocalLet, "name", "type", "value"),
     "for_": t.For,
     "lose": Plain(t.Lose, "everything", "owner"),
+    "lose_only": Plain(t.Lose, "_", "owner", only=True),
     "on_lose": t.OnLose,
     "effect_call": t.EffectCall,
     "call_marker": t.CallMarker,

@@ -1,8 +1,8 @@
-"""Finds the connections of a member or group: the values that `lose` crashes together with it.
+"""Builds the connections of a member or process: the values that `lose` crashes together with it.
 
 Clients of several kinds share a module through a union, such as
-`type Connection = Of(w: Worker) | Janitor`. `Of(w)` is then a connection of the member `w`, and
-`Janitor` is one of the group `janitor`.
+`type Connection = Of(w: Worker) | Janitor`. `Of(w)` is then a connection of the member `w`.
+`Janitor` is one of the process that calls the module with it, which `ownership.py` finds.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from typing import TypeAlias
 
 from modelcheck.model import terms as core
 from modelcheck.model.statements import Bind
-from modelcheck.model.types import Option, Set, Type, Union
-from modelcheck.model.variables import is_named_after
+from modelcheck.model.types import Bool, Option, Set, Type, Union, origin_of
+from modelcheck.resolve.symbols.shapes import Connection, Known, Shape, Unknown
 from modelcheck.resolve.symbols.variables import is_member
 from modelcheck.source import Span
 
@@ -21,33 +21,75 @@ _Test: TypeAlias = Callable[[core.Term], core.Term | None]
 """Builds the condition that a value is what crashes; None if its type rules that out."""
 
 
-def of_group(group: str, keys: Sequence[Union], span: Span) -> Iterator[Bind | core.Binder]:
-    """Yield the variants without fields that are named after a group, and what contains them.
+def of_process(
+    owned: Sequence[Connection], member: core.Term | None, keys: Sequence[Type], span: Span
+) -> Iterator[Bind | core.Binder]:
+    """Yield the connections that a process owns, and the values that contain them; each once.
 
-    Case and underscores do not count: `LeaseKeeper` is named after `lease_keeper`.
-
-    keys  the unions that have `each` groups or `on lose` blocks
-    span  the `lose` statement
+    member  the member that runs the process; None for a single process
+    keys    the types that have `each` groups or `on lose` blocks
+    span    the `lose` statement
     """
 
-    def named(type_: Type) -> Iterator[int]:
-        for number, form in enumerate(type_.forms if isinstance(type_, Union) else ()):
-            if not form.fields and is_named_after(form.name, group):
-                yield number
+    def shapes(type_: Type) -> list[Shape]:
+        return [each.shape for each in owned if each.type == origin_of(type_)]
 
-    def is_group(value: core.Term) -> core.Term | None:
-        return _any([core.IsForm(value, number, span=span) for number in named(value.type)], span)
+    def is_owned(value: core.Term) -> core.Term | None:
+        return _any([_has_shape(value, each, member) for each in shapes(value.type)], span)
 
-    for key in keys:
-        for number in named(key):
-            value = core.Make(number, (), type=key, span=span)
-            yield Bind(_name(key, number, span), value, span=span)
-        for number in range(len(key.forms)):
-            yield from _containing(key, number, is_group, span)
+    for position, key in enumerate(keys):
+        name = f"<connection {position} {span.start}>"
+        value = core.Name(name, type=key, span=span)
+        where = _in_value(value, is_owned, span)
+        if where is None:
+            continue
+        variants = [e.tag for e in shapes(key) if isinstance(e, Known) and not e.fields]
+        if (
+            isinstance(key, Union)
+            and len(variants) == len(shapes(key))
+            and where == is_owned(value)
+        ):
+            # The usual case needs no loop.
+            for number in variants:
+                variant = core.Make(number, (), type=key, span=span)
+                yield Bind(_name(key, number, span), variant, span=span)
+        else:
+            yield every_value(name, key, span, where)
+
+
+def every_value(name: str, key: Type, span: Span, where: core.Term | None = None) -> core.Binder:
+    """Build a binder over the values of a type."""
+    values = core.Values(core.Universe(key, type=Set(key), span=span), span=span)
+    return core.Binder(name, values, where, type=key, span=span)
+
+
+def _has_shape(value: core.Term, shape: Shape, member: core.Term | None) -> core.Term:
+    span = value.span
+    if shape is Unknown.ANY:
+        return core.Truth(True, span=span)
+    if shape is Unknown.MEMBER:
+        assert member is not None
+        return core.Equal(value, member, span=span)
+    match value.type:
+        case Union(_, variants):
+            tests: list[core.Term] = [core.IsForm(value, shape.tag, span=span)]
+            for inner, field in zip(shape.fields, variants[shape.tag].fields, strict=True):
+                part = core.Get(value, field.name, type=field.type, span=span)
+                tests.append(_has_shape(part, inner, member))
+            return core.And(tuple(tests), span=span) if shape.fields else tests[0]
+        case Option(item) if shape.fields:
+            inside = _has_shape(core.Item(value, type=item, span=span), shape.fields[0], member)
+            return core.And((core.IsPresent(value, span=span), inside), span=span)
+        case Option():
+            return core.Not(core.IsPresent(value, span=span), span=span)
+        case Bool():
+            return core.Equal(value, core.Truth(bool(shape.tag)), span=span)
+        case _:
+            return core.Equal(value, core.literal(shape.tag), span=span)
 
 
 def of_member(
-    member: core.Term, types: Sequence[Type], keys: Sequence[Union], span: Span
+    member: core.Term, types: Sequence[Type], keys: Sequence[Type], span: Span
 ) -> Iterator[Bind | core.Binder]:
     """Yield the values that have a member in one of their fields, at any depth.
 
@@ -62,7 +104,7 @@ def of_member(
     def is_it(value: core.Term) -> core.Term | None:
         return core.Equal(value, member, span=span) if can_be(value.type) else None
 
-    for key in keys:
+    for key in (each for each in keys if isinstance(each, Union)):
         for number, form in enumerate(key.forms):
             if len(form.fields) == 1 and can_be(form.fields[0].type):
                 value = core.Make(number, (member,), type=key, span=span)
@@ -73,7 +115,8 @@ def of_member(
 
 def _name(key: Union, number: int, span: Span) -> str:
     """Return a name for a connection that cannot be written in a file."""
-    return f"<{key.name} {key.forms[number].name} {span.start}>"
+    origin = " ".join(map(str, key.origin or ()))
+    return f"<{origin} {key.forms[number].name} {span.start}>"
 
 
 def _containing(key: Union, number: int, test: _Test, span: Span) -> Iterator[core.Binder]:
@@ -81,8 +124,7 @@ def _containing(key: Union, number: int, test: _Test, span: Span) -> Iterator[co
     name = _name(key, number, span)
     where = _in_variant(core.Name(name, type=key, span=span), key, number, test, span)
     if where is not None:
-        values = core.Values(core.Universe(key, type=Set(key), span=span), span=span)
-        yield core.Binder(name, values, where, type=key, span=span)
+        yield every_value(name, key, span, where)
 
 
 def _in_variant(

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from modelcheck.diagnostics import Collector
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
-from modelcheck.model.types import Nothing, Type, Union
-from modelcheck.model.variables import Owner, Variable
+from modelcheck.model.types import Nothing, Type, origin_of
+from modelcheck.model.variables import Owner, Variable, is_within
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations import connections
 from modelcheck.resolve.expressions.calls import parameter_types
 from modelcheck.resolve.expressions.context import shortened
+from modelcheck.resolve.expressions.references import global_name, record_groups
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.names import EffectEntity, GroupEntity, Module
 from modelcheck.resolve.symbols.scope import Bound, Scope
 from modelcheck.resolve.symbols.types import describe
@@ -47,10 +49,45 @@ def reaction_of(declared: tree.OnLose, module: Module, collector: Collector) -> 
     return EffectEntity("on lose", declared.name.span, module, effect)
 
 
+def key_of(reaction: EffectEntity, terms: Elaborator) -> Type:
+    """Return the type of the members that an `on lose` block is for."""
+    (key,) = parameter_types(terms, reaction.declaration.parameters, reaction.module)
+    return key
+
+
+@frozen(eq=False)
+class Crash:
+    """A type-checked `lose` statement.
+
+    block   the lines of the block that it is in
+    groups  the groups whose processes it restarts
+    member  the member that it applies to; None for a named group or a module
+    module  the module instance that it applies to, if any
+    """
+
+    statement: tree.Lose
+    place: Declared
+    block: Span
+    groups: Sequence[Owner]
+    member: core.Term | None = None
+    module: str = ""
+
+    def is_beside(self, other: Crash) -> bool:
+        """Return true for another `lose` in the same block, or in one around or inside it."""
+        is_nested = self.block.contains(other.block) or other.block.contains(self.block)
+        return is_nested and self is not other and self.place.instance == other.place.instance
+
+    def covers(self, instance: str) -> bool:
+        """Return true if the statement applies to a module instance, or to one around it."""
+        return bool(self.module) and is_within(instance, self.module)
+
+
 @frozen
 class Losing:
     """Elaborates a `lose` statement at one place in a body.
 
+    block       the lines of the block that the statement is in
+    crashes     output: the statement, by its place
     reactions   the `on lose` blocks of all modules
     note_write  records that the body writes a variable
     call        elaborates a call of an `on lose` block in a scope
@@ -58,6 +95,8 @@ class Losing:
 
     terms: Elaborator
     scope: Scope
+    block: Span
+    crashes: dict[Declared, Crash]
     reactions: Sequence[EffectEntity]
     note_write: Callable[[Variable, Span, Scope], None]
     call: Callable[[EffectEntity, tree.EffectCall, Scope], tuple[list[stmt.Statement], object]]
@@ -66,23 +105,22 @@ class Losing:
         """Return the resets of a `lose`, followed by the calls of its `on lose` blocks."""
         scope, module = self.scope, self.scope.module
         owner = lose.owner
-        if isinstance(owner, tree.Name) and owner.name not in scope.names:
-            group = module.find_lower(owner.name)
-            self.terms.uses.add(owner.span, group)
-            if isinstance(group, GroupEntity):
-                owners = [o for o in module.owners if o.name == group.name and o.kind != "each"]
-                named = connections.of_group(group.name, self._union_keys(), lose.span)
-                resets = self._with_connections(lose, self._resets(lose, owners, None), named)
-                if not resets:
-                    self._reject_nothing_to_lose(lose, owner.name, module, "")
-                return resets
+        group = module.find_lower(global_name(owner, scope) or "")
+        if isinstance(group, GroupEntity):
+            record_groups(self.terms, owner, scope)
+            return self._of_group(lose, group)
         member = self.terms.plain(owner, scope)
         if isinstance(member.type, Nothing):
             return []
         owners = self._owners(member.type)
         resets, reactions, types = self._of_member(lose, member)
         own = resets + self._calls(lose, reactions, owner, scope)
-        linked = connections.of_member(member, types, self._union_keys(), lose.span)
+        place = Declared(module.instance, lose.span)
+        restarted = [] if _within(lose, module) else owners
+        self.crashes[place] = Crash(lose, place, self.block, restarted, member)
+        linked = list(self._owned(place, lose, member))
+        if not lose.only:
+            linked += connections.of_member(member, types, self._keys(), lose.span)
         made = self._with_connections(lose, own, linked)
         if made or reactions:
             return made
@@ -101,10 +139,44 @@ class Losing:
             self._reject_nothing_to_lose(lose, owners[0].name, module, _within(lose, module))
         return []
 
+    def _of_group(self, lose: tree.Lose, group: GroupEntity) -> list[stmt.Statement]:
+        """Build the crash of a named group or a module, with the modules inside it."""
+        module = self.scope.module
+        named = (each for each in module.owners if each.key is None)
+        owners = [each for each in named if is_within(each.name, group.name)]
+        place = Declared(module.instance, lose.span)
+        instance = group.name if group.is_module else ""
+        self.crashes[place] = Crash(lose, place, self.block, owners, module=instance)
+        linked = list(self._owned(place, lose, None))
+        # The values of a type that a module declares are its parts. A type that it gets as an
+        # argument is not: its values are clients, which crash by themselves.
+        for position, key in enumerate(self._keys()):
+            origin = origin_of(key)
+            assert origin is not None
+            is_sibling = origin.instance == group.name and not group.is_module
+            if is_within(origin.instance, group.name) and not is_sibling:
+                name = f"<part {position} {lose.span.start}>"
+                linked.append(connections.every_value(name, key, lose.span))
+        made = self._with_connections(lose, self._resets(lose, owners, None), linked)
+        if not made:
+            self._reject_nothing_to_lose(lose, lose.owner.span.text, module, "")
+        return made
+
+    def _owned(
+        self, place: Declared, lose: tree.Lose, member: core.Term | None
+    ) -> Iterator[stmt.Bind | core.Binder]:
+        """Yield the connections that type checking has found in the calls of the process."""
+        if owned := self.scope.module.facts.connections.get(place):
+            yield from connections.of_process(owned, member, self._keys(), lose.span)
+
     def _owners(self, type_: Type) -> list[Owner]:
         """Return the `each` groups that a value of a type may be a member of."""
         tables = self.scope.module.enclosing()
-        return groups_of(type_, list(dict.fromkeys(e for table in tables for e in table.owners)))
+        owners = groups_of(type_, list(dict.fromkeys(e for table in tables for e in table.owners)))
+        # A type with an `on lose` block stands for clients of its own, even if it has no group.
+        if any(is_member(type_, key_of(each, self.terms)) for each in self.reactions):
+            return [each for each in owners if each.key and is_member(type_, each.key)]
+        return owners
 
     def _of_member(
         self, lose: tree.Lose, member: core.Term
@@ -121,13 +193,9 @@ class Losing:
             reaction
             for reaction in self.reactions
             if not within or reaction.module.instance.startswith(f"{within}.")
-            if any(is_member(each, self._key(reaction)) for each in types)
+            if any(is_member(each, key_of(reaction, self.terms)) for each in types)
         ]
         return resets, reactions, types
-
-    def _key(self, reaction: EffectEntity) -> Type:
-        (key,) = parameter_types(self.terms, reaction.declaration.parameters, reaction.module)
-        return key
 
     def _calls(
         self, lose: tree.Lose, reactions: Sequence[EffectEntity], member: tree.Term, scope: Scope
@@ -139,10 +207,11 @@ class Losing:
             made += self.call(reaction, call, scope)[0]
         return made
 
-    def _union_keys(self) -> list[Union]:
-        """Return the unions that have an `each` group or an `on lose` block, each once."""
-        keys = [*(each.key for each in self.scope.module.owners), *map(self._key, self.reactions)]
-        return list({each.origin: each for each in keys if isinstance(each, Union)}.values())
+    def _keys(self) -> list[Type]:
+        """Return the unions and named ranges that have an `each` group or an `on lose` block."""
+        keys = [each.key for each in self.scope.module.owners if each.key is not None]
+        keys += (key_of(each, self.terms) for each in self.reactions)
+        return list({origin_of(each): each for each in keys if origin_of(each)}.values())
 
     def _with_connections(
         self,

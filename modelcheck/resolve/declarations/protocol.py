@@ -33,9 +33,10 @@ from modelcheck.resolve.declarations.fairness import fairness_of, make_process_f
 from modelcheck.resolve.declarations.fresh_values import validate_fresh_values, with_fresh_values
 from modelcheck.resolve.declarations.instances import Changes, is_ruled_out, with_changes
 from modelcheck.resolve.declarations.linearizable import Objects
-from modelcheck.resolve.declarations.lose import reaction_of
+from modelcheck.resolve.declarations.lose import key_of, reaction_of
 from modelcheck.resolve.declarations.markers import Markers
 from modelcheck.resolve.declarations.operations import with_guards_first
+from modelcheck.resolve.declarations.ownership import Ownership
 from modelcheck.resolve.declarations.parts import Named, part_alone, part_of, parts_of
 from modelcheck.resolve.declarations.processes.decisive_reads import DecisiveReads
 from modelcheck.resolve.declarations.processes.expansion import (
@@ -216,6 +217,8 @@ class Protocol:
                         self.actions.append(self._action(each, module))
                 case tree.Process(name) if name.name in processes:
                     self.actions += self._process_actions(processes[name.name])
+        if self.module.file is not None and not self.terms.closed and not self.collector.errors:
+            self._find_connections(placed)
         self.stops = _stops(stops, self.actions)
         for each, _ in placed:
             if isinstance(each, tree.FairGroup):
@@ -229,6 +232,33 @@ class Protocol:
             self.assumptions.append(made)
             if view := self._views.get(instance.partition(".")[0]):
                 self._views[view.name] = evolve(view, assumptions=(*view.assumptions, made))
+
+    def _find_connections(self, placed: Sequence[Placed]) -> None:
+        """Record which connections each `lose` crashes, for the models of checks and proofs."""
+        volatile = (each for each in self.module.variables if each.volatile)
+        keys = [(each.owner.key, each.module) for each in volatile if each.owner.key is not None]
+        for reaction in self.statements.reactions:
+            keys.append((key_of(reaction, self.terms), reaction.module.instance))
+        crashes = list(self.statements.crashes.values())
+        found = Ownership(self.module, self.actions, crashes, keys, self.collector).connections()
+        if found.keys() <= self.module.facts.connections.keys():
+            return
+        self.module.facts.connections.update(found)
+        # The actions with these crashes now call more `on lose` blocks, which must be checked
+        # against their other lines.
+        spans = {each.span for each in found}
+        stale = {a.name for a in self.actions if any(e.span in spans for e in _resets_in(a))}
+        self.statements.forget_effects()
+        again: list[Action] = []
+        for each, module in placed:
+            if isinstance(each, tree.Action) and each.name.name in stale:
+                with self.collector.inside(module.instance):
+                    again.append(self._action(each, module))
+        for process in self.module.lowered:
+            if not stale.isdisjoint(process.steps):
+                again += self._process_actions(self._processes[process.declaration.name.name])
+        replaced = {each.name: each for each in again}
+        self.actions = [replaced.get(each.name, each) for each in self.actions]
 
     def restrict(self, line: tree.Restriction) -> core.Term:
         """Conjoin a check's `init` or `constraint` line with the file's; return its condition."""
@@ -510,6 +540,10 @@ def _stops(lines: Sequence[tuple[str, core.Term]], actions: Sequence[Action]) ->
         return None
     terms = tuple(line for _, line in sorted(lines, key=lambda each: bool(each[0])))
     return terms[0] if len(terms) == 1 else core.And(terms, span=terms[0].span)
+
+
+def _resets_in(action: Action) -> Iterator[stmt.Lose]:
+    return (each for each in walk(action.body, terms=False) if isinstance(each, stmt.Lose))
 
 
 def _head(use: tree.Use) -> Span:

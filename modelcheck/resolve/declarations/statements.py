@@ -14,7 +14,7 @@ from modelcheck.model import terms as core
 from modelcheck.model.types import Bag, Nothing, Seq, Set, Type
 from modelcheck.model.variables import Variable
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.lose import Losing
+from modelcheck.resolve.declarations.lose import Crash, Losing
 from modelcheck.resolve.declarations.markers import Markers
 from modelcheck.resolve.declarations.old_values import warn_of_old_values
 from modelcheck.resolve.declarations.operations import Operation, split_operation, validate_returns
@@ -26,6 +26,7 @@ from modelcheck.resolve.expressions.calls import instead_of_method, parameter_ty
 from modelcheck.resolve.expressions.constructors import number_of
 from modelcheck.resolve.expressions.context import bare, between, shortened
 from modelcheck.resolve.expressions.terms import Elaborator
+from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.intervals import changed, fits_64_bits, is_number, narrowed
 from modelcheck.resolve.symbols.names import EffectEntity, LetEntity
 from modelcheck.resolve.symbols.scope import Scope, Site
@@ -61,12 +62,14 @@ class Statements:
     markers  elaborates `call`, `return` and `abandon`; None inside an operation of an object
     written  output: the writes and returned values of the body that is being elaborated
     reactions  the `on lose` blocks of all modules, each as an effect that takes the member
+    crashes  output: the `lose` statements of all bodies
     """
 
     terms: Elaborator
     markers: Markers | None
     written: BodyWrites = Factory(BodyWrites)
     reactions: list[EffectEntity] = Factory(list)
+    crashes: dict[Declared, Crash] = Factory(dict)
     _effects: dict[object, tuple[Operation, BodyWrites]] = Factory(dict)
     _open_effects: list[EffectEntity] = Factory(list)
 
@@ -93,7 +96,7 @@ class Statements:
                 if isinstance(statement, tree.IfStatement):
                     self.terms.record_removed(statement, "skipped")
                 continue
-            more, after = self.statement(statement, scope)
+            more, after = self.statement(statement, scope, statements)
             if statement.rule is None:
                 scope = after
             elif isinstance(statement, tree.When):
@@ -104,9 +107,12 @@ class Statements:
         return tuple(done), scope
 
     def statement(
-        self, statement: tree.Statement, scope: Scope
+        self, statement: tree.Statement, scope: Scope, beside: Sequence[tree.Statement] = ()
     ) -> tuple[list[stmt.Statement], Scope]:
-        """Elaborate one statement; return its model statements and the scope that follows it."""
+        """Elaborate one statement; return its model statements and the scope that follows it.
+
+        beside  the statements of its block
+        """
         terms = self.terms
         span = statement.span
         if isinstance(statement, tree.Jump):
@@ -140,7 +146,11 @@ class Statements:
                 body, _ = self.sequence(block, inside)
                 return [stmt.Repeat(made, body, span=span)], scope
             case tree.Lose():
-                losing = Losing(terms, scope, self.reactions, self._note, self._call)
+                spans = [span, *(each.span for each in beside if not isinstance(each, tree.Jump))]
+                lines = Span(span.source, min(e.start for e in spans), max(e.end for e in spans))
+                losing = Losing(
+                    terms, scope, lines, self.crashes, self.reactions, self._note, self._call
+                )
                 return losing.elaborate(statement), scope
             case tree.EffectCall():
                 return self._invoke(statement, scope)[0], scope

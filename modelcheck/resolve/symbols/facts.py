@@ -11,6 +11,7 @@ from typing import NamedTuple
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define
+from modelcheck.resolve.symbols.shapes import Connection
 from modelcheck.source import Span
 
 
@@ -54,11 +55,13 @@ class FileFacts:
     common       what the file observes outside its `check` blocks
     of_lines     what each `init`, `constraint` and `scenario` of a check observes, by its position
     rules        the name of each named rule outside modules that the file reaches, by its position
+    connections  for each `lose` of a process, the connections that follow from its calls
     """
 
     common: Observations = Factory(Observations)
     of_lines: dict[Span, Observations] = Factory(dict)
     rules: dict[Span, str] = Factory(dict)
+    connections: dict[Declared, list[Connection]] = Factory(dict)
 
     def observations(self, check: Iterable[Span]) -> Observations:
         """Return the observations of a model that has the lines of checks within these spans."""

@@ -1,0 +1,213 @@
+"""Finds the values as which each action is a client of a module, or uses volatile state.
+
+This is constant propagation over the shapes of values. It follows `let`s, the arguments of effects
+and functions, and the stored locals of processes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import TypeAlias
+
+from attrs import Factory, evolve
+
+from modelcheck.lazy_attrs import define, frozen
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Action
+from modelcheck.model.types import Type
+from modelcheck.model.variables import is_within
+from modelcheck.model.visit import children
+from modelcheck.resolve.symbols.processes import ProcessEntity
+from modelcheck.resolve.symbols.shapes import Known, Shape, Unknown, merged
+from modelcheck.resolve.symbols.variables import is_member
+from modelcheck.source import Span
+
+_Names: TypeAlias = Mapping[str, Shape]
+
+
+@frozen
+class ClientUse:
+    """One place at which an action uses the state that a crash of some value would reset.
+
+    module  the module instance that is called; "" for a read or write of a variable
+    writes  false for the read of a variable, and for the call of a `let`
+    """
+
+    type: Type
+    shape: Shape
+    module: str
+    writes: bool
+    span: Span | None
+
+
+@define(eq=False)
+class ClientUses:
+    """Finds the uses in the actions of one protocol.
+
+    keys  each type with volatile variables or an `on lose` block, and the instance that has these
+    """
+
+    keys: Sequence[tuple[Type, str]]
+    _results: dict[tuple[core.Function, tuple[Shape, ...]], Shape] = Factory(dict)
+    _uses: dict[tuple[int, tuple[Shape, ...]], list[ClientUse]] = Factory(dict)
+
+    def of_action(self, action: Action) -> list[ClientUse]:
+        """Return the uses in an action that is no step of a process."""
+        return self._in((action.binders, action.body), {})
+
+    def of_process(self, process: ProcessEntity, steps: Sequence[Action]) -> list[ClientUse]:
+        """Return the uses in the steps of a process."""
+        assert process.variable is not None and process.start is not None
+        member = process.declaration.member
+        outer: _Names = {} if member is None else {member.name.name: Unknown.MEMBER}
+        # The locals at each control point only grow less specific, so the loop ends.
+        points: dict[int, Shape] = {}
+        self._add_points(process.start.body, outer, points, set())
+        before = None
+        while before != points:
+            before = dict(points)
+            for step in steps:
+                if entered := _entered(step, points):
+                    names = {**outer, **entered.locals}
+                    for line in entered.body:
+                        if isinstance(line, stmt.Bind):
+                            names[line.name] = self.shape(line.value, names)
+                    self._add_points(entered.next_state, names, points, set())
+        uses = []
+        for step in steps:
+            if entered := _entered(step, points):
+                uses += self._in((step.binders, entered.body), {**outer, **entered.locals})
+        return uses
+
+    def _add_points(
+        self, state: core.Term, names: _Names, points: dict[int, Shape], seen: set[object]
+    ) -> None:
+        """Merge into `points` each state that an expression for a process's state can give."""
+        match state:
+            case core.Make(point):
+                shape = self.shape(state, names)
+                points[point] = merged(points.get(point, shape), shape)
+            case core.If(_, then, otherwise):
+                self._add_points(then, names, points, seen)
+                self._add_points(otherwise, names, points, seen)
+            case core.Let(name, value, body):
+                self._add_points(body, {**names, name: self.shape(value, names)}, points, seen)
+            case core.Call(function, arguments):
+                shapes = tuple(self.shape(each, names) for each in arguments)
+                if (function, shapes) not in seen:
+                    seen.add((function, shapes))
+                    self._add_points(function.body, _bound(function, shapes), points, seen)
+
+    def shape(self, term: core.Term, names: _Names) -> Shape:
+        """Return what is known about the value of an expression."""
+        match term:
+            case core.Name(name):
+                return names.get(name, Unknown.ANY)
+            case core.Number() | core.Truth():
+                return Known(int(term.value))
+            case core.Make(variant, arguments):
+                return Known(variant, tuple(self.shape(each, names) for each in arguments))
+            case core.Absent():
+                return Known(0)
+            case core.Present(item):
+                return Known(1, (self.shape(item, names),))
+            case core.Item(option):
+                whole = self.shape(option, names)
+                if isinstance(whole, Known) and whole.fields:
+                    return whole.fields[0]
+            case core.Get(subject):
+                whole = self.shape(subject, names)
+                if isinstance(whole, Known) and (position := term.places[whole.tag]) is not None:
+                    return whole.fields[position]
+            case core.If(_, then, otherwise):
+                return merged(self.shape(then, names), self.shape(otherwise, names))
+            case core.Let(name, value, body):
+                return self.shape(body, {**names, name: self.shape(value, names)})
+            case core.Call(function, arguments):
+                shapes = tuple(self.shape(each, names) for each in arguments)
+                if (function, shapes) not in self._results:
+                    result = self.shape(function.body, _bound(function, shapes))
+                    self._results[function, shapes] = result
+                return self._results[function, shapes]
+        return Unknown.ANY
+
+    def _in(self, part: object, names: _Names) -> list[ClientUse]:
+        """Return the uses in a part of a model."""
+        uses: list[ClientUse] = []
+        match part:
+            case stmt.Invoke(effect) if effect.is_on_lose:
+                return []  # to crash a client is not to act as it
+            case core.Let(name, value, body):
+                inner = {**names, name: self.shape(value, names)}
+                return self._in(value, names) + self._in(body, inner)
+            case core.Call() | stmt.Invoke():
+                uses += self._in_call(part, names)
+            case core.Read(variable, index) | stmt.Place(variable, index):
+                if index and variable.owner.key and variable.volatile and not variable.is_process:
+                    shape = self.shape(index, names)
+                    writes = isinstance(part, stmt.Place)
+                    uses.append(ClientUse(variable.owner.key, shape, "", writes, part.span))
+        for child in children(part, called=False):
+            uses += self._in(child, names)
+            if isinstance(child, stmt.Bind):
+                names = {**names, child.name: self.shape(child.value, names)}
+        return uses
+
+    def _in_call(self, call: core.Call | stmt.Invoke, names: _Names) -> list[ClientUse]:
+        """Return the client that a call of a module names, or else the uses in the callee."""
+        callee = call.function if isinstance(call, core.Call) else call.effect
+        if callee.module:
+            keys = [key for key, instance in self.keys if is_within(instance, callee.module)]
+            for (_, type_), argument in zip(callee.parameters, call.arguments, strict=True):
+                if any(is_member(type_, key) for key in keys):
+                    shape = self.shape(argument, names)
+                    writes = isinstance(call, stmt.Invoke)
+                    return [ClientUse(type_, shape, callee.module, writes, call.span)]
+        shapes = tuple(self.shape(each, names) for each in call.arguments)
+        if (id(callee), shapes) not in self._uses:
+            inside = self._in(callee.body, _bound(callee, shapes))
+            self._uses[id(callee), shapes] = list(dict.fromkeys(inside))
+        inside = self._uses[id(callee), shapes]
+        if not callee.module:
+            return inside
+        # A module may keep the state of all its clients up to date. That makes nobody their owner.
+        named = (each for each in inside if each.module or each.shape is not Unknown.ANY)
+        return [evolve(each, module=callee.module, span=call.span) for each in named]
+
+
+def _bound(callee: core.Function | stmt.Effect, arguments: Sequence[Shape]) -> _Names:
+    return {name: each for (name, _), each in zip(callee.parameters, arguments, strict=True)}
+
+
+@frozen
+class _EnteredStep:
+    """The stored locals with which a step of a process begins, its other lines, and its result."""
+
+    locals: _Names
+    body: tuple[stmt.Statement, ...]
+    next_state: core.Term
+
+
+def _entered(step: Action, points: Mapping[int, Shape]) -> _EnteredStep | None:
+    """Take apart a step as `processes/expansion.py` builds it; None if it is not reached yet."""
+    control, *lines = step.body
+    move = lines[-1]
+    assert isinstance(control, stmt.Guard) and isinstance(control.condition, core.IsForm)
+    assert isinstance(move, stmt.Assign)
+    stored = points.get(control.condition.form)
+    if not isinstance(stored, Known):
+        return None
+    names = {}
+    body = []
+    for line in lines:
+        match line:
+            case stmt.Bind(name, core.Get(subject) as local) if (
+                subject is control.condition.subject
+            ):
+                position = local.places[stored.tag]
+                assert position is not None
+                names[name] = stored.fields[position]
+            case _:
+                body.append(line)
+    return _EnteredStep(names, tuple(body), move.value)

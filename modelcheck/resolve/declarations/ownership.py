@@ -1,0 +1,217 @@
+"""Decides which connections each `lose` of a process crashes, from the calls of that process.
+
+A process owns a value such as `Relay` if it calls a module as that client, and nothing else does.
+Where the calls do not decide it, the file must say what it means: by a `lose` of the connection
+beside that of the process, or by `lose only`. To guess would be unsound either way: state that
+survives a crash hides bugs, and so does a lock that a crash releases by mistake.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cached_property
+
+from attrs import field
+
+from modelcheck.diagnostics import Collector, Label, Severity
+from modelcheck.lazy_attrs import define
+from modelcheck.model import statements as stmt
+from modelcheck.model import terms as core
+from modelcheck.model.model import Action
+from modelcheck.model.types import Type, Union, origin_of
+from modelcheck.model.variables import is_named_after
+from modelcheck.model.visit import walk
+from modelcheck.resolve.declarations.client_uses import ClientUse, ClientUses
+from modelcheck.resolve.declarations.lose import Crash
+from modelcheck.resolve.expressions.context import shortened
+from modelcheck.resolve.symbols.facts import Declared
+from modelcheck.resolve.symbols.names import Module
+from modelcheck.resolve.symbols.processes import ProcessEntity
+from modelcheck.resolve.symbols.shapes import Connection, Known, Unknown, overlap, parts, shown
+from modelcheck.resolve.symbols.types import spelled
+from modelcheck.resolve.symbols.variables import is_member
+from modelcheck.source import one_line
+
+
+@define(eq=False)
+class Ownership:
+    """The analysis of one protocol, whose actions have been type-checked without errors.
+
+    crashes  all its `lose` statements, also those of modules
+    keys     as in `ClientUses`
+    """
+
+    protocol: Module
+    actions: Sequence[Action]
+    crashes: Sequence[Crash]
+    keys: Sequence[tuple[Type, str]]
+    collector: Collector
+    _finder: ClientUses = field(init=False)
+
+    def __attrs_post_init__(self) -> None:
+        self._finder = ClientUses(self.keys)
+
+    def connections(self) -> dict[Declared, list[Connection]]:
+        """Return the connections of each `lose` that has any, and report the undecided ones."""
+        found = {}
+        if any(not self._has_owner(key) for key, _ in self.keys):
+            for crash in self.crashes:
+                if not crash.statement.only and (owned := self._of_crash(crash)):
+                    found[crash.place] = owned
+        return found
+
+    def _of_crash(self, crash: Crash) -> list[Connection]:
+        processes = [each for each in self.protocol.processes if each.owner in crash.groups]
+        owned: list[Connection] = []
+        undecided: list[tuple[ClientUse, ClientUse | None]] = []
+        for use in (use for each in processes for use in self._of_processes[each]):
+            if self._is_foreign(use) or not _may_be_own(use, crash):
+                continue
+            others = (
+                e for p in self._of_processes if p not in processes for e in self._of_processes[p]
+            )
+            rivals = [each for each in others if _contests(each, use)]
+            if not use.writes and any(e.writes and isinstance(e.shape, Known) for e in rivals):
+                continue  # it only looks at the connection of another process
+            rivals += (each for _, each in self._of_actions if _contests(each, use))
+            origin = origin_of(use.type)
+            if origin is None or rivals or not _is_definite(use, crash):
+                undecided.append((use, next(iter(rivals), None)))
+            else:
+                owned.append(Connection(origin, use.shape))
+        if crash.member is None:
+            undecided += ((use, None) for use in self._of_group(crash))
+
+        named = [e.member for e in self.crashes if e.member and e.is_beside(crash)]
+        for use, rival in undecided:
+            if not any(is_member(each.type, use.type) for each in named):
+                self._reject(crash, use, rival)
+                return []
+        if crash.member is None:
+            self._warn_of_spared_state(crash, owned, named)
+        # An `on lose` block must not run twice for a connection that the file crashes itself.
+        written = [(origin_of(each.type), self._finder.shape(each, {})) for each in named]
+        return [each for each in dict.fromkeys(owned) if each not in written]
+
+    @cached_property
+    def _of_processes(self) -> dict[ProcessEntity, list[ClientUse]]:
+        found = {}
+        for process, lowered in zip(self.protocol.processes, self.protocol.lowered, strict=True):
+            steps = [each for each in self.actions if each.name in lowered.steps]
+            found[process] = self._finder.of_process(process, steps)
+        return found
+
+    @cached_property
+    def _of_actions(self) -> list[tuple[Action, ClientUse]]:
+        """The uses by the protocol's own actions outside processes. A fault is nobody's step."""
+        steps = {name for each in self.protocol.lowered for name in each.steps}
+        own = (each for each in self.actions if "." not in each.name and not each.fault)
+        plain = (each for each in own if each.name not in steps)
+        return [(action, use) for action in plain for use in self._finder.of_action(action)]
+
+    def _of_group(self, crash: Crash) -> list[ClientUse]:
+        """Return the calls by actions that may be those of a group, as they use its variables."""
+        of_processes = [use for uses in self._of_processes.values() for use in uses]
+        found = []
+        for action, use in self._of_actions:
+            if not use.module or not isinstance(use.shape, Known) or self._is_foreign(use):
+                continue
+            if any(each.writes and _contests(each, use) for each in of_processes):
+                continue
+            nodes = (each for each in walk(action) if isinstance(each, core.Read | stmt.Place))
+            if any(e.variable.owner in crash.groups and not e.variable.module for e in nodes):
+                found.append(use)
+        return found
+
+    def _has_owner(self, type_: Type) -> bool:
+        """Return true if each value of a type runs a process, or is a part of a module."""
+        if (origin := origin_of(type_)) and origin.instance:
+            return True
+        keys = (each.owner.key for each in self.protocol.processes)
+        return any(key is not None and is_member(type_, key) for key in keys)
+
+    def _is_foreign(self, use: ClientUse) -> bool:
+        """Return true if a value is or contains a member, whose `lose` applies to it anyway."""
+        lost = [each.member.type for each in self.crashes if each.member]
+        for position, (shape, type_) in enumerate(parts(use.shape, use.type)):
+            if self._has_owner(type_):
+                return True
+            # A fault that cuts any connection says nothing about whose the connection is.
+            is_connection = position == 0 and isinstance(type_, Union)
+            is_lost = any(is_member(each, type_) for each in lost)
+            if shape is Unknown.ANY and is_lost and not is_connection:
+                return True
+        return False
+
+    def _reject(self, crash: Crash, use: ClientUse, rival: ClientUse | None) -> None:
+        target = shortened(crash.statement.owner.span)
+        value = f"a `{spelled(use.type)}`"
+        statement = "a `lose` of that value"
+        if isinstance(use.shape, Known):
+            value = f"`{shown(use.shape, use.type)}`"
+        if all(isinstance(shape, Known) for shape, _ in parts(use.shape, use.type)):
+            statement = f"`lose {shown(use.shape, use.type)}`"
+        labels = [Label(one_line(use.span), "used here")] if use.span else []
+        if rival is not None and rival.span is not None and rival.span != use.span:
+            labels.append(Label(one_line(rival.span), "and by another process or action here"))
+        advice = [
+            f"if it is a connection of `{target}`, add {statement} beside this line",
+            f"if it is not, write `lose only {target}`, which crashes no connection",
+        ]
+        if crash.place.instance:
+            advice = ["if the process owns it, make the member a field of the connection: `Of(w)`"]
+        self.collector.error(
+            "ambiguous-connection",
+            f"cannot tell whether `lose {target}` also crashes {value}",
+            one_line(crash.statement.span),
+            labels=labels,
+            notes=("a process owns a connection if it names that value, and nothing else uses it",),
+            help=advice,
+            # The user of a module cannot change its `lose`.
+            severity=Severity.WARNING if crash.place.instance else Severity.ERROR,
+        )
+
+    def _warn_of_spared_state(
+        self, crash: Crash, owned: Sequence[Connection], named: Sequence[core.Term]
+    ) -> None:
+        """Warn of what a reader would take for a part of a group or module, but is not reset."""
+        target = crash.statement.owner.span.text
+        lost = [each.member.type for each in self.crashes if each.member]
+        for key, instance in self.keys:
+            if any(is_member(each.type, key) for each in named) or self._has_owner(key):
+                continue
+            spared = None
+            if crash.covers(instance) and not any(is_member(each, key) for each in lost):
+                spared = f"what `{instance}` keeps for each `{spelled(key)}`"
+            elif isinstance(key, Union) and all(each.type != key.origin for each in owned):
+                namesakes = (each.name for each in key.forms if is_named_after(each.name, target))
+                spared = next((f"the volatile state of `{name}`" for name in namesakes), None)
+            if spared is not None:
+                self.collector.error(
+                    "survives-lose",
+                    f"`lose {target}` does not reset {spared}",
+                    one_line(crash.statement.span),
+                    help=(
+                        f"to reset it, add a `lose` of the `{spelled(key)}` beside this line",
+                        f"if it is meant to survive, write `lose only {target}`",
+                    ),
+                    severity=Severity.WARNING,
+                )
+
+
+def _may_be_own(use: ClientUse, crash: Crash) -> bool:
+    """Return false for a use that is no sign of ownership, such as a read of any client's state."""
+    return (use.writes and bool(use.module)) or _is_definite(use, crash)
+
+
+def _is_definite(use: ClientUse, crash: Crash) -> bool:
+    """Return true if a value tells the crashing process from others, and from its other members."""
+    if crash.member is None:
+        return isinstance(use.shape, Known)
+    return any(shape is Unknown.MEMBER for shape, _ in parts(use.shape, use.type))
+
+
+def _contests(other: ClientUse, use: ClientUse) -> bool:
+    """Return true if another process or action has as good a claim to a value."""
+    is_claim = other.writes or (not use.writes and isinstance(other.shape, Known))
+    return is_claim and is_member(other.type, use.type) and overlap(other.shape, use.shape)

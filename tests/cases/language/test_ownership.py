@@ -1,0 +1,178 @@
+"""A crash resets the volatile state that a process or module owns, however it is named."""
+
+from __future__ import annotations
+
+import pytest
+
+from .written import comes_out, is_as_expected, load, refusal
+
+BUFFER = """
+template Buffer(Client: type)
+  state
+    each Client
+      private volatile pending: bool = false
+  effect write(c: Client)
+    c.pending := true
+  let has(c: Client) = c.pending
+type Conn = First | Relay | Pooled(i: 1..2)
+use Buffer(Client = Conn) as buf
+fault fill(c in Conn)
+  buf.write(c)
+stops when true
+"""
+
+
+def crashing(text: str, owned: str, crash: str = "lose relay") -> str:
+    """A file that holds if the crash resets exactly the connections in the set `owned`."""
+    return f"""{BUFFER}{text}
+fault crash
+  {crash}
+step Exactly on crash
+  forall c in Conn: buf.has(c)' == (buf.has(c) and c not in {owned})
+check c
+  expect holds
+"""
+
+
+RELAY = "process relay\n  action a\n    "
+OWNERS = {
+    "call": f"{RELAY}buf.write(First)",
+    "read": f"{RELAY}when buf.has(First)",
+    "definition": f"let me = First\n{RELAY}buf.write(me)",
+    "effect": f"effect put(c: Conn)\n  buf.write(c)\n{RELAY}put(First)",
+    "stored local": f"{RELAY}let me = First\n  loop\n    action b\n      buf.write(me)",
+    "procedure": "procedure put(c: Conn)\n  action b\n    buf.write(c)\n"
+    "process relay\n  put(First)\nprocess other\n  put(Relay)",
+    "module": "template Own(me: Conn)\n  effect put()\n    buf.write(me)\n"
+    f"use Own(me = First) as own\n{RELAY}own.put()",
+    "looks at another": f"{RELAY}when buf.has(Relay)\n    buf.write(First)\n"
+    "process other\n  action b\n    buf.write(Relay)",
+}
+
+
+@pytest.mark.parametrize("way", OWNERS)
+def test_a_process_owns_the_connection_that_it_uses_and_not_its_namesake(way: str) -> None:
+    assert is_as_expected(load(crashing(OWNERS[way], "{First}")))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("index", "owned"), [("2", "{Pooled(2)}"), ("i", "{Pooled(1), Pooled(2)}")]
+)
+def test_a_connection_can_have_fields(index: str, owned: str) -> None:
+    process = f"process relay\n  action a(i in 1..2)\n    buf.write(Pooled({index}))"
+    comes_out(crashing(process, owned))
+
+
+def test_a_member_owns_its_number_in_another_range() -> None:
+    process = "type W = 1..2\nprocess worker(w in W)\n  action a\n    buf.write(Pooled(w))"
+    assert is_as_expected(load(crashing(process, "{Pooled(2)}", "let w: W = 2\n  lose w")))
+
+
+UNDECIDED = {
+    "two processes": f"{RELAY}buf.write(First)\nprocess other\n  action b\n    buf.write(First)",
+    "an action": f"{RELAY}buf.write(First)\naction b(c in Conn)\n  buf.write(c)",
+    "no constant": "process relay\n  action a(c in Conn)\n    buf.write(c)",
+    "no process": "state\n  relay\n    volatile sent: bool = false\n"
+    "action a\n  relay.sent := true\n  buf.write(First)",
+}
+
+
+@pytest.mark.parametrize("reason", UNDECIDED)
+def test_the_file_must_say_what_the_calls_do_not_decide(reason: str) -> None:
+    text = UNDECIDED[reason]
+    assert refusal(crashing(text, "{}")).startswith("ambiguous-connection")
+    assert is_as_expected(load(crashing(text, "{First}", "lose relay\n  lose First")))
+    assert is_as_expected(load(crashing(text, "{}", "lose only relay")))
+
+
+def test_on_lose_runs_once_for_a_connection_that_is_also_named() -> None:
+    text = """
+template Server(Client: type)
+  state
+    server
+      closed: 0..2 = 0
+  effect greet(c: Client)
+    server.closed := 0
+  on lose c in Client
+    server.closed += 1
+type Conn = First | Second
+use Server(Client = Conn) as db
+process relay
+  action a
+    db.greet(First)
+fault crash at most 1
+  lose relay
+  lose First
+stops when true
+step Once on crash
+  db.closed' == 1
+check c
+  expect holds
+"""
+    assert is_as_expected(load(text))
+    assert is_as_expected(load(text.replace("  lose First\n", "")))
+    # The derived crash is a call of the module like any other.
+    assert refusal(text.replace("lose First", "db.greet(Second)")).startswith("dependent-calls")
+
+
+def test_a_variant_that_only_has_the_name_of_a_group_gets_a_warning() -> None:
+    file = load(crashing("process relay\n  action a", "{}"))
+    assert "survives-lose" in [each.id for each in file.resolved.warnings]
+    assert is_as_expected(file)
+
+
+SERVER = """
+template Cache(Client: type)
+  type Slot = 1..2
+  state
+    cache
+      volatile is_warm: bool = false
+    each Slot
+      volatile is_full: bool = false
+    each Client
+      volatile is_known: bool = false
+  let full = exists s in Slot: s.is_full
+  effect fill(c: Client)
+    cache.is_warm := true
+    c.is_known := true
+    for s in Slot
+      s.is_full := true
+template Server(Client: type)
+  use Cache(Client = Client) as cache
+  state
+    own
+      volatile is_busy: bool = false
+  action serve(c in Client)
+    own.is_busy := true
+    cache.fill(c)
+  fault restart
+    lose own
+sort User
+use Server(Client = User) as server
+stops when true
+fault whole
+  lose server
+fault inner
+  lose server.cache
+step ResetsTheCache on whole, inner, server.restart
+  not (server.cache.is_warm or server.cache.full)'
+  forall u in User: u.is_known' == u.is_known
+step ResetsTheServer on whole, server.restart
+  not server.is_busy'
+step SparesTheServer on inner
+  server.is_busy' == server.is_busy
+check c
+  User = 1
+  expect holds
+"""
+
+
+@pytest.mark.slow
+def test_a_module_crashes_with_its_modules_and_their_parts_but_not_its_clients() -> None:
+    comes_out(SERVER)
+
+
+def test_the_state_of_clients_that_never_crash_gets_a_warning() -> None:
+    assert {each.id for each in load(SERVER).resolved.warnings} == {"survives-lose"}
+    assert not load(f"{SERVER}fault leave(u in User)\n  lose u\n").resolved.warnings
