@@ -21,6 +21,7 @@ from benchmarks.search.tools import (
 from benchmarks.search.watch import EDITS
 
 INSTANCES = known()
+STARTERS = sorted(each.stem for each in (ROOT / "modelcheck" / "starters").glob("*.model"))
 
 
 def _quick(case: Case) -> Case:
@@ -113,6 +114,11 @@ def deciding(name: str, *arguments: str, is_quick: bool = False) -> Case:
     return Case(name, (program,), is_quick=is_quick)
 
 
+def resolving(name: str, *files: str) -> Case:
+    """Return a case of `resolving.py`, for some starters or shipped protocols."""
+    return Case(name, (script("benchmarks.search.resolving", *files),))
+
+
 TABLES = (
     Table(
         "tools",
@@ -195,6 +201,15 @@ TABLES = (
         "failures",
         ("shortest", "without faults"),
         (with_hidden_cause("shortest_trace_hides_the_bug_without_faults", 6, 11),),
+    ),
+    Table(
+        "resolving",
+        ("files s", "checks s", "total s"),
+        (
+            _quick(resolving("lock", "lock")),
+            resolving("starters", *STARTERS),
+            resolving("protocols", *every_eleventh_protocol()),
+        ),
     ),
     Table(
         "deciding",
