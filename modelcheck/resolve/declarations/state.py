@@ -72,11 +72,7 @@ class StateBlock:
 
     def groups(self, state: tree.State) -> None:
         """Declare all groups of a `state` block with their variables."""
-        seen: dict[str, Span] = {
-            owner.name: owner.span
-            for owner in self.module.owners
-            if owner.span and owner.key is None
-        }
+        seen: dict[str, Span] = {}
         for group in state.groups:
             if is_new("duplicate-group", group.name, seen, self.terms.collector):
                 self.variables(group.variables, self.owner(group), group.member)
@@ -104,7 +100,7 @@ class StateBlock:
             )
             key = Range(0, 0)
         called = self._called(name)
-        known = (each for each in self.module.owners if each.name == called)
+        known = (each for each in self.module.owners if each.name == called and each.key)
         return next(known, None) or self._add(Owner(called, "each", key, span=name.span))
 
     def _called(self, name: tree.Identifier) -> str:

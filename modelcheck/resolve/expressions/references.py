@@ -338,48 +338,80 @@ def record_groups(e: ElaborationContext, term: tree.Term, scope: Scope) -> None:
 
 def _module_variable(e: ElaborationContext, term: tree.Get, scope: Scope) -> core.Term | None:
     """Elaborate `c.s3.reply`, a variable that a module gives to a member; None if it is not one."""
-    path: list[tree.Identifier] = []
-    subject = term.subject
-    while isinstance(subject, tree.Get):
-        path.insert(0, subject.field)
-        subject = subject.subject
-        instance = ".".join(each.name for each in path)
-        module = scope.module.find_lower(instance)
-        if not isinstance(module, GroupEntity) or not module.is_module:
-            continue
-        if isinstance(scope.module.find_lower(global_name(subject, scope) or ""), GroupEntity):
+    dots = [term]
+    while isinstance(dots[0].subject, tree.Get):
+        dots.insert(0, dots[0].subject)
+    # From left to right, because `c.s3` has no value by itself.
+    while len(dots) > 1:
+        subject = dots[0].subject
+        names = [each.field for each in dots]
+        modules = _modules_named(names[:-1], scope)
+        is_group = isinstance(
+            scope.module.find_lower(global_name(subject, scope) or ""), GroupEntity
+        )
+        if not modules or is_group:
+            del dots[0]
             continue
         member = e.plain(subject, scope)
         if isinstance(member.type, Nothing):
             return e.wrong(term.span)
-        variables = member_variables(module.module, member.type)
-        wanted = f"{module.name}.{term.field.name}"
-        found = [each for each in variables if each.qualified_name == wanted]
+        variables = member_variables(modules[0].module, member.type)
         # The member may also have a field, variable or local with the name of the module.
-        namesake = of_value(member, path[0].name, scope)
-        if found and _may_have(namesake, [*path, term.field], scope):
+        namesake = of_value(member, names[0].name, scope)
+        for depth in range(len(modules), 0, -1):
+            wanted = f"{modules[depth - 1].name}.{names[depth].name}"
+            if found := [each for each in variables if each.qualified_name == wanted]:
+                break
+        if not found:
+            offered = [each for each in variables if each.is_within(modules[-1].name)]
+            if offered and not namesake:
+                return _no_module_variable(
+                    e, member.type, names[: len(modules) + 1], offered, scope
+                )
+            del dots[0]
+        elif dots[depth] is not term:
+            del dots[: depth + 1]  # the variable is only the beginning of the expression
+        elif _may_have(namesake, names, scope):
             return e.error(
                 "ambiguous-variable",
-                f"`{path[0].name}` is ambiguous: it is a module, and a part of "
+                f"`{names[0].name}` is ambiguous: it is a module, and a part of "
                 f"`{shortened(subject.span)}`",
                 term.span,
-                labels=(Label(module.span, "the module"),),
+                labels=(Label(modules[0].span, "the module"),),
                 help=("give the module another name after `as`",),
             )
-        if found:
-            for length, each in enumerate(path, 1):
-                outer = ".".join(name.name for name in path[:length])
-                e.uses.add(each.span, scope.module.find_lower(outer))
+        else:
+            for name, module in zip(names, modules, strict=False):
+                e.uses.add(name.span, module)
             return _read_candidate(e, Candidates(found), member, term, scope)
-        names = [qualified_name(v, scope.module) for v in variables if v.is_within(module.name)]
-        if names and not namesake:
-            return e.error(
-                "unknown-field",
-                f"{describe(member.type)} has no variable `{instance}.{term.field.name}`",
-                term.field.span,
-                help=(f"it has {listing(names[:8])}",),
-            )
     return None
+
+
+def _modules_named(path: Sequence[tree.Identifier], scope: Scope) -> list[GroupEntity]:
+    """Return the nested module instances with whose names a path begins, outermost first."""
+    modules: list[GroupEntity] = []
+    for length in range(1, len(path) + 1):
+        entity = scope.module.find_lower(".".join(each.name for each in path[:length]))
+        if not isinstance(entity, GroupEntity) or not entity.is_module:
+            break
+        modules.append(entity)
+    return modules
+
+
+def _no_module_variable(
+    e: ElaborationContext,
+    type_: Type,
+    path: Sequence[tree.Identifier],
+    offered: Sequence[Variable],
+    scope: Scope,
+) -> core.Term:
+    names = [qualified_name(each, scope.module) for each in offered]
+    return e.error(
+        "unknown-field",
+        f"{describe(type_)} has no variable `{'.'.join(each.name for each in path)}`",
+        path[-1].span,
+        help=(f"it has {listing(names[:8])}",),
+    )
 
 
 def _may_have(found: Candidates, path: Sequence[tree.Identifier], scope: Scope) -> bool:

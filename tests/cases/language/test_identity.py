@@ -127,6 +127,29 @@ check c
     assert is_as_expected(load(text))
 
 
+def test_an_inner_module_can_have_the_names_of_the_outer_one() -> None:
+    text = """
+template Inner(C: type)
+  type Outer = A | B
+  state
+    each C
+      busy: bool = false
+    each Outer
+      mark: bool = false
+template Outer(C: type)
+  use Inner(C = C) as service
+  state
+    own
+      x: bool = false
+sort Node
+use Outer(C = Node) as service
+stops when true
+invariant I
+  forall n in Node: not n.service.service.busy
+"""
+    assert is_as_expected(load(text + CHECK))
+
+
 # --- types ---
 
 
