@@ -17,7 +17,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.parts import Named, properties_of
 from modelcheck.resolve.declarations.rules import rules_of, validate_rule_name, validate_rules
 from modelcheck.resolve.settings import settings_of
-from modelcheck.resolve.symbols.duplicates import is_new, twice
+from modelcheck.resolve.symbols.duplicates import is_new
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
 from modelcheck.source import Span
 
@@ -33,21 +33,20 @@ class CheckTable:
 
     def __attrs_post_init__(self) -> None:
         seen: dict[str, Span] = {}
+        places: dict[str, Span] = {}
         for each in self.module.declarations:
             if isinstance(each, tree.Check):
                 is_new("duplicate-check", each.name, seen, self.collector)
                 self.checks.setdefault(each.name.name, each)
             for name, declared in properties_of(each, self.module):
                 span = declared.name.span
+                is_only_for_proofs = False
                 if isinstance(each, tree.Use):
-                    if isinstance(declared, tree.Invariant) and declared.lemma:
-                        continue  # it exists only in proofs
+                    is_only_for_proofs = isinstance(declared, tree.Invariant) and declared.lemma
                     span = (each.alias or each.template).span
-                if name in self.properties:
-                    twice(
-                        "duplicate-property", name, span, self.properties[name][1], self.collector
-                    )
-                else:
+                written = tree.Identifier(name, span=span)
+                is_first = is_new("duplicate-property", written, places, self.collector)
+                if is_first and not is_only_for_proofs:
                     self.properties[name] = declared, span
 
     # --- validation -----------------------------------------------------------------

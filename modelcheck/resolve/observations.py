@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.scenario import Scenario
-from modelcheck.model.terms import Term
+from modelcheck.model.terms import Function, Term
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.declarations.usage import Usage
@@ -19,21 +19,24 @@ from modelcheck.source import Span
 
 @frozen
 class CheckLines:
-    """The elaborated lines of all checks, and the protocol's own lines of the same kinds.
+    """The elaborated lines of all checks, and what the protocol had before they were added.
 
-    lines  each `init`, `constraint` and `scenario` of a check, by its position
+    lines        each `init`, `constraint` and `scenario` of a check, by its position
     constraints  those of `lines` that are constraints
     """
 
     own_init: tuple[Term, ...]
     own_constraint: Term | None
+    own_lets: list[Function]
     lines: dict[Span, Term | Scenario]
     constraints: dict[Span, Term]
 
 
 def elaborate_check_lines(protocol: Protocol) -> CheckLines:
     """Type-check the lines of all checks, and add them to an elaborated protocol."""
-    found = CheckLines(tuple(protocol.init), protocol.constraint, {}, {})
+    found = CheckLines(
+        tuple(protocol.init), protocol.constraint, protocol.terms.elaborated_lets, {}, {}
+    )
     for check in protocol.module.declarations:
         if not isinstance(check, tree.Check):
             continue
@@ -66,6 +69,8 @@ def record_observations(protocol: Protocol, checks: CheckLines) -> None:
 
     for instance in protocol.terms.asking_modules:
         usage = Usage(protocol, instance)
-        facts.common.used |= usage.of_protocol((checks.own_init, checks.own_constraint))
+        facts.common.used |= usage.of_protocol(
+            (checks.own_init, checks.own_constraint), checks.own_lets
+        )
         for span, line in checks.lines.items():
             facts.of_lines[span].used |= usage.of_line(line)

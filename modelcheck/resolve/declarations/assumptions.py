@@ -60,13 +60,13 @@ def _with_faults_as_booleans(
     condition: tree.Term, module: Module, faults: Mapping[str, Action | None], terms: Elaborator
 ) -> tree.Term:
     """Replace the name of each fault by `true` if the fault is enabled, and else by `false`."""
-    prefix = f"{module.instance}." if module.instance else ""
+    bound = tree.names_bound_in(condition)
 
     def edit(original: tree.Node, copy: tree.Node) -> tree.Node:
-        name = prefix + dotted_name(original)
-        if name not in faults:
-            return copy
         written = dotted_name(original)
+        name = module.qualified(written)
+        if name not in faults or written in bound:
+            return copy
         namesake = module.lower.get(written)
         if (
             isinstance(namesake, LetEntity)

@@ -18,6 +18,7 @@ from modelcheck.model.model import Action
 from modelcheck.model.types import Type
 from modelcheck.model.variables import is_within
 from modelcheck.model.visit import children
+from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.shapes import Known, Shape, Unknown, merged
 from modelcheck.resolve.symbols.variables import is_member
@@ -45,10 +46,12 @@ class ClientUse:
 class ClientUses:
     """Finds the uses in the actions of one protocol.
 
-    keys  each type with volatile variables or an `on lose` block, and the instance that has these
+    keys     each type with volatile variables or an `on lose` block, and the instance with these
+    effects  the effects and operations that the protocol calls
     """
 
     keys: Sequence[tuple[Type, str]]
+    effects: Mapping[Declared, stmt.Effect]
     _results: dict[tuple[core.Function, tuple[Shape, ...]], Shape] = Factory(dict)
     _uses: dict[tuple[int, tuple[Shape, ...]], list[ClientUse]] = Factory(dict)
 
@@ -64,21 +67,31 @@ class ClientUses:
         # The locals at each control point only grow less specific, so the loop ends.
         points: dict[int, Shape] = {}
         self._add_points(process.start.body, outer, points, set())
+        removable = {each.name.name for each in process.declaration.actions if each.rule}
         before = None
         while before != points:
             before = dict(points)
             for step in steps:
-                if entered := _entered(step, points):
-                    names = {**outer, **entered.locals}
-                    for line in entered.body:
-                        if isinstance(line, stmt.Bind):
-                            names[line.name] = self.shape(line.value, names)
+                entered = _entered(step, points)
+                if entered.is_reached:
+                    names = self._names_after(entered, outer, is_removable=step.name in removable)
                     self._add_points(entered.next_state, names, points, set())
         uses = []
         for step in steps:
-            if entered := _entered(step, points):
-                uses += self._in((step.binders, entered.body), {**outer, **entered.locals})
+            entered = _entered(step, points)
+            uses += self._in((step.binders, entered.body), {**outer, **entered.locals})
         return uses
+
+    def _names_after(self, step: _EnteredStep, outer: _Names, *, is_removable: bool) -> _Names:
+        names = {**outer, **step.locals}
+        for line in step.body:
+            if isinstance(line, stmt.Bind):
+                names[line.name] = self.shape(line.value, names)
+                # `k#` replaces the local `k`, which keeps its value if a check removes the step.
+                replaced = step.locals.get(line.name.partition("#")[0])
+                if is_removable and replaced is not None:
+                    names[line.name] = merged(names[line.name], replaced)
+        return names
 
     def _add_points(
         self, state: core.Term, names: _Names, points: dict[int, Shape], seen: set[object]
@@ -104,6 +117,8 @@ class ClientUses:
         match term:
             case core.Name(name):
                 return names.get(name, Unknown.ANY)
+            case core.Parameter():
+                return Unknown.VARYING
             case core.Number() | core.Truth():
                 return Known(int(term.value))
             case core.Make(variant, arguments):
@@ -157,13 +172,19 @@ class ClientUses:
     def _in_call(self, call: core.Call | stmt.Invoke, names: _Names) -> list[ClientUse]:
         """Return the client that a call of a module names, or else the uses in the callee."""
         callee = call.function if isinstance(call, core.Call) else call.effect
-        if callee.module:
-            keys = [key for key, instance in self.keys if is_within(instance, callee.module)]
-            for (_, type_), argument in zip(callee.parameters, call.arguments, strict=True):
-                if any(is_member(type_, key) for key in keys):
-                    shape = self.shape(argument, names)
-                    writes = isinstance(call, stmt.Invoke)
-                    return [ClientUse(type_, shape, callee.module, writes, call.span)]
+        declared = self.effects.get(Declared(callee.module, callee.span), callee)
+        keys = [
+            key
+            for key, instance in self.keys
+            if callee.module and is_within(instance, callee.module)
+        ]
+        for position, (_, type_) in enumerate(declared.parameters):
+            if any(is_member(type_, key) for key in keys):
+                if isinstance(call, core.Call) and declared is not callee:
+                    return []  # a guard or the result of an operation, with only some arguments
+                shape = self.shape(call.arguments[position], names)
+                writes = isinstance(call, stmt.Invoke)
+                return [ClientUse(type_, shape, callee.module, writes, call.span)]
         shapes = tuple(self.shape(each, names) for each in call.arguments)
         if (id(callee), shapes) not in self._uses:
             inside = self._in(callee.body, _bound(callee, shapes))
@@ -187,17 +208,18 @@ class _EnteredStep:
     locals: _Names
     body: tuple[stmt.Statement, ...]
     next_state: core.Term
+    is_reached: bool
 
 
-def _entered(step: Action, points: Mapping[int, Shape]) -> _EnteredStep | None:
-    """Take apart a step as `processes/expansion.py` builds it; None if it is not reached yet."""
+def _entered(step: Action, points: Mapping[int, Shape]) -> _EnteredStep:
+    """Take apart a step as `processes/expansion.py` builds it."""
     control, *lines = step.body
     move = lines[-1]
     assert isinstance(control, stmt.Guard) and isinstance(control.condition, core.IsForm)
     assert isinstance(move, stmt.Assign)
     stored = points.get(control.condition.form)
     if not isinstance(stored, Known):
-        return None
+        return _EnteredStep({}, tuple(lines), move.value, is_reached=False)
     names = {}
     body = []
     for line in lines:
@@ -210,4 +232,4 @@ def _entered(step: Action, points: Mapping[int, Shape]) -> _EnteredStep | None:
                 names[name] = stored.fields[position]
             case _:
                 body.append(line)
-    return _EnteredStep(names, tuple(body), move.value)
+    return _EnteredStep(names, tuple(body), move.value, is_reached=True)

@@ -70,6 +70,7 @@ def _has_shape(value: core.Term, shape: Shape, member: core.Term | None) -> core
     if shape is Unknown.MEMBER:
         assert member is not None
         return core.Equal(value, member, span=span)
+    assert isinstance(shape, Known), "no process owns a value that varies"
     match value.type:
         case Union(_, variants):
             tests: list[core.Term] = [core.IsForm(value, shape.tag, span=span)]

@@ -176,7 +176,15 @@ class Losing:
         # A type with an `on lose` block stands for clients of its own, even if it has no group.
         if any(is_member(type_, key_of(each, self.terms)) for each in self.reactions):
             return [each for each in owners if each.key and is_member(type_, each.key)]
-        return owners
+        if origin_of(type_) is None:
+            return owners
+        # The value of one declared type is no part of a module that declares another.
+        keyed = ((each, each.key) for each in owners if each.key is not None)
+        return [each for each, key in keyed if is_member(type_, key) or self._can_name(key)]
+
+    def _can_name(self, type_: Type) -> bool:
+        origin = origin_of(type_)
+        return origin is None or origin.instance in ("", self.scope.module.instance)
 
     def _of_member(
         self, lose: tree.Lose, member: core.Term

@@ -11,8 +11,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import cached_property
 
-from attrs import field
-
 from modelcheck.diagnostics import Collector, Label, Severity
 from modelcheck.lazy_attrs import define
 from modelcheck.model import statements as stmt
@@ -46,10 +44,12 @@ class Ownership:
     crashes: Sequence[Crash]
     keys: Sequence[tuple[Type, str]]
     collector: Collector
-    _finder: ClientUses = field(init=False)
 
-    def __attrs_post_init__(self) -> None:
-        self._finder = ClientUses(self.keys)
+    @cached_property
+    def _finder(self) -> ClientUses:
+        nodes = walk(tuple(self.actions), terms=False)
+        effects = (each for each in nodes if isinstance(each, stmt.Effect))
+        return ClientUses(self.keys, {Declared(each.module, each.span): each for each in effects})
 
     def connections(self) -> dict[Declared, list[Connection]]:
         """Return the connections of each `lose` that has any, and report the undecided ones."""
@@ -84,7 +84,8 @@ class Ownership:
 
         named = [e.member for e in self.crashes if e.member and e.is_beside(crash)]
         for use, rival in undecided:
-            if not any(is_member(each.type, use.type) for each in named):
+            shapes = (self._finder.shape(e, {}) for e in named if is_member(e.type, use.type))
+            if not any(overlap(each, use.shape) for each in shapes):
                 self._reject(crash, use, rival)
                 return []
         if crash.member is None:
@@ -201,14 +202,22 @@ class Ownership:
 
 def _may_be_own(use: ClientUse, crash: Crash) -> bool:
     """Return false for a use that is no sign of ownership, such as a read of any client's state."""
+    if crash.member is None and _has_part(use, Unknown.VARYING):
+        return use.writes or bool(use.module)
     return (use.writes and bool(use.module)) or _is_definite(use, crash)
 
 
 def _is_definite(use: ClientUse, crash: Crash) -> bool:
     """Return true if a value tells the crashing process from others, and from its other members."""
+    if _has_part(use, Unknown.VARYING):
+        return False
     if crash.member is None:
         return isinstance(use.shape, Known)
-    return any(shape is Unknown.MEMBER for shape, _ in parts(use.shape, use.type))
+    return _has_part(use, Unknown.MEMBER)
+
+
+def _has_part(use: ClientUse, unknown: Unknown) -> bool:
+    return any(shape is unknown for shape, _ in parts(use.shape, use.type))
 
 
 def _contests(other: ClientUse, use: ClientUse) -> bool:

@@ -248,9 +248,12 @@ class Part:
                 group.name.span,
                 help=("put these variables in one group; it takes the name given after `as`",),
             )
+        inner = {each.alias.name: each.alias.span for each in map(self.inner, self.members) if each}
         for name in (variable.name for group in own for variable in group.variables):
             if (other := module.lower.get(name.name)) and not isinstance(other, GroupEntity):
                 twice("duplicate-name", name.name, other.span, name.span, collector)
+            elif name.name in inner:
+                twice("duplicate-name", name.name, inner[name.name], name.span, collector)
         if own[1:]:
             collector.raise_if_errors()
 
@@ -299,6 +302,7 @@ def declare_parts(module: Module, collector: Collector) -> None:
     for entity in (each for each in module.upper.values() if isinstance(each, TemplateEntity)):
         if entity.module is module and isinstance(entity.written, tree.Template):
             _validate_nesting(part_alone(entity), collector)
+    _validate_conditional_names(module, collector)
     # A step of a process can have a qualified name too, such as `worker.commit`.
     steps = dict(module.actions)
     for part in parts_of(module):
@@ -312,6 +316,17 @@ def declare_parts(module: Module, collector: Collector) -> None:
                         "duplicate-action", name, steps[name].name.span, part.alias.span, collector
                     )
                 module.actions[name] = action
+
+
+def _validate_conditional_names(module: Module, collector: Collector) -> None:
+    """Report a `use` with the name of a `use ... if`, which would seem to be absent with it."""
+    first: dict[str, tree.Use] = {}
+    for use in (each for each in module.declarations if isinstance(each, tree.Use)):
+        name = use.alias or use.template
+        other = first.setdefault(name.name, use)
+        if other is not use and (use.condition or other.condition):
+            earlier = other.alias or other.template
+            twice("duplicate-name", name.name, name.span, earlier.span, collector)
 
 
 def _validate_nesting(part: Part, collector: Collector) -> None:

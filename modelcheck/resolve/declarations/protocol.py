@@ -25,6 +25,7 @@ from modelcheck.model.proof import Axiom
 from modelcheck.model.scenario import Scenario
 from modelcheck.model.settings import Settings
 from modelcheck.model.types import Nothing, Type
+from modelcheck.model.variables import is_within
 from modelcheck.model.view import View
 from modelcheck.model.visit import read_in, walk
 from modelcheck.parse import tree
@@ -219,7 +220,7 @@ class Protocol:
                     self.actions += self._process_actions(processes[name.name])
         if self.module.file is not None and not self.terms.closed and not self.collector.errors:
             self._find_connections(placed)
-        self.stops = _stops(stops, self.actions)
+        self.stops = _stops(stops, placed)
         for each, _ in placed:
             if isinstance(each, tree.FairGroup):
                 share_fairness(each, self.actions, self.collector)
@@ -527,7 +528,7 @@ class Protocol:
         return with_equations(model) if self.terms.closed else model
 
 
-def _stops(lines: Sequence[tuple[str, core.Term]], actions: Sequence[Action]) -> core.Term | None:
+def _stops(lines: Sequence[tuple[str, core.Term]], placed: Sequence[Placed]) -> core.Term | None:
     """Conjoin the `stops when` lines; None if the protocol may never stop.
 
     A line speaks only for the actions of its own module and of the modules inside it. If no line
@@ -535,8 +536,12 @@ def _stops(lines: Sequence[tuple[str, core.Term]], actions: Sequence[Action]) ->
 
     lines  each with the name of its module instance, or "" for the protocol's own
     """
-    prefixes = tuple(instance and f"{instance}." for instance, _ in lines)
-    if not lines or not all(each.fault or each.name.startswith(prefixes) for each in actions):
+    acting = {
+        table.instance
+        for each, table in placed
+        if isinstance(each, tree.Process) or (isinstance(each, tree.Action) and not each.fault)
+    }
+    if not lines or not all(any(is_within(each, of) for of, _ in lines) for each in acting):
         return None
     terms = tuple(line for _, line in sorted(lines, key=lambda each: bool(each[0])))
     return terms[0] if len(terms) == 1 else core.And(terms, span=terms[0].span)

@@ -100,8 +100,14 @@ def _is_one_rule(name: tree.Identifier, module: Module, collector: Collector) ->
 
 
 def _definitions(module: Module) -> Iterator[Span]:
-    """Yield the text of each definition that a file can name and that may have named rules."""
+    """Yield the text of each definition that a file names and that may have named rules."""
+    words = (
+        e for e in tree.nodes(module.declarations) if isinstance(e, tree.Name | tree.Identifier)
+    )
+    unmentioned = module.unlisted - {each.name for each in words}
     for entity in (*module.upper.values(), *module.lower.values()):
+        if entity.name in unmentioned:
+            continue
         match entity:
             case LetEntity():
                 yield entity.value.span

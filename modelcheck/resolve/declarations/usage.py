@@ -27,8 +27,8 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.symbols.facts import Declared
 
-_Node: TypeAlias = Declared | core.Function
-"""A variable, effect or action; or a function, of which one declaration may have several."""
+_Node: TypeAlias = Declared | int
+"""A declaration, or the `id` of a function: those of different declarations can be equal."""
 
 _OUTSIDE = Declared("", None)
 """Stands for everything outside the module."""
@@ -42,6 +42,7 @@ class Usage:
     instance: str
     _needs: defaultdict[_Node, set[_Node]] = Factory(lambda: defaultdict(set))
     _actions: dict[str, Declared] = Factory(dict)
+    _functions: dict[int, core.Function] = Factory(dict)
     _effects: dict[int, set[Declared]] = Factory(dict)
     """What each effect writes, by its `id`."""
 
@@ -61,16 +62,18 @@ class Usage:
             self._needs[node] |= self._block(action.body, chosen, {})
             self._needs[node] |= chosen | self._references(action.guards)
 
-    def of_protocol(self, restrictions: object) -> set[Declared]:
-        """Return what the protocol uses without its checks, given its `init` and `constraint`."""
+    def of_protocol(self, restrictions: object, lets: Sequence[core.Function]) -> set[Declared]:
+        """Return what the protocol uses without its checks.
+
+        restrictions  its own `init` and `constraint`
+        lets          the `let`s and arguments of templates that its own lines need
+        """
         protocol = self.protocol
-        lets = protocol.terms.elaborated_lets
         outside = (
             tuple(each for each in protocol.actions if each.name not in self._actions),
             tuple(map(self._observer, protocol.properties)),
             tuple(each for each in protocol.alone if not isinstance(each, Scenario)),
             tuple(each for each in lets if not is_within(each.module, self.instance)),
-            tuple(protocol.messages),
             protocol.stops,
             restrictions,
         )
@@ -101,8 +104,10 @@ class Usage:
         waiting = list(start)
         while waiting:
             node = waiting.pop()
-            if isinstance(node, core.Function) and node not in self._needs:
-                self._needs[node] = {Declared(node.module, node.span)} | self._references(node.body)
+            if isinstance(node, int) and node not in self._needs:
+                function = self._functions[node]
+                self._needs[node] = self._references(function.body)
+                self._needs[node].add(Declared(function.module, function.span))
             new = self._needs[node] - found
             found |= new
             waiting += new
@@ -120,7 +125,8 @@ class Usage:
             elif isinstance(node, core.Read | stmt.Place):
                 found.add(self._variable(node.variable))
             elif isinstance(node, core.Call):
-                found.add(node.function)
+                self._functions[id(node.function)] = node.function
+                found.add(id(node.function))
             elif isinstance(node, stmt.Invoke):
                 self._effect(node.effect)
                 found.add(Declared(node.effect.module, node.effect.span))

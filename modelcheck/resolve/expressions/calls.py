@@ -44,6 +44,8 @@ def call(e: ElaborationContext, term: tree.Call, scope: Scope) -> core.Term:
     """Elaborate a call of a `let`, a template's function parameter or a built-in function."""
     name = term.function.name
     entity = scope.names.get(name) or scope.module.find_lower(name)
+    if name in BUILTINS and isinstance(entity, Bound | GroupEntity):
+        entity = None  # it cannot be called, and a lowered `for` loop calls `first` and `rest`
     e.uses.add(term.function.span, entity)
     match entity:
         case LetEntity():

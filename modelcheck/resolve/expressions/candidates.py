@@ -20,12 +20,13 @@ from modelcheck.resolve.expressions.processes import (
     processes_of_group,
     processes_of_member,
 )
-from modelcheck.resolve.symbols.names import GroupEntity
+from modelcheck.resolve.symbols.names import BoundType, GroupEntity
 from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.scope import Scope
 from modelcheck.resolve.symbols.variables import (
     ambiguous_member,
     has_short_name,
+    is_member,
     member_variables,
     qualified_name,
 )
@@ -62,12 +63,11 @@ def of_value(value: core.Term, name: str, scope: Scope) -> Candidates:
         if not table.instance:
             running = processes_of_member(scope, type_) if table.processes else ()
             return Candidates(variables, record, [e for e in running if name in e.locals])
-        # A module does not see the fields of a type that it gets as an argument, and the file
-        # around it does not see the module's own types.
-        if record and record.origin and record.origin.instance == table.instance:
-            return Candidates(variables, record)
         if variables:
-            return Candidates(variables)
+            # A module does not see the fields of a type that it gets as an argument.
+            arguments = (each.type for each in table.upper.values() if isinstance(each, BoundType))
+            is_argument = any(is_member(type_, each) for each in arguments)
+            return Candidates(variables, None if is_argument else record)
     return Candidates(record=record)
 
 
@@ -108,7 +108,7 @@ def reject_ambiguity(
     meanings = [f"a local of `{each.name}`" for each in readable]
     if found.record:
         meanings.append(f"a field of `{found.record.name}`")
-    meanings += (f"a variable of `{each.module or each.owner.name}`" for each in found.variables)
+    meanings += (f"a variable of `{each.owner.name}`" for each in found.variables)
     labels = [Label(each.locals[name], "the local") for each in readable]
     labels += (Label(each.span, "the variable") for each in found.variables if each.span)
     advice = f"rename the {'local' if readable else 'field'}"

@@ -10,10 +10,10 @@ from typing import assert_never
 
 from attrs import Factory, evolve
 
-from modelcheck.diagnostics import did_you_mean, listing
+from modelcheck.diagnostics import Label, did_you_mean, listing
 from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
-from modelcheck.model.subtypes import agree
+from modelcheck.model.subtypes import agree, join
 from modelcheck.model.types import BOOL, Bool, Nothing, Option, Range, Seq, Type, Union
 from modelcheck.model.visit import bound_names, walk
 from modelcheck.parse import tree
@@ -203,6 +203,8 @@ class _Matcher:
             self.lost(pattern)
             return
         assert isinstance(type_, Union)
+        if pattern.arguments is None:
+            self.reject_parameter_named(pattern.name, type_)
         form = type_.forms[index]
         self.e.uses.add(pattern.name.span, form)
         # A union with one variant needs no test, but reports show the first test.
@@ -227,6 +229,24 @@ class _Matcher:
         for argument, each in zip(pattern.arguments, form.fields, strict=True):
             part = core.Get(subject, each.name, type=each.type, span=subject.span)
             self.match(argument, part)
+
+    def reject_parameter_named(self, variant: tree.Identifier, union: Union) -> None:
+        """Report a parameter that hides the name of a variant, and could be the pattern too."""
+        match entity := self.scope.module.find_upper(variant.name):
+            case ParameterEntity():
+                type_ = self.e.types.of(entity.type, entity.module)
+            case BoundValue():
+                type_ = entity.term.type
+            case _:
+                return
+        if join(type_, union) is not None:
+            self.e.error(
+                "ambiguous-variant",
+                f"`{variant.name}` is both a parameter and a variant of `{union.name}`",
+                variant.span,
+                labels=(Label(entity.span, "the parameter"),),
+                help=("rename the parameter",),
+            )
 
     def not_a_form(self, pattern: tree.FormPattern, subject: core.Term, type_: Type) -> None:
         """Compile a pattern name that is no variant: compare with a parameter, or report it."""

@@ -71,9 +71,9 @@ def processes_of_group(group: GroupEntity) -> list[ProcessEntity]:
 
 def processes_of_member(scope: Scope, type_: Type) -> list[ProcessEntity]:
     """Return the processes that each value of a type runs."""
-    processes = _protocol_table(scope).processes
-    groups = groups_of(type_, [each.owner for each in processes])
-    return [each for each in processes if each.owner in groups]
+    table = _protocol_table(scope)
+    groups = groups_of(type_, table.owners)
+    return [each for each in table.processes if each.owner in groups]
 
 
 def has_value(process: ProcessEntity, member: core.Term | None, local: str, scope: Scope) -> bool:

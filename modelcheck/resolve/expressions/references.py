@@ -97,7 +97,9 @@ def lower_word(
     variable = scope.module.object_variables.get(name)
     if variable is not None:
         return read(e, variable, None, term.span, scope)
-    entity = scope.module.find_lower(name)
+    # A local hides an imported name in the whole process, also where it has no value.
+    is_hidden = name in scope.unavailable and scope.module.is_unlisted(name)
+    entity = None if is_hidden else scope.module.find_lower(name)
     e.uses.add(term.span, entity)
     match entity:
         case LetEntity():

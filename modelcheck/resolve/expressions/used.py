@@ -43,9 +43,7 @@ def _declarations(module: Module, argument: tree.Term) -> list[Span]:
     entity = module.lower.get(argument.name)
     if isinstance(entity, LetEntity | EffectEntity) and entity.module is module:
         places.append(entity.span)
-    for each in module.variables:
-        if each.module == module.instance and each.short_name == argument.name and each.span:
-            places.append(each.span)
+    places += (each.span for each in module.variable_names if each.name == argument.name)
     if argument.name in module.actions:
         places.append(module.actions[argument.name].name.span)
     return places

@@ -206,6 +206,7 @@ class Module:
     parent                      the table that is searched for names that this one lacks
     upper, lower                the declarations with upper-case and with lower-case names
     owners, variables, initial  the groups, variables and initial values, once they are elaborated
+    variable_names              the names of the table's own variables, as they are written
     object_variables            the variables of an object, which are read without a group name
     lowered                     the syntax trees of the processes, once they are lowered
     procedures                  each procedure, with a lowered process that consists of its body
@@ -230,6 +231,7 @@ class Module:
     owners: list[Owner] = Factory(list)
     variables: list[CoreVariable] = Factory(list)
     initial: list[Initial] = Factory(list)
+    variable_names: list[tree.Identifier] = Factory(list)
     object_variables: dict[str, CoreVariable] = Factory(dict)
     processes: list[ProcessEntity] = Factory(list)
     observed: Observations = Factory(Observations)
@@ -357,6 +359,7 @@ class Declarer:
             case tree.State():
                 for group in d.groups:
                     self.group(group)
+                    module.variable_names += (each.name for each in group.variables)
             case tree.Let():
                 self.lower(
                     LetEntity(d.name.name, d.name.span, module, d.parameters or (), d.type, d.value)

@@ -10,10 +10,14 @@ from modelcheck.model.types import Bool, Option, Type, TypeOrigin, Union
 
 
 class Unknown(Enum):
-    """A value that is no constant: any value, or the member that runs the process."""
+    """A value that the text does not give."""
 
     ANY = auto()
+    """One that a step chooses, or takes from the state."""
+    VARYING = auto()
+    """A constant, but which one depends on a setting or on the path through the process."""
     MEMBER = auto()
+    """The member that runs the process."""
 
 
 class Known(NamedTuple):
@@ -42,7 +46,7 @@ def merged(left: Shape, right: Shape) -> Shape:
         return left
     if isinstance(left, Known) and isinstance(right, Known) and left.tag == right.tag:
         return Known(left.tag, tuple(map(merged, left.fields, right.fields)))
-    return Unknown.ANY
+    return Unknown.ANY if Unknown.ANY in (left, right) else Unknown.VARYING
 
 
 def overlap(left: Shape, right: Shape) -> bool:

@@ -121,7 +121,7 @@ class System:
     def state(self, name: str) -> list[Sym]:
         """Create an unconstrained symbolic state whose constants' names begin with `name`."""
         values = [
-            unknown(each.whole_type, f"{name}.{each.full_name}", listing=self.space.listing)
+            unknown(each.whole_type, f"{name}.{_symbol(each)}", listing=self.space.listing)
             for each in self.model.variables
         ]
         for action in self.model.counters:
@@ -383,3 +383,8 @@ def _in_domain(domain: Domain, value: Sym, frame: Frame) -> Expr:
             members = frame.value(whole)
             assert isinstance(members, Members) and isinstance(value, Members)
             return is_subset(value, members)
+
+
+def _symbol(variable: Variable) -> str:
+    """Name a variable, so that a module's `db.item` differs from the item of the option `db`."""
+    return f"{variable.owner.name}.{variable.name.replace('.', '/')}"

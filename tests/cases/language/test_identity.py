@@ -150,6 +150,34 @@ invariant I
     assert is_as_expected(load(text + CHECK))
 
 
+def test_a_bound_name_in_an_assumption_is_not_the_fault_of_that_name() -> None:
+    text = "fault crash\n  s3.put()\nassumption calm unless exists crash in {false}: crash\n"
+    assert load(f"{ON_NODES}{text}{CHECK}")["c"].model.assumptions == ("calm",)
+
+
+@pytest.mark.slow
+def test_the_solver_tells_the_item_of_an_option_from_the_variable_of_a_module() -> None:
+    text = """
+template Store(Client: type)
+  state
+    each Client
+      private item: bool = false
+sort Node
+use Store(Client = Node) as db
+state
+  each Node
+    db: bool? = true
+    item: bool = false
+invariant Same
+  forall n in Node: n.db == n.db.item or n.db == none
+proof P
+  for any Node
+  Same by induction
+"""
+    (proof,) = api.prove(load(text))
+    assert proof.verdict is ProofVerdict.VIOLATED
+
+
 # --- types ---
 
 

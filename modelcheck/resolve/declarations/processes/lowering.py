@@ -55,10 +55,12 @@ def lower_processes(module: Module, collector: Collector) -> None:
     procedures = {each.name.name: each for each in lowered if isinstance(each, tree.Procedure)}
     for name, procedure in procedures.items():
         alone = tree.Process(procedure.name, None, (), (), span=procedure.span)
-        inliner = Inliner(alone, procedures, lowering.fresh, collector)
+        inliner = Inliner(alone, procedures, lowering.fresh, module.unlisted, collector)
         module.procedures[name] = procedure, inliner.of_procedure(procedure)
     processes = (each for each in lowered if isinstance(each, tree.Process))
-    inliners = [Inliner(each, procedures, lowering.fresh, collector) for each in processes]
+    inliners = [
+        Inliner(each, procedures, lowering.fresh, module.unlisted, collector) for each in processes
+    ]
     module.lowered = named([(each.of_process(), each.paths) for each in inliners], module.actions)
     for action in (each for process in module.lowered for each in process.declaration.actions):
         Declarer(module, collector).action(action)

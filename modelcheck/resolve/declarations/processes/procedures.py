@@ -55,12 +55,14 @@ class Inliner:
 
     procedures  the procedures of the file, lowered except for their calls
     fresh       returns a name that the file does not use, given a prefix and the name of a local
+    unlisted    the names from imports without a list, which a local may hide
     paths       output: the path of each step, by its name
     """
 
     process: tree.Process
     procedures: Mapping[str, tree.Procedure]
     fresh: Callable[[str, str], str]
+    unlisted: Collection[str]
     collector: Collector
     paths: dict[str, Path] = Factory(dict)
     _calls: int = 0
@@ -107,6 +109,7 @@ class Inliner:
 
     def _inlined(self, call: Call, path: Path, callers: Collection[str]) -> Inlined:
         """Copy the procedure that is last on a path; `callers` are the locals of the others."""
+        self._reject_captures(self.procedures[call.procedure.name], callers)
         procedure, passed = self._with_member(self.procedures[call.procedure.name], call)
         values = tuple(
             tree.LocalLet(
@@ -136,6 +139,23 @@ class Inliner:
             result,
             span=call.span,
         )
+
+    def _reject_captures(self, procedure: tree.Procedure, callers: Collection[str]) -> None:
+        """Report an imported name that the copy of a procedure would take for a caller's local."""
+        hiding = set(callers)
+        if self.process.member is not None:
+            hiding.add(self.process.member.name.name)
+        if not (hiding := hiding.intersection(self.unlisted)):
+            return
+        hiding -= tree.names_bound_in(procedure)
+        for each in tree.nodes(procedure.body):
+            if isinstance(each, tree.Name) and each.name in hiding:
+                self.collector.error(
+                    "ambiguous-variable",
+                    f"`{each.name}` is ambiguous: it is imported, and a caller has such a local",
+                    each.span,
+                    help=("rename the local, or pass it to the procedure as an argument",),
+                )
 
     def _with_member(
         self, procedure: tree.Procedure, call: Call

@@ -1,0 +1,1 @@
+"""Models in which two declarations or connections could be mistaken for each other."""
