@@ -11,7 +11,7 @@ from typing import Any
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.model.model import Model
 from modelcheck.report.trace.cells import member_name
-from modelcheck.results.itf import encode, encode_state
+from modelcheck.results.itf import encode, encode_state, encode_variables
 from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Span
 
@@ -71,7 +71,7 @@ def run_of(model: Model, trace: Trace, abstract: Model | None = None) -> list[di
         taken = number < len(trace.states)
         entry["state"] = encode_state(model, trace.states[number]) if taken else None
         if abstract is not None and number < len(trace.mapped):
-            entry["mapped"] = encode_state(abstract, trace.mapped[number])
+            entry["mapped"] = encode_variables(abstract, trace.mapped[number])
     return entries
 
 

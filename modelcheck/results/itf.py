@@ -89,6 +89,15 @@ def encode_state(model: Model, state: State) -> dict[str, Any]:
     bounded fault is stored under the fault's name: `faults.crash`. The `proof` variables of a check
     are left out, unless `with_proof_variables` has computed them.
     """
+    encoded = encode_variables(model, state)
+    for fault in model.counters:
+        assert fault.counter is not None
+        encoded[f"faults.{fault.name}"] = state[fault.counter]
+    return encoded
+
+
+def encode_variables(model: Model, state: State) -> dict[str, Any]:
+    """Do as `encode_state` for a state without fault counters, such as a refinement maps to."""
     encoded: dict[str, Any] = {}
     for variable in model.visible_variables:
         value = state[variable.position]
@@ -96,9 +105,6 @@ def encode_state(model: Model, state: State) -> dict[str, Any]:
         encoded[variable.full_name] = (
             encode(variable.type, value) if key is None else _map(key, variable.type, value)
         )
-    for fault in model.counters:
-        assert fault.counter is not None
-        encoded[f"faults.{fault.name}"] = state[fault.counter]
     return encoded
 
 

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import json
+from pathlib import Path
+
 import pytest
 
 from modelcheck import api
 from modelcheck.browse.documents import matrix_document
 from modelcheck.results.matrix import Matrix
+from tests import command
 
 from .small import loaded, refused, run, verdicts
 
@@ -150,3 +154,16 @@ def test_a_cell_that_lacks_the_refinement_is_no_repair_of_it() -> None:
     matrix = Matrix.of(file.axes(), [(e, api.check(e.check, engine="reference")) for e in cells])
     _, violated = matrix_document(file, matrix)["cells"]
     assert (violated["property"], violated["repairs"]) == ("Tally", [])
+
+
+def test_json_has_the_mapped_states_of_a_module_with_a_fault_budget(tmp_path: Path) -> None:
+    text = CLOCK.replace(
+        "  liveness Full", "  fault reset at most 1\n    tally.value := 0\n  liveness Full"
+    )
+    text += "refines Tally(limits = Limits(0)) with (tally.value = clock.ticks)\n"
+    (tmp_path / "a.model").write_text(f"protocol A\n{text}check c\n  expect Tally fails\n")
+    ran = command.run("check", "a.model", "--engine", "reference", "--format", "json", cwd=tmp_path)
+    assert ran.code == 0, ran.err
+    properties = json.loads(ran.out)["files"][0]["checks"][0]["properties"]
+    (trace,) = (each["trace"] for each in properties if each["name"] == "Tally")
+    assert [list(each["mapped"]) for each in trace] == [["tally.value"]] * 2
