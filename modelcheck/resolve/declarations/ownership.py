@@ -8,7 +8,7 @@ survives a crash hides bugs, and so does a lock that a crash releases by mistake
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import cached_property
 
 from modelcheck.diagnostics import Collector, Label, Severity
@@ -77,6 +77,9 @@ class Ownership:
             origin = origin_of(use.type)
             if origin is None or rivals or not _is_definite(use, crash):
                 undecided.append((use, next(iter(rivals), None)))
+            elif self._is_sometimes_named(use, crash):
+                self._reject(crash, use, None)
+                return []
             else:
                 owned.append(Connection(origin, use.shape))
         if crash.member is None:
@@ -93,6 +96,21 @@ class Ownership:
         # An `on lose` block must not run twice for a connection that the file crashes itself.
         written = [(origin_of(each.type), self._finder.shape(each, {})) for each in named]
         return [each for each in dict.fromkeys(owned) if each not in written]
+
+    def _is_sometimes_named(self, use: ClientUse, crash: Crash) -> bool:
+        """Return true if a value has its own `lose` beside a crash, which may not be executed."""
+        for other in self.crashes:
+            if other.member is None or not other.is_beside(crash):
+                continue
+            is_certain = other.block.contains(crash.block) and other.statement.rule is None
+            is_same_type = is_member(other.member.type, use.type)
+            if (
+                is_same_type
+                and not is_certain
+                and self._finder.shape(other.member, {}) == use.shape
+            ):
+                return True
+        return False
 
     @cached_property
     def _of_processes(self) -> dict[ProcessEntity, list[ClientUse]]:
@@ -112,17 +130,32 @@ class Ownership:
 
     def _of_group(self, crash: Crash) -> list[ClientUse]:
         """Return the calls by actions that may be those of a group, as they use its variables."""
-        of_processes = [use for uses in self._of_processes.values() for use in uses]
         found = []
-        for action, use in self._of_actions:
-            if not use.module or not isinstance(use.shape, Known) or self._is_foreign(use):
-                continue
-            if any(each.writes and _contests(each, use) for each in of_processes):
-                continue
+        for action, use in self._calls_outside_processes():
             nodes = (each for each in walk(action) if isinstance(each, core.Read | stmt.Place))
             if any(e.variable.owner in crash.groups and not e.variable.module for e in nodes):
                 found.append(use)
         return found
+
+    def _calls_outside_processes(self) -> Iterator[tuple[Action, ClientUse]]:
+        """Yield the calls of modules whose client is a constant that no process or member owns."""
+        of_processes = [use for uses in self._of_processes.values() for use in uses]
+        for action, use in self._of_actions:
+            if not use.module or not isinstance(use.shape, Known) or self._is_foreign(use):
+                continue
+            if not any(each.writes and _contests(each, use) for each in of_processes):
+                yield action, use
+
+    def _possible_connections(self, crash: Crash, key: Union) -> Iterator[str]:
+        """Yield the values that a reader may take for connections of a group, without evidence."""
+        target = crash.statement.owner.span.text
+        yield from (each.name for each in key.forms if is_named_after(each.name, target))
+        has_process = any(each.owner in crash.groups for each in self.protocol.processes)
+        if not (has_process or crash.module or crash.place.instance):
+            # Nothing says which actions are those of such a group.
+            for _, use in self._calls_outside_processes():
+                if is_member(use.type, key):
+                    yield shown(use.shape, key)
 
     def _has_owner(self, type_: Type) -> bool:
         """Return true if each value of a type runs a process, or is a part of a module."""
@@ -185,8 +218,8 @@ class Ownership:
             if crash.covers(instance) and not any(is_member(each, key) for each in lost):
                 spared = f"what `{instance}` keeps for each `{spelled(key)}`"
             elif isinstance(key, Union) and all(each.type != key.origin for each in owned):
-                namesakes = (each.name for each in key.forms if is_named_after(each.name, target))
-                spared = next((f"the volatile state of `{name}`" for name in namesakes), None)
+                names = self._possible_connections(crash, key)
+                spared = next((f"the volatile state of `{name}`" for name in names), None)
             if spared is not None:
                 self.collector.error(
                     "survives-lose",

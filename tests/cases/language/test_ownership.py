@@ -86,6 +86,18 @@ def test_the_file_must_say_what_the_calls_do_not_decide(reason: str) -> None:
     assert is_as_expected(load(crashing(text, "{}", "lose only relay")))
 
 
+@pytest.mark.parametrize("line", ["if buf.has(Relay)\n    lose First", "closes: lose First"])
+def test_a_lose_that_may_not_run_does_not_replace_the_crash_of_a_connection(line: str) -> None:
+    text = crashing(OWNERS["call"], "{First}", f"{line}\n  lose relay")
+    assert refusal(text).startswith("ambiguous-connection")
+
+
+def test_a_group_without_a_process_gets_a_warning_whatever_its_connection_is_called() -> None:
+    group = "state\n  sender\n    volatile sent: bool = false\naction a\n  buf.write(First)"
+    warnings = load(crashing(group, "{}", "lose sender")).resolved.warnings
+    assert any(each.id == "survives-lose" and "`First`" in each.headline for each in warnings)
+
+
 def test_on_lose_runs_once_for_a_connection_that_is_also_named() -> None:
     text = """
 template Server(Client: type)
