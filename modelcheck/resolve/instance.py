@@ -18,7 +18,13 @@ from modelcheck.model.terms import Number, Term, Truth
 from modelcheck.model.types import Bag, Range, Seq, Set, Sort
 from modelcheck.model.values import cardinality
 from modelcheck.parse import tree
-from modelcheck.resolve.absent_modules import applied_settings, requested_names, validate_presence
+from modelcheck.resolve.absent_modules import (
+    absent_modules,
+    applied_settings,
+    is_absent,
+    requested_names,
+    validate_presence,
+)
 from modelcheck.resolve.axes import axis_names
 from modelcheck.resolve.baselines import undone_settings
 from modelcheck.resolve.checks import CheckTable, changed
@@ -232,8 +238,10 @@ def _requested_for_this_design(
     """Yield the rules and faults whose modules the check must have."""
     if file.table.checks.get(declared.name.name) is not declared:
         return  # a derived check, such as a baseline, copies the settings of another design
-    if not overrides.settings:
-        yield from requested_names(declared.settings, declared.faults)
+    # An override may select another design, but it excuses no mistake in the check itself.
+    absent = absent_modules(file.module, file.table.settings(declared))
+    own = requested_names(declared.settings, declared.faults)
+    yield from (each for each in own if is_absent(each.name, absent))
     # All cells of a matrix get the same overrides, whichever modules they have.
     if axis_names(file).isdisjoint(each.name.name for each in overrides.settings):
         yield from requested_names(overrides.settings, overrides.faults)
