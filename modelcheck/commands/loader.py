@@ -128,11 +128,12 @@ class Loader:
                     self.out.start_item()
                     with self.out.guarded(f"reading {path.as_posix()}"):
                         self.files.append(api.load_file(path))
-            if shipped.find(argument).is_dir():
+            found = shipped.find(argument)
+            if found.is_dir():
                 self.inside += self.files[before:]
             else:  # an earlier directory may have brought the same file
-                named = shipped.find(argument).resolve()
-                self.inside = [each for each in self.inside if Path(each.path).resolve() != named]
+                named = real_path(found)
+                self.inside = [each for each in self.inside if real_path(each.path) != named]
 
 
 def instance(options: Options, out: Console, file: api.File, name: str) -> Check | None:
