@@ -25,7 +25,7 @@ from modelcheck.report.markup import plain
 from .gallery_list import FOLDER, Exhibit, exhibits
 from .mechanisms import ROOT, claims, load, outcome
 
-# The title is not that of an index by `record`, which therefore refuses to write into the folder.
+# This index has no seal, so `record` refuses to write into the folder.
 HEAD = """\
 # A gallery of failures
 
