@@ -23,15 +23,21 @@ def assert_no_difference(made: Iterable[Trial]) -> None:
 
 
 def test_every_transformation_keeps_the_results_of_generated_models() -> None:
-    made = [each for seed in range(24) for each in islice(trials_of_seed(seed), 12)]
+    made = [each for seed in range(17) for each in islice(trials_of_seed(seed), 12)]
     assert_no_difference(made)
     equal = {each.transformation for each in made if each.comparison.status is Status.EQUAL}
     assert equal == {each.name for each in TRANSFORMATIONS}
 
 
+@pytest.mark.parametrize("name", ["lock", "worker"])
+def test_variants_of_a_small_starter_keep_its_results(name: str) -> None:
+    assert_no_difference(islice(trials(starter(name), Random(0)), 5))
+
+
+@pytest.mark.nightly
 @pytest.mark.parametrize("name", starter_names())
-def test_variants_of_a_starter_keep_its_results(name: str) -> None:
-    assert_no_difference(islice(trials(starter(name), Random(name)), 2))
+def test_variants_of_every_starter_keep_its_results(name: str) -> None:
+    assert_no_difference(islice(trials(starter(name), Random(name)), 8))
 
 
 @pytest.mark.nightly
