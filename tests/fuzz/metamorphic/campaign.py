@@ -111,7 +111,7 @@ def trials(project: Project, random: Random) -> Iterator[Trial]:
         if variant is None or variant.project in seen:
             continue
         seen.append(variant.project)
-        checks = variant.checks
+        checks: Sequence[str] | None = variant.checks
         if transformation.is_chained:
             checks = project.checks  # Otherwise a later change could get the blame for this one.
         elif checks is None:  # Later checks have more settings, so they are preferred.

@@ -131,7 +131,7 @@ def renamed(outline: Outline, renamings: Sequence[Renaming]) -> Variant:
         evolve(outline.project, files=files),
         renamings[0].kind if len(renamings) == 1 else "several names",
         ", ".join(f"{each.old} to {each.new}" for each in renamings),
-        new_name=partial(re.sub, r"[\w.-]+", in_path),
+        new_name=partial(re.sub, r"^[\w.]+$", in_path),  # not the words of `two-writes`
         may_clash=any(each.relation is Relation.CLASH for each in renamings),
         parts=lambda: (renamed(outline, [each]) for each in renamings),
     )
