@@ -84,6 +84,7 @@ def test_the_command_saves_a_failing_pair(tmp_path: Path, monkeypatch: pytest.Mo
     def assume_more(outline: Outline, _: Random) -> Variant:
         return Variant(outline.project.with_text(f"{outline.project.text}assumption more\n"), "")
 
+    monkeypatch.setattr(campaign, "generate", lambda _: PROJECT)
     arguments = ["--variants", "1", "--failures", str(tmp_path)]
     assert main(arguments) == 0
     wrong = campaign.Transformation("assume more", assume_more, 1)
