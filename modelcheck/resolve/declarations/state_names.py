@@ -14,7 +14,7 @@ from typing import NamedTuple
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.types import Sort, Type, TypeOrigin, origin_of
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.processes.lowered import all_locals
+from modelcheck.resolve.declarations.processes.lowered import all_locals, group_of_process
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.names import Module
@@ -67,14 +67,6 @@ def state_names(
         key = terms.types.named(group.name.name, group.name.span, table)
         blocks.append(_Block(group, table, key))
     return _group_names(blocks, protocol) | _variable_names(blocks, of_processes)
-
-
-def group_of_process(process: tree.Process) -> tree.Group:
-    """Return a declaration, without variables, of the group that a process belongs to."""
-    if process.member is None:
-        return tree.Group("single", process.name, (), span=process.name.span)
-    key = process.member.domain.span
-    return tree.Group("each", tree.Identifier(key.text, span=key), (), span=key)
 
 
 def _group_names(blocks: Sequence[_Block], protocol: Module) -> dict[Declared, str]:

@@ -53,10 +53,9 @@ from modelcheck.resolve.declarations.processes.local_types import (
     Step,
     places_of,
 )
-from modelcheck.resolve.declarations.processes.lowered import all_locals
+from modelcheck.resolve.declarations.processes.lowered import all_locals, group_of_process
 from modelcheck.resolve.declarations.sequential import validate_order
 from modelcheck.resolve.declarations.state import StateBlock, evaluate
-from modelcheck.resolve.declarations.state_names import group_of_process
 from modelcheck.resolve.declarations.statements import BodyWrites, Statements
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.calls import parameter_types

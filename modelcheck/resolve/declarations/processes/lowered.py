@@ -148,3 +148,11 @@ def _matched(condition: tree.Term | None) -> Iterator[tuple[str, Span]]:
         case tree.Is(_, pattern):
             names = (each for each in tree.nodes(pattern) if isinstance(each, tree.BindPattern))
             yield from ((each.name, each.span) for each in names if each.name != "_")
+
+
+def group_of_process(process: tree.Process) -> tree.Group:
+    """Return a declaration, without variables, of the group that a process belongs to."""
+    if process.member is None:
+        return tree.Group("single", process.name, (), span=process.name.span)
+    key = process.member.domain.span
+    return tree.Group("each", tree.Identifier(key.text, span=key), (), span=key)
