@@ -204,6 +204,8 @@ class _Proving:
                 continue
             # Another file may use the same name for a parameter of its own.
             name = entity.name if is_own else f"{Path(entity.span.source.path).stem}.{entity.name}"
+            if name in texts:  # a local file may have the name of a shipped one
+                name = f"{entity.span.source.path}:{entity.name}"
             texts[name] = " ".join(entity.default.span.text.split())
         return Settings({name: value_from_text(text) for name, text in texts.items()})
 

@@ -9,6 +9,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
 
 from .written import is_as_expected, load, refusal
@@ -283,6 +284,15 @@ def test_a_let_of_an_imported_protocol_does_not_read_a_namesake(tmp_path: Path) 
     library = f"protocol Other\n{STATE}let is_zero = s.x == 0\n"
     text = f'import "./lib.model" (is_zero)\n{STATE}invariant I\n  is_zero\n'
     assert first_error(tmp_path, library, text) == "state-in-constant"
+
+
+def test_a_proof_states_the_defaults_of_two_libraries_with_one_file_name(tmp_path: Path) -> None:
+    (tmp_path / "other").mkdir()
+    (tmp_path / "other" / "lib.model").write_text("param MAX: int = 2\nlet two = MAX\n")
+    text = f'import "./lib.model" (one)\nimport "./other/lib.model" (two)\n{STATE}'
+    text += "invariant I\n  s.x + one < two\nproof P\n  I by induction\n"
+    file = with_library(tmp_path, "param MAX: int = 1\nlet one = MAX\n", text)
+    assert sorted(open_proof(file.resolved, "P").defaults.values.values()) == [1, 2]
 
 
 # --- named rules ---
