@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from itertools import permutations
 from pathlib import Path
 
 import pytest
@@ -405,7 +404,7 @@ check plain
     assert is_as_expected(load(text))
 
 
-@pytest.mark.parametrize("order", permutations(["three", "five"]))
+@pytest.mark.parametrize("order", [("three", "five"), ("five", "three")])
 def test_a_setting_reads_the_module_of_its_own_check(order: tuple[str, ...]) -> None:
     file = api.load_file(CASES / "setting_reads_the_module_of_the_previous_check.model")
     budgets = {name: file[name].model.actions[0].at_most for name in order}
