@@ -194,6 +194,8 @@ class TemplateWriter:
         if self.random.random() < 0.5:
             arguments += f", CAP{inner.number} = CAP%, stride{inner.number} = stride%"
         self.members.append(f"use {inner.name}({arguments}) as inner%")
+        # A crash that spares the inner module can leave the number of states as it is.
+        self.members.append(f"invariant InStep%\n  is_filled% == inner%.is_filled{inner.number}")
         self.updates.append(filled(inner.call, "inner%", "caller%"))
         self.reads += (each.replace("@", "@.inner%") for each in inner.reads if "@" in each)
         self.rules += (filled(each, "@.inner%") for each in inner.rules)
