@@ -20,7 +20,12 @@ def reorder_declarations(outline: Outline, random: Random) -> Variant:
 
 
 def _shuffled(declarations: list[str], random: Random) -> str:
+    uses = [each for each in declarations if first_word(each) == "use"]
     random.shuffle(declarations)
+    # An initial value can read only the variables above it, also through an argument.
+    if any(f"{alias}." in "".join(uses) for alias in re.findall(r" as (\w+)", "".join(uses))):
+        in_order = iter(uses)
+        declarations = [next(in_order) if each in uses else each for each in declarations]
     declarations.sort(key=lambda each: first_word(each) != "protocol")
     text = ""
     for each in declarations:
