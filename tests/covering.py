@@ -19,6 +19,7 @@ from modelcheck.native.lower.program import lower
 from tests import corpus
 from tests.differential.native.agreement import WRITTEN
 from tests.protocols import catalog
+from tests.searching import plain_search
 
 MEASURED = ["*/modelcheck/native/lower/*", "*/modelcheck/interpreter/*"]
 SUGGESTIONS = 5
@@ -33,7 +34,7 @@ def branches(path: Path) -> set[Branch]:
     coverage = Coverage(data_file=None, branch=True, include=MEASURED)
     with coverage.collect():
         lower(check.model, WRITTEN[0], detailed=True)
-        api.check(check, Limits(states=5), "reference")
+        plain_search(check, Limits(states=5), "reference")
     data = coverage.get_data()
     return {(name, *arc) for name in data.measured_files() for arc in data.arcs(name) or ()}
 

@@ -12,7 +12,6 @@ from unittest.mock import patch
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Model
@@ -20,9 +19,10 @@ from modelcheck.native.budget import current_budget
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.search import prepare, stepper
 from modelcheck.results.outcome import Outcome
+from tests.searching import plain_search
 
 End: TypeAlias = tuple[dict[str, Any], Limits]
-"""What ends a search: options of `api.check`, and limits."""
+"""What ends a search: options of `plain_search`, and limits."""
 
 EARLY: tuple[End, ...] = (({}, Limits()), ({}, Limits(states=40)), ({}, Limits(depth=3)))
 NEVER: End = ({"keep_going": True}, Limits())
@@ -71,11 +71,11 @@ def compare(check: Check, *ends: End, threads: tuple[int, ...] = THREADS) -> Non
     """Fail unless counts, verdicts, traces, reasons and warnings are the same, or the refusals."""
     for how, limits in ends:
         try:
-            right = api.check(check, limits, "reference", **how)
+            right = plain_search(check, limits, "reference", **how)
         except SpecError as refused:  # there is nothing to judge
             with pytest.raises(SpecError, match=re.escape(str(refused))):
-                api.check(check, limits, "native", **how)
+                plain_search(check, limits, "native", **how)
             continue
         for number in threads:
-            ours = api.check(check, limits, "native", threads=number, **how)
+            ours = plain_search(check, limits, "native", threads=number, **how)
             assert not list(differences(ours, right)), (check.name, how, limits, number)

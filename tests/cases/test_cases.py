@@ -16,6 +16,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.report.trace.violation import report
 from tests.differential.native.agreement import compare as compare_states
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 
 FILES = sorted(Path(__file__).parent.glob("*.model"))
 STATES = 5
@@ -59,7 +60,7 @@ def test_case(path: Path) -> None:
     assert file.checks, "a case says in a check what is right"
     for name in file:
         check = file[name]
-        outcome = api.check(check)
+        outcome = plain_search(check)
         assert outcome.as_expected, (name, outcome.unmet_expectations, outcome.results)
         assert all(report(outcome, found) for found in outcome.results)
         compare(check, ({}, Limits()), NEVER, threads=(1, 2))

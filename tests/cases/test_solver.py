@@ -10,6 +10,7 @@ from modelcheck import api
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
+from tests.searching import plain_search
 
 FILES = sorted(Path(__file__).parent.glob("solver_*.model"))
 FILES += sorted(Path(__file__).parent.glob("field_*.model"))
@@ -26,7 +27,7 @@ def violations(outcome: Outcome) -> dict[str, int | None]:
 def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
     file = api.load_file(path)
     check = file[next(iter(file))]
-    searched = api.check(check, engine="reference", keep_going=True)
+    searched = plain_search(check, engine="reference", keep_going=True)
     assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
     for proved in file.prove(options=ProofOptions(suggest=False)) if file.proofs else ():
         assert (proved.verdict is ProofVerdict.PROVED) == (not violations(searched))

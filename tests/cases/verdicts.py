@@ -40,13 +40,14 @@ def verdicts(path: Path) -> dict[str, Any]:
 
 
 def _of_check(check: Check) -> dict[str, Any]:
-    from modelcheck import Limits, api
+    from modelcheck import Limits
     from modelcheck.checking.smaller_instances import is_too_large
+    from tests.searching import plain_search
 
-    limited = api.check(check, Limits(states=2), engine="reference")
+    limited = plain_search(check, Limits(states=2), engine="reference")
     return {
-        "native": _of_outcome(api.check(check)),
-        "reference": _of_outcome(api.check(check, engine="reference")),
+        "native": _of_outcome(plain_search(check)),
+        "reference": _of_outcome(plain_search(check, engine="reference")),
         "limited": _of_outcome(limited),
         "too large": is_too_large(limited),
     }

@@ -18,6 +18,7 @@ from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.solver.task import Task
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 _HEAD = """\
 protocol Drawn
@@ -76,7 +77,7 @@ def proved(text: str) -> ProofResult:
 
 def holds(file: api.File, name: str) -> bool:
     """Whether the referee finds the property true in every check."""
-    outcomes = (api.check(file[each], engine="reference", keep_going=True) for each in file)
+    outcomes = (plain_search(file[each], engine="reference", keep_going=True) for each in file)
     return all(each[name].verdict is Verdict.HOLDS for each in outcomes)
 
 

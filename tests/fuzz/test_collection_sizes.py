@@ -9,7 +9,6 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
 from modelcheck.analysis.collection_sizes import UNKNOWN, CollectionSizes, most_of_type
 from modelcheck.diagnostics import SpecError
 from modelcheck.interpreter.frame import Evaluator, Frame
@@ -20,6 +19,7 @@ from modelcheck.model.types import Bag, Seq, Set
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.population import model
 from tests.samples import Sample
+from tests.searching import plain_search
 
 
 def length_in(frame: Frame, name: str) -> int:
@@ -52,5 +52,5 @@ def test_no_collection_exceeds_its_bound(
     for seed in sample(seeds, 80):
         with suppress(SpecError):  # it has no initial state, or grows for ever
             check = load(model(seed).files).checks()[0]
-            api.check(check, Limits(states=20), "reference", keep_going=True)
+            plain_search(check, Limits(states=20), "reference", keep_going=True)
     assert tighter["Collect"] and tighter["Combine"], tighter

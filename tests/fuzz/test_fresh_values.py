@@ -12,6 +12,7 @@ from modelcheck.solver.formulas.scalars import Unsupported
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 
 WRAPPERS = [
     ("type {new} = set of {old}", "{{x}}"),
@@ -63,7 +64,7 @@ check only
 def test_a_fresh_value_differs_from_one_that_a_random_type_holds(seed: int) -> None:
     text = generate(seed)
     check = api.load_source(Source("hidden.model", text))["only"]
-    outcome = api.check(check)
+    outcome = plain_search(check)
     assert outcome.as_expected, text
     compare(check, NEVER, threads=(1,))
     with suppress(Unsupported):  # the solver lacks some nested collections

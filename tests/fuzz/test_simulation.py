@@ -20,13 +20,14 @@ from tests.differential.liveness.check_lasso import complaint
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.population import FEW_STATES, model
 from tests.samples import Sample
+from tests.searching import plain_search
 
 
 def compare(seed: int) -> Counter[str]:
     """Require that every verdict of a simulation is true, and count their kinds."""
     check = evolve(load(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
     try:
-        right = api.check(check, FEW_STATES, "reference", keep_going=True)
+        right = plain_search(check, FEW_STATES, "reference", keep_going=True)
     except SpecError:  # it has no initial state, or grows for ever
         return Counter()
     sampled = api.simulate(check, SimulationOptions(100, seed, 30, keep_going=True)).outcome
@@ -63,7 +64,7 @@ def compare_hunt(seed: int) -> int:
     check = evolve(load(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=50))
     try:
-        right = api.check(check, FEW_STATES, "reference", keep_going=True)
+        right = plain_search(check, FEW_STATES, "reference", keep_going=True)
         hunted = [each for each in api.check_with(check, options).results if each.origin]
     except SpecError:
         return 0

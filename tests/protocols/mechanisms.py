@@ -19,6 +19,7 @@ from modelcheck.report.checks.summary import counts
 from modelcheck.report.checks.words import expectation, finding
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import Outcome
+from tests.searching import plain_search
 
 from .gallery_list import linked
 
@@ -74,7 +75,7 @@ def load(file: str) -> api.File:
 @cache
 def outcome(file: str, check: str) -> Outcome:
     """What comes of a check as the file has it."""
-    return api.check(load(file)[check])
+    return plain_search(load(file)[check])
 
 
 def files(every: Iterable[Claim]) -> list[str]:

@@ -18,6 +18,7 @@ from modelcheck.report.checks.recorded import read
 from modelcheck.report.checks.words import finding
 from modelcheck.report.trace.table import table
 from modelcheck.results.outcome import PropertyResult
+from tests.searching import plain_search
 
 from .catalog import FILES, sweep
 from .gallery import index, pages, searched_record, unlisted
@@ -70,7 +71,7 @@ def test_a_record_is_what_a_search_gives_now(file: str) -> None:
         text, check = each.record.read_text("utf-8"), load(file)[each.check]
         assert text == searched_record(each), RECORD
         for run in read(text).runs:
-            follow(check, run, api.check)
+            follow(check, run, plain_search)
             opened, searched = open_run(check, run).result, outcome(file, each.check)[run.name]
             assert isinstance(opened, PropertyResult), (each.check, str(opened))
             assert (finding(opened), opened.reason) == (finding(searched), searched.reason)

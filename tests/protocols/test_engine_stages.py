@@ -14,6 +14,7 @@ import pytest
 import modelcheck
 from modelcheck import api
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .mechanisms import outcome
 
@@ -178,7 +179,7 @@ def loaded(stage: str) -> api.File:
 
 @pytest.mark.parametrize(("stage", "symptoms"), cases())
 def test_a_setting_has_exactly_these_symptoms(stage: str, symptoms: set[str]) -> None:
-    found = api.check(loaded(stage)["all"], engine="reference", keep_going=True)
+    found = plain_search(loaded(stage)["all"], engine="reference", keep_going=True)
     assert {name for name in SYMPTOMS if found[name].trace} == symptoms
     assert {each.name for each in found.results if each.trace} <= symptoms
 

@@ -21,6 +21,7 @@ from modelcheck.results.outcome import Verdict
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Effort, ProofOptions, ask
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .mechanisms import PROTOCOLS, load
 
@@ -110,7 +111,7 @@ def test_every_safety_property_is_the_goal_of_a_proof() -> None:
 
 @each_variant
 def test_without_its_safeguard_a_goal_is_false(variant: Variant) -> None:
-    outcome = api.check(edited(variant.edit)[variant.check], until=[variant.goal])
+    outcome = plain_search(edited(variant.edit)[variant.check], until=[variant.goal])
     assert outcome[variant.goal].verdict is Verdict.FAILS
 
 

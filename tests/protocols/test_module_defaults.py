@@ -13,6 +13,7 @@ import pytest
 
 import modelcheck
 from tests.markers import nightly_if
+from tests.searching import plain_search
 
 FOLDER = Path(__file__).with_name("module_defaults")
 
@@ -37,7 +38,7 @@ def test_every_fault_happens_by_default_in_a_small_search(name: str) -> None:
     happened: set[str] = set()
     for check in file.checks:
         assert set(check.settings.budgets.values()) <= {0}, "the other budgets are the defaults"
-        outcome = modelcheck.check(file[check.name])
+        outcome = plain_search(file[check.name])
         report = modelcheck.describe(outcome)
         assert outcome.as_expected, report
         assert outcome.stats.distinct <= MOST_STATES

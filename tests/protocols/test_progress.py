@@ -10,7 +10,6 @@ from collections.abc import Collection, Mapping
 import pytest
 from attrs import Factory, evolve, frozen
 
-from modelcheck import api
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.model.model import Invariant, Liveness
 from modelcheck.model.settings import Settings, SettingValue
@@ -19,6 +18,7 @@ from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.solver.queries import Effort, ProofOptions, ask
 from modelcheck.solver.rank.conditions import Conditions
 from modelcheck.solver.rank.prover import STUCK
+from tests.searching import plain_search
 
 from .catalog import path_of
 from .mechanisms import load
@@ -66,7 +66,7 @@ def only_progress(model: str) -> Outcome:
     """The outcome of the model's case, whose check keeps no property but that about progress."""
     case, goal = CASES[model], GOALS[model]
     # A search that needs larger capacities builds the model anew, so change it only afterwards.
-    found = api.check(
+    found = plain_search(
         load(model).instance(case.check, Settings(case.settings, budgets=case.budgets))
     )
     alone = evolve(found.check.model, properties=(found.check.model.property(goal),))
@@ -87,7 +87,7 @@ def test_to_finish_is_to_reach_the_state_in_which_nothing_is_lost(model: str) ->
 
 @pytest.mark.parametrize("model", GOALS)
 def test_a_job_finishes_after_faults_and_needs_each_fair_mark(model: str) -> None:
-    outcome = with_fairness_needed(only_progress(model), api.check)
+    outcome = with_fairness_needed(only_progress(model), plain_search)
 
     assert outcome[GOALS[model]].verdict is Verdict.HOLDS
     faults = {each.name for each in outcome.check.model.actions if each.fault}
@@ -99,12 +99,12 @@ def test_a_job_finishes_after_faults_and_needs_each_fair_mark(model: str) -> Non
 
 @pytest.mark.parametrize("model", ["streams/flink_2pc_db", "streams/flink_2pc_kafka"])
 def test_covered_rows_become_visible_even_if_the_job_gets_no_further(model: str) -> None:
-    check = api.check(load(model)["correct"]).check  # with its final capacities
+    check = plain_search(load(model)["correct"]).check  # with its final capacities
     job = ("invoke", "trigger_checkpoint", "snapshot_state", "complete_checkpoint")
     actions = (evolve(e, fairness=None) if e.name in job else e for e in check.model.actions)
     stalling = evolve(check, model=evolve(check.model, actions=tuple(actions)))
 
-    outcome = api.check(stalling, keep_going=True)
+    outcome = plain_search(stalling, keep_going=True)
 
     assert outcome["Visible"].verdict is Verdict.HOLDS
     assert outcome["Finishes"].verdict is Verdict.LIVELOCKS

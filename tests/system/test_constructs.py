@@ -15,6 +15,7 @@ from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import NotRenamed, rename
 from modelcheck.lsp.workspace import Workspace
 from tests.command import run
+from tests.searching import plain_search
 from tests.system.browse.stock import data_of
 
 MODEL = Path(__file__).with_name("constructs.model")
@@ -63,7 +64,7 @@ def test_an_adapter_is_not_asked_for_private_variables_or_fresh_values() -> None
 
 def test_browse_takes_steps_by_their_paths_and_hides_private_variables() -> None:
     steps = "worker.save.read(w1)|worker.save.commit(w1)|inspect(w2)|crash_janitor"
-    site = Site([MODEL], api.check)
+    site = Site([MODEL], plain_search)
     (name,) = site._paths
     page = site.answer("run", urlencode({"file": name, "check": "small", "then": steps}))
     assert page is not None

@@ -16,6 +16,7 @@ from modelcheck.model.model import Check
 from modelcheck.results.reasons import Stopped
 from modelcheck.results.result import Status
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 DIGITS = """\
 protocol Digits
@@ -59,7 +60,7 @@ def growing(monkeypatch: pytest.MonkeyPatch) -> None:
 )
 def test_a_limit_stops_a_scenario(start: str, steps: int, limits: Limits, stop: Stop) -> None:
     """There are 10^12 states, at the start or after the steps."""
-    outcome = api.check(digits(12, start, steps), limits)
+    outcome = plain_search(digits(12, start, steps), limits)
     assert outcome.status is Status.UNDECIDED
     assert outcome["scenario-1"].reason == Stopped((stop,))
     assert not is_too_large(outcome), "a smaller instance would be searched without the scenario"
@@ -67,7 +68,7 @@ def test_a_limit_stops_a_scenario(start: str, steps: int, limits: Limits, stop: 
 
 @pytest.mark.parametrize(("states", "status"), [(100, Status.PASS), (99, Status.UNDECIDED)])
 def test_a_scenario_may_have_as_many_states_as_the_limit(states: int, status: Status) -> None:
-    assert api.check(digits(2), Limits(states=states)).status is status
+    assert plain_search(digits(2), Limits(states=states)).status is status
 
 
 def test_the_search_continues_with_the_time_that_the_scenarios_have_left(
@@ -76,12 +77,14 @@ def test_the_search_continues_with_the_time_that_the_scenarios_have_left(
     deadline = Deadline(1000)
     monkeypatch.setattr(api, "Deadline", lambda _: deadline)
     monkeypatch.setattr(engines, "Deadline", lambda _: pytest.fail("the time started again"))
-    assert api.check(digits(1, expect="expect holds"), Limits(seconds=1000), "reference")
+    assert plain_search(digits(1, expect="expect holds"), Limits(seconds=1000), "reference")
 
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("growing")
 def test_the_reference_engine_obeys_the_memory_limit() -> None:
-    outcome = api.check(digits(12, "= 0", expect="expect holds"), Limits(memory=2500), "reference")
+    outcome = plain_search(
+        digits(12, "= 0", expect="expect holds"), Limits(memory=2500), "reference"
+    )
     assert outcome.status is Status.UNDECIDED
     assert outcome.limits == (Stop(StopReason.MEMORY, 2500),)

@@ -12,6 +12,7 @@ from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 
 def call(*words: str) -> tuple[int, str]:
@@ -39,4 +40,4 @@ def outcome(text: str, **how: Any) -> Outcome:
     """The outcome of the only check."""
     file = api.load_source(Source("case.model", text))
     (name,) = file
-    return api.check(file[name], **how)
+    return plain_search(file[name], **how)

@@ -18,6 +18,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.report.reasons import reason_text
 from modelcheck.results.outcome import Verdict
 from tests import corpus
+from tests.searching import plain_search
 
 from .ask import call, outcome, told
 
@@ -56,9 +57,9 @@ UNFAIR = THREE.replace("fair action", "action")
 @pytest.mark.parametrize("name", ["correct", "unfair_link"])
 def test_c04_the_verdicts_do_not_depend_on_the_number_of_workers(name: str) -> None:
     check = api.load(corpus.ALTERNATING_BIT)[name]
-    first = api.check(check, threads=1)
+    first = plain_search(check, threads=1)
     for threads in (2, 8) * 3:
-        again = api.check(check, threads=threads)
+        again = plain_search(check, threads=threads)
         assert again.results == first.results
         assert [each.trace for each in again.results] == [each.trace for each in first.results]
 
@@ -77,7 +78,7 @@ def test_c05_fairness_is_asked_of_runs_and_not_of_components(engine: str) -> Non
     ],
 )
 def test_c05_every_lasso_is_a_real_run_whose_loop_is_fair(file: str, check: str, name: str) -> None:
-    result = api.check(api.load(file)[check])
+    result = plain_search(api.load(file)[check])
     found, model = result[name], result.check.model
     assert found.trace is not None and found.trace.loop is not None
     assert replay(model, found.trace) is None

@@ -15,6 +15,7 @@ from modelcheck.report.trace.cells import lanes
 from modelcheck.report.trace.table import LONGEST_TRACE, table
 from modelcheck.report.trace.violation import report
 from tests import corpus
+from tests.searching import plain_search
 
 from .ask import outcome, told
 
@@ -225,7 +226,7 @@ def test_c15_there_is_one_line_with_the_kind_the_name_and_the_place(
     ("file", "check"), [(corpus.FENCED_LEADER, "reused_token"), (corpus.TWO_PHASE, "no_log")]
 )
 def test_c24_no_shorter_trace_exists(file: str, check: str) -> None:
-    result = api.check(api.load(file)[check])
+    result = plain_search(api.load(file)[check])
     semantics = Semantics(result.check.model)
     for found in result.results:
         if found.kind != "invariant" or found.trace is None:

@@ -9,6 +9,7 @@ from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 Count = tuple[int, int, int]
 
@@ -27,13 +28,13 @@ def loaded(text: str, path: str = "small.model") -> api.File:
 def run(text: str, check: str | None = None, *, all_states: bool = True) -> Outcome:
     """What is found by the check of this name, without one by the first."""
     file = loaded(text)
-    return api.check(file[check or next(iter(file))], keep_going=all_states)
+    return plain_search(file[check or next(iter(file))], keep_going=all_states)
 
 
 def ran(text: str) -> dict[str, Outcome]:
     """What every check of the text finds, as the command line would run it."""
     file = loaded(text)
-    return {name: api.check(file[name]) for name in file}
+    return {name: plain_search(file[name]) for name in file}
 
 
 def counts(text: str, check: str | None = None) -> Count:

@@ -6,6 +6,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck import api
+from tests.searching import plain_search
 
 from .written import comes_out, load
 
@@ -53,7 +54,7 @@ def test_equations_are_solved(init: str, count: int, solved: str) -> None:
     comes_out(text)
     check = load(text)["c"]
     assert {e.variable.name for e in check.model.equations} == {"top", "next", "leads", *solved}
-    assert api.check(evolve(check, model=evolve(check.model, equations=()))).as_expected
+    assert plain_search(evolve(check, model=evolve(check.model, equations=()))).as_expected
     assert api.simulate(check).outcome["Right"].verdict.value != "fails"
 
 

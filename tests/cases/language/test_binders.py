@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from tests.searching import plain_search
 
 from .small import counts, loaded, names, refused, run, verdicts
 
@@ -167,7 +167,7 @@ invariant EachIsThereOnce
   (sum s in subset of {domain}: size(s)) == {count * 2**count // 2}
 {chr(10).join(each)}
 """
-    outcome = api.check(loaded(text)["only"], engine=engine)
+    outcome = plain_search(loaded(text)["only"], engine=engine)
     assert outcome.as_expected
     assert outcome.stats.distinct == count + 1
     assert outcome.stats.generated == 1 + (count + 1) * 2**count

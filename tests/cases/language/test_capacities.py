@@ -11,6 +11,7 @@ from modelcheck import api
 from modelcheck.checking.remembered_capacities import RememberedCapacities
 from modelcheck.cli import program
 from modelcheck.native import engine
+from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
 
@@ -54,7 +55,7 @@ def test_sizes_on_both_sides_of_each_capacity(end: int) -> None:
 @pytest.mark.slow
 def test_a_violation_behind_the_first_capacity_is_found() -> None:
     text = fills(20, "Few fails in 18 steps", "invariant Few\n  s.n < 18")
-    assert api.check(load(text)["c"]).as_expected
+    assert plain_search(load(text)["c"]).as_expected
     assert api.simulate(load(text)["c"]).outcome["Few"].steps == 18
 
 
@@ -64,7 +65,7 @@ def test_a_violation_behind_the_first_capacity_is_found() -> None:
 )
 def test_a_written_bound_is_a_claim_and_hides_nothing(small: str, kind: str) -> None:
     more = "action over\n  s.small += 1\ninvariant Few\n  s.n < 9"
-    outcome = api.check(load(fills(10, f"holds, {kind}", more, small))["c"])
+    outcome = plain_search(load(fills(10, f"holds, {kind}", more, small))["c"])
     assert outcome[kind].steps == 1 and outcome["Few"].steps == 9
     assert outcome.as_expected is False
 
@@ -75,7 +76,7 @@ def test_what_lacks_room_beyond_the_longest_trace_gets_it(
     most: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(engine, "MOST_STEPS", most)
-    assert api.check(load(fills(9, "holds, distinct 10"))["c"]).as_expected
+    assert plain_search(load(fills(9, "holds, distinct 10"))["c"]).as_expected
 
 
 def test_a_bound_grows_although_its_overflow_has_no_trace(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -83,20 +84,20 @@ def test_a_bound_grows_although_its_overflow_has_no_trace(monkeypatch: pytest.Mo
     monkeypatch.setattr(RememberedCapacities, "start", lambda _: None)  # a guess would suffice
     # The engine itself names a bound that is exceeded, but only while that is moderate.
     text = "state\n  s\n    n: int = 0\naction up\n  limit s.n < 200000\n  s.n += 60000\n"
-    assert api.check(load(f"{text}check c\n  expect holds, distinct 5\n")["c"]).as_expected
+    assert plain_search(load(f"{text}check c\n  expect holds, distinct 5\n")["c"]).as_expected
 
 
 @pytest.mark.slow
 def test_an_error_without_a_trace_is_not_grown_away(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(engine, "MOST_STEPS", 0)
-    outcome = api.check(load(fills(1, "holds", "action over\n  s.small += 1"))["c"])
+    outcome = plain_search(load(fills(1, "holds", "action over\n  s.small += 1"))["c"])
     assert outcome.as_expected is None and "has no trace" in outcome.warnings[-1].headline
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("value", [3, 4, 1023, 1024, -5000])
 def test_an_initial_value_gets_its_room(value: int) -> None:
-    assert api.check(load(fills(1, "holds", small=f"int = {value}"))["c"]).as_expected
+    assert plain_search(load(fills(1, "holds", small=f"int = {value}"))["c"]).as_expected
 
 
 @pytest.mark.slow
@@ -149,7 +150,7 @@ def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 
 def test_a_search_that_was_still_growing_has_no_estimate() -> None:
     text = "state\n  s\n    n: int = 0\naction up\n  s.n += 1\ncheck c\n  expect holds\n"
-    outcome = api.check(load(text)["c"], api.Limits(states=100))
+    outcome = plain_search(load(text)["c"], api.Limits(states=100))
     assert (
         "still growing" in outcome.warnings[-1].headline and outcome.stats.measured.estimate is None
     )
@@ -158,7 +159,7 @@ def test_a_search_that_was_still_growing_has_no_estimate() -> None:
 @pytest.mark.slow
 def test_a_violation_is_shown_although_a_number_never_ends() -> None:
     text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ninvariant Low\n  s.n < 3\n"
-    outcome = api.check(load(f"{text}check c\n  expect holds\n")["c"])
+    outcome = plain_search(load(f"{text}check c\n  expect holds\n")["c"])
     assert outcome["Low"].steps == 2 and "still growing" in outcome.warnings[-1].headline
 
 

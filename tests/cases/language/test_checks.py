@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.model.limits import Limits
+from tests.searching import plain_search
 
 from .small import loaded, ran, refused
 
@@ -174,7 +174,7 @@ def test_a_default_may_read_parameters_and_a_setting_of_the_command_line_wins() 
     file = loaded(FILE + "\ncheck a\n  Node = 1, MAX = 2\n  expect Any holds\n")
     assert file["a"].model.actions[1].at_most == 2
     given = file.instance("a", settings={"MAX": 4, "CAP": 0, "Node": 2})
-    assert api.check(given, keep_going=True).stats.distinct == 25
+    assert plain_search(given, keep_going=True).stats.distinct == 25
 
 
 def test_settings_of_every_kind_of_parameter() -> None:
@@ -263,7 +263,7 @@ check f like a
     )
     file = loaded(text)
     limits = Limits(depth=2)
-    found = {name: api.check(file[name], limits) for name in file}
+    found = {name: plain_search(file[name], limits) for name in file}
     assert {name: each.as_expected for name, each in found.items()} == {
         "a": False,  # violated within two steps
         "b": None, "c": None, "d": None,

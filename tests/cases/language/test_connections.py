@@ -7,6 +7,7 @@ import pytest
 from modelcheck import api
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
+from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
 
@@ -137,5 +138,5 @@ check two
   Worker = 2
   expect holds
 """
-    outcome = api.check(load(text)["two"], engine="reference")
+    outcome = plain_search(load(text)["two"], engine="reference")
     assert outcome.as_expected, outcome.unmet_expectations

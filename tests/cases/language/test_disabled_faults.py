@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
+from tests.searching import plain_search
 
 from .small import loaded
 
@@ -98,4 +99,4 @@ def test_a_search_and_a_proof_name_the_assumption() -> None:
     file = loaded(f"{MODEL}fault drop at most 1\n  when LOSSY and s.x == 1\n  s.x := 2")
     (proof,) = api.prove(file)
     assert proof.caveats.declared == ("no_loss",)
-    assert api.check(file["only"]).caveats.declared == ("no_loss",)
+    assert plain_search(file["only"]).caveats.declared == ("no_loss",)

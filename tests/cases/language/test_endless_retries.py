@@ -10,6 +10,7 @@ from modelcheck import Verdict, api
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.results.proof import ProofVerdict
 from tests import command
+from tests.searching import plain_search
 
 from .written import comes_out, load
 
@@ -91,7 +92,7 @@ def test_a_step_that_changes_nothing_satisfies_the_fairness_of_its_process(case:
 
 def test_the_loop_shows_the_retry_in_a_search_and_in_a_random_run() -> None:
     check = load(JOB.format(process=RETRY, verdict="livelocks"))["c"]
-    searched = api.check(check, engine="reference")
+    searched = plain_search(check, engine="reference")
     for outcome in (searched, api.simulate(check, SimulationOptions(runs=50, seed=1)).outcome):
         trace = outcome["Ends"].trace
         assert outcome["Ends"].verdict is not Verdict.HOLDS and trace is not None

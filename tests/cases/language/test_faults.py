@@ -6,6 +6,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.api.settings import read_options
+from tests.searching import plain_search
 
 from .small import counts, loaded, refused, run, verdicts
 
@@ -91,7 +92,7 @@ stops when true
 def test_budgets_of_the_command_line_override_those_of_a_check() -> None:
     file = loaded(climb(" at most 1", "faults slip = 1, fall = 0\n  expect Top holds"))
     sizes = {
-        given: api.check(
+        given: plain_search(
             file.instance("only", read_options((), given)), keep_going=True
         ).stats.distinct
         for given in ("none", "slip=0", "slip=1", "slip=2,fall=any", "slip=any")
@@ -268,7 +269,7 @@ check cut_off
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_what_comes_later_is_left_open_only_where_the_constraint_cuts(engine: str) -> None:
     file = loaded(LATER)
-    whole, cut_off = (api.check(file[name], engine=engine, keep_going=True) for name in file)
+    whole, cut_off = (plain_search(file[name], engine=engine, keep_going=True) for name in file)
     later = ("Ends", "Passes", "MayEnd", "MayStart")
     assert [whole[name].verdict.value for name in later] == ["holds", "holds", "holds", "fails"]
     assert [cut_off[name].verdict.value for name in later] == ["undecided"] * 4
@@ -285,7 +286,7 @@ def test_that_something_is_out_of_reach_is_known_whatever_was_cut_off(engine: st
 
 fair action up""",
     ).replace("constraint box.x <= 4", "constraint box.x <= 4 or box.x == 9")
-    outcome = api.check(loaded(text)["cut_off"], engine=engine, keep_going=True)
+    outcome = plain_search(loaded(text)["cut_off"], engine=engine, keep_going=True)
     assert (outcome["MayStart"].verdict.value, outcome["MayStart"].steps) == ("fails", 2)
     assert outcome["Ends"].verdict.value == "undecided"
 

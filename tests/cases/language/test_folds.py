@@ -12,6 +12,7 @@ from modelcheck.report.trace.violation import report
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .small import refused
 from .written import comes_out, load
@@ -195,7 +196,7 @@ def test_the_formatter_keeps_the_body_of_a_let_on_its_own_line() -> None:
 
 
 def test_a_violation_shows_the_value_of_a_local_name() -> None:
-    outcome = api.check(load(box("let length = len(s.log)\nlength < 4", "P fails"))["c"])
+    outcome = plain_search(load(box("let length = len(s.log)\nlength < 4", "P fails"))["c"])
     text = str(report(outcome, outcome["P"]))
     assert "length < 4" in text
     assert "4" in text.partition("length < 4")[2]
@@ -281,4 +282,4 @@ check large
     with pytest.raises(SpecError, match="too many possible elements"):
         file.instance("large")
     check = api.interpreted_instance(file, "large", Settings(), {})
-    assert api.check(check, engine="reference", keep_going=True)["Goal"].verdict.value == "holds"
+    assert plain_search(check, engine="reference", keep_going=True)["Goal"].verdict.value == "holds"

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
 from modelcheck.results.proof import ProofVerdict
+from tests.searching import plain_search
 
 from .small import counts, loaded, refused, run, verdicts
 
@@ -189,7 +190,7 @@ action switch
 )
 def test_used_is_true_if_a_user_of_the_module_mentions_a_name(text: str, distinct: int) -> None:
     check = loaded(f"{METER}{text}\n")["only"]
-    assert api.check(check, engine="reference").stats.distinct == distinct
+    assert plain_search(check, engine="reference").stats.distinct == distinct
 
 
 def test_a_trace_shows_the_fresh_result_of_an_operation() -> None:

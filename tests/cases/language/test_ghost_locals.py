@@ -7,6 +7,7 @@ import pytest
 from modelcheck import api
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
+from tests.searching import plain_search
 
 POLLING = """\
 protocol Polling
@@ -46,7 +47,9 @@ def polling(lines: str = "", declarations: str = "") -> api.Check:
 def violated(check: api.Check, engine: str) -> set[str]:
     """Return the properties that have a counterexample."""
     return {
-        each.name for each in api.check(check, engine=engine, keep_going=True).results if each.trace
+        each.name
+        for each in plain_search(check, engine=engine, keep_going=True).results
+        if each.trace
     }
 
 

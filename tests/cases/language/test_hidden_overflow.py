@@ -13,6 +13,7 @@ from modelcheck.checking.capacities import with_enough_capacity
 from modelcheck.reference import engine as reference
 from modelcheck.results.reasons import NotWithinSteps, Undecided
 from tests.differential.solver.cross_check import Agreement, cross_check
+from tests.searching import plain_search
 
 from .written import load
 
@@ -59,8 +60,8 @@ SHAPES = {
 }  # fmt: skip
 
 ENGINES: dict[str, Callable[[Check], Outcome]] = {
-    "native": api.check,
-    "reference": lambda check: api.check(check, engine="reference"),
+    "native": plain_search,
+    "reference": lambda check: plain_search(check, engine="reference"),
     "bounded": lambda check: api.bounded(check, 4),
 }
 
@@ -122,7 +123,7 @@ def test_random_runs_confirm_no_length() -> None:
 
 @pytest.mark.slow
 def test_the_cross_check_sees_the_raised_bound() -> None:
-    outcome = api.check(check_of("Low fails in 2 steps"))
+    outcome = plain_search(check_of("Low fails in 2 steps"))
     assert isinstance(cross_check(outcome), Agreement)
     longer = [evolve(e, steps=3) if e.name == "Low" else e for e in outcome.results]
     assert not isinstance(cross_check(evolve(outcome, results=tuple(longer))), Agreement)
@@ -131,5 +132,5 @@ def test_the_cross_check_sees_the_raised_bound() -> None:
 @pytest.mark.slow
 def test_the_cache_keeps_the_probe_and_the_search_apart(tmp_path: Path) -> None:
     check = check_of("Low fails in 2 steps")
-    first, second = (api.check(check, cache=tmp_path) for _ in range(2))
+    first, second = (plain_search(check, cache=tmp_path) for _ in range(2))
     assert first.as_expected and second.stats.cached and second.results == first.results

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from tests.searching import plain_search
 
 from .small import loaded
 
@@ -22,7 +22,7 @@ stops when true
 
 def states(start: int, stride: int, steps: int) -> int:
     text = CLOCK.format(start=start, stride=stride, end=start + stride * steps)
-    outcome = api.check(loaded(text)["only"], engine="reference")
+    outcome = plain_search(loaded(text)["only"], engine="reference")
     assert outcome.verdict == "holds"
     return outcome.stats.distinct
 

@@ -12,6 +12,7 @@ from modelcheck.checking.grow import grow
 from modelcheck.cli import program
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome
+from tests.searching import plain_search
 
 from .written import comes_out, load
 
@@ -53,7 +54,7 @@ def test_a_limit_may_begin_with_a_minus() -> None:
 
 
 def test_the_states_at_each_limit_are_counted() -> None:
-    calm, crashing = (api.check(load(EPOCHS)[name]) for name in ("calm", "crashing"))
+    calm, crashing = (plain_search(load(EPOCHS)[name]) for name in ("calm", "crashing"))
     assert calm.stats.at_limits == (3**5 - 2**5, 3**5 - 2**5, 0)
     assert crashing.stats.at_limits == (2, 1, 2)
     assert tuple(each.headline for each in calm.warnings) == (
@@ -64,7 +65,7 @@ def test_the_states_at_each_limit_are_counted() -> None:
 
 
 def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:
-    outcome = api.check(load(EPOCHS).instance("crashing", {"MAX": 3}))
+    outcome = plain_search(load(EPOCHS).instance("crashing", {"MAX": 3}))
     assert outcome["Far"].steps == 1 and not any(
         "Far" in each.headline for each in outcome.warnings
     )
@@ -111,7 +112,7 @@ def test_the_frontier_has_only_what_was_searched_to_its_end() -> None:
 
     def search(sizes: Settings, _: float) -> Outcome:
         check = file.instance("c", Settings(budgets={"crash": 1}) | sizes)
-        return api.check(check, api.Limits(states=9), "reference")
+        return plain_search(check, api.Limits(states=9), "reference")
 
-    grown = grow(api.check(file["c"]), 1000, search)
+    grown = grow(plain_search(file["c"]), 1000, search)
     assert grown.failed is None and set(grown.frontier) == {(3, 1, 1), (1, 2, 1), (1, 1, 3)}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from tests.searching import plain_search
 
 from .small import refused
 from .written import comes_out, load
@@ -29,7 +29,7 @@ check main
 @pytest.mark.slow
 def test_a_ghost_counter_bounds_a_search_and_the_result_says_so() -> None:
     comes_out(WRITES)
-    outcome = api.check(load(WRITES)["main"], engine="reference")
+    outcome = plain_search(load(WRITES)["main"], engine="reference")
     assert outcome.check.model.limits == ("storage.acked < MAX",) and outcome.stats.at_limits[0]
 
 

@@ -16,6 +16,7 @@ from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
 from modelcheck.source import Source
 from tests.command import run as command
+from tests.searching import plain_search
 
 from .small import loaded, refused
 
@@ -62,7 +63,7 @@ TWICE = "event 2 is twice in `table`"
 
 
 def message(text: str, name: str = "P") -> str | None:
-    outcome = api.check(loaded(text)["only"], engine="reference", keep_going=True)
+    outcome = plain_search(loaded(text)["only"], engine="reference", keep_going=True)
     assert outcome[name].verdict.value != "holds"
     return modelcheck.violation_message(outcome, name)
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import Settings, api
+from modelcheck import Settings
+from tests.searching import plain_search
 
 from .small import loaded, verdicts
 
@@ -49,11 +50,11 @@ def test_writing_out_the_default_budgets_changes_nothing(
     text: str, faults: tuple[str, str]
 ) -> None:
     file = loaded(text)
-    default = api.check(file["only"], keep_going=True)
+    default = plain_search(file["only"], keep_going=True)
     repeated = file.instance("only", Settings(budgets=dict.fromkeys(faults, 1)))
-    written = api.check(repeated, keep_going=True)
+    written = plain_search(repeated, keep_going=True)
     assert verdicts(default) == verdicts(written) == {"NeedsTwoFaults": "fails"}
     assert default.stats.distinct == written.stats.distinct
     assert default.check.model.assumptions == written.check.model.assumptions
     for fault in faults:
-        assert api.check(file.instance("only", Settings(budgets={fault: 0}))).verdict == "holds"
+        assert plain_search(file.instance("only", Settings(budgets={fault: 0}))).verdict == "holds"

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.commands.interruption import interruption
 from modelcheck.diagnose.repairs import find_repairs
 from modelcheck.model.limits import Limits
@@ -19,6 +18,7 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.progress import Watch
 from tests import command
+from tests.searching import plain_search
 
 from .small import loaded, refused
 
@@ -66,7 +66,7 @@ CHECK = "check only\n  expect holds\n"
 
 
 def searched(check: Check, limits: Limits | None = None) -> Outcome:
-    return api.check(check, limits, "reference")
+    return plain_search(check, limits, "reference")
 
 
 def said(text: str, limits: Limits | None = None) -> list[str]:

@@ -13,6 +13,7 @@ import pytest
 from modelcheck import api, conform
 from modelcheck.model.settings import Settings
 from tests.command import run
+from tests.searching import plain_search
 
 from .small import beside
 from .written import comes_out, load, refusal
@@ -375,7 +376,7 @@ check c
 """
     abstract = f"protocol Abstract\nsort Node\n{FLAGS}{uses}"
     file = api.load(beside(tmp_path, abstract=abstract, concrete=concrete))
-    assert api.check(file["c"], engine="reference").as_expected
+    assert plain_search(file["c"], engine="reference").as_expected
 
 
 @pytest.mark.slow
@@ -492,7 +493,7 @@ check c
   expect holds
 """)
     assert file["c"].growth().sizes == Settings({"N": 2})
-    assert api.check(file["c"]).as_expected
+    assert plain_search(file["c"]).as_expected
 
 
 def _module(members: str) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
+from tests.searching import plain_search
 
 from .small import loaded, refused, verdicts
 
@@ -33,7 +34,7 @@ stops when true
 def assert_holds(text: str) -> None:
     check = loaded(STATE + text)["only"]
     for engine in api.ENGINES:
-        assert set(verdicts(api.check(check, engine=engine)).values()) == {"holds"}
+        assert set(verdicts(plain_search(check, engine=engine)).values()) == {"holds"}
 
 
 def test_a_tested_option_is_its_value() -> None:

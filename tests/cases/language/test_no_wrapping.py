@@ -7,6 +7,7 @@ import pytest
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Check
+from tests.searching import plain_search
 
 TWO = {
     "a set": ("let f(x: set of int) = max(x)", "f({v.n})"),
@@ -33,13 +34,13 @@ def check(declared: str, claim: str) -> Check:
 @pytest.mark.parametrize("where", TWO)
 def test_what_fits_is_computed_and_what_may_not_is_refused(where):
     declared, two = TWO[where]
-    assert api.check(check(declared, f"{two} * {2**60} == {2**61}")).verdict == "holds"
+    assert plain_search(check(declared, f"{two} * {2**60} == {2**61}")).verdict == "holds"
     with pytest.raises(SpecError) as refused:
-        api.check(check(declared, f"{two} * {2**62} < 0"))
+        plain_search(check(declared, f"{two} * {2**62} < 0"))
     assert [each.id for each in refused.value.diagnostics] == ["number-too-large"]
 
 
 @pytest.mark.parametrize("claim", ["P(v.n).x == 2", "P(2) in {P(i) | i in 0..v.n}"])
 def test_a_record_with_any_number_in_it_gets_its_range_from_the_search(claim):
     any_number, ranged = (check(f"type P(x: {each})", claim) for each in ("int", "0..9"))
-    assert api.check(any_number).verdict == api.check(ranged).verdict != "unfinished"
+    assert plain_search(any_number).verdict == plain_search(ranged).verdict != "unfinished"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api, describe
+from tests.searching import plain_search
 
 from .small import loaded, refused, run, verdicts
 
@@ -37,7 +38,7 @@ invariant I
   (Step(box.a, 1) < Step(box.b, 0)) == (box.a < box.b)
   ((0, box.a) <= (0, box.b)) == (box.a <= box.b)
 """
-    outcome = api.check(loaded(STATE + text)["only"], engine=engine)
+    outcome = plain_search(loaded(STATE + text)["only"], engine=engine)
     assert verdicts(outcome) == {"I": "holds"}
     assert outcome.stats.distinct == 3 * 2 * 8
 
@@ -45,7 +46,7 @@ invariant I
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_an_empty_set_has_no_greatest_variant(engine: str) -> None:
     check = loaded(STATE + "invariant I\n  max(box.some) >= Old\n")["only"]
-    assert verdicts(api.check(check, engine=engine))["undefined"] == "fails"
+    assert verdicts(plain_search(check, engine=engine))["undefined"] == "fails"
 
 
 @pytest.mark.parametrize("line", ["box.a <= box.b", "max(box.a, box.b) <= box.b"])

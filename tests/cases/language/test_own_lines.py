@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.model.settings import Settings
+from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
 
@@ -43,11 +43,13 @@ check cut like earlier
 def test_a_check_has_its_own_beginning_faults_and_constraint() -> None:
     comes_out(OWN.partition("check cut")[0])
     file = load(OWN)
-    cut = api.check(file["cut"])
+    cut = plain_search(file["cut"])
     assert (cut.stats.distinct, cut.as_expected) == (2, None)
     assert cut.check.model.settings.written()["init"] == "s.x >= 1"
     assert (
-        api.check(file.instance("all", Settings(budgets={"jump": 1}, other_faults=False))).verdict
+        plain_search(
+            file.instance("all", Settings(budgets={"jump": 1}, other_faults=False))
+        ).verdict
         == "holds"
     )
 
@@ -101,7 +103,7 @@ def test_one_of_several_actions_happens(fairness: str, guard: str, expected: str
 @pytest.mark.slow
 def test_shared_fairness_is_needed_as_a_whole() -> None:
     file = load(TURNS.format(fairness="fair one of left, right", guard="", expected="holds"))
-    needs = with_fairness_needed(api.check(file["c"]), api.check).fairness_needed
+    needs = with_fairness_needed(plain_search(file["c"]), plain_search).fairness_needed
     assert needs and [m.action for m in needs[0].marks if m.needed] == ["left or right"]
 
 

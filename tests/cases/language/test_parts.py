@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
 
@@ -74,5 +74,5 @@ reachable Got
 check c
   expect holds
 """)["c"]
-    picture = picture_of_finding(check, api.check(check)["Got"])
+    picture = picture_of_finding(check, plain_search(check)["Got"])
     assert [each.sent for each in picture.messages if each.fate == "received"] == [1]

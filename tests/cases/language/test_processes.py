@@ -8,6 +8,7 @@ from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.source import Source
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 
 from .small import counts, loaded, names, refused, run, verdicts
 
@@ -262,7 +263,7 @@ check removed
 def test_the_steps_of_a_single_process_are_its_own_whatever_they_write() -> None:
     text = "state\n  store\n    n: 0..1 = 0\nprocess main\n  action write\n    store.n := 1\n"
     for engine in ("native", "reference"):
-        trace = api.check(loaded(text)["only"], engine=engine)["deadlock"].trace
+        trace = plain_search(loaded(text)["only"], engine=engine)["deadlock"].trace
         assert trace is not None
         assert [step.process.owner for step in trace.steps] == ["main"]
 

@@ -9,6 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .small import names, refused, run, verdicts
 
@@ -252,10 +253,10 @@ def test_a_step_that_returns_nothing_is_not_judged_by_a_property_that_reads_the_
     tmp_path: Path,
 ) -> None:
     small = "step P\n  result < 2\n"
-    found = api.check(client(tmp_path, small)["only"])["P"]
+    found = plain_search(client(tmp_path, small)["only"])["P"]
     assert (found.verdict.value, found.steps) == ("fails", 2 + 2 + 2)
     exact = "step P\n  result == box.x\n"
-    found = api.check(client(tmp_path, exact)["only"])["P"]
+    found = plain_search(client(tmp_path, exact)["only"])["P"]
     assert (found.verdict.value, found.triggered) == ("holds", True)
     # The result is what it is; it is no variable, and knows no after.
     with pytest.raises(SpecError):
@@ -263,7 +264,7 @@ def test_a_step_that_returns_nothing_is_not_judged_by_a_property_that_reads_the_
 
 
 def test_an_operation_with_a_result_that_returns_nothing_has_no_place(tmp_path: Path) -> None:
-    outcome = api.check(client(tmp_path, "", "cell fails in 2 steps")["only"])
+    outcome = plain_search(client(tmp_path, "", "cell fails in 2 steps")["only"])
     assert outcome.as_expected
     assert names(outcome, "cell") == ["read", "done"]
 
@@ -274,4 +275,4 @@ def test_a_step_returns_at_most_once_if_its_result_is_read(tmp_path: Path) -> No
         "  return box.x by c\n  return by c\n"
         "step Read on both\n  result == result\n"
     )
-    assert api.check(client(tmp_path, more, "two-writes")["only"]).as_expected
+    assert plain_search(client(tmp_path, more, "two-writes")["only"]).as_expected

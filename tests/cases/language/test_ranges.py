@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.report.trace.cells import lanes
+from tests.searching import plain_search
 
 from .small import loaded, refused
 
@@ -54,7 +54,7 @@ step SlotsStay
 )
 def test_a_lost_disk_takes_no_slot_with_it(fault: str, engine: str) -> None:
     file = loaded(f"{DISKS_AND_SLOTS}\n{fault}\n{SLOTS_STAY}")
-    assert api.check(file["only"], engine=engine).as_expected
+    assert plain_search(file["only"], engine=engine).as_expected
 
 
 @pytest.mark.parametrize("lost", ["i", "(d + 0)", "(if d.dirty then d else s)", "1"])
@@ -119,7 +119,7 @@ def test_a_majority_is_more_than_half_of_the_named_range(size: int, engine: str)
     for up in {1, size // 2, size // 2 + 1} - {0}:
         majority, first = (str(2 * n > size).lower() for n in (up, 1))
         text = SETS_OF_DISKS.format(size=size, up=up, majority=majority, first=first)
-        assert api.check(loaded(text)["only"], engine=engine).as_expected
+        assert plain_search(loaded(text)["only"], engine=engine).as_expected
 
 
 @pytest.mark.parametrize(

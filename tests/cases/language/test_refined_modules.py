@@ -11,6 +11,7 @@ from modelcheck import api
 from modelcheck.browse.documents import matrix_document
 from modelcheck.results.matrix import Matrix
 from tests import command
+from tests.searching import plain_search
 
 from .small import loaded, refused, run, verdicts
 
@@ -151,7 +152,7 @@ def test_a_cell_that_lacks_the_refinement_is_no_repair_of_it() -> None:
     line = f"refines Tally(limits = Limits(1)) with ({HALF}) if TIED"
     file = loaded(f"{CLOCK}axis TIED: bool = false\n{line}\n")
     cells = (file.cells("only", [value])[0] for value in ("false", "true"))
-    matrix = Matrix.of(file.axes(), [(e, api.check(e.check, engine="reference")) for e in cells])
+    matrix = Matrix.of(file.axes(), [(e, plain_search(e.check, engine="reference")) for e in cells])
     _, violated = matrix_document(file, matrix)["cells"]
     assert (violated["property"], violated["repairs"]) == ("Tally", [])
 

@@ -10,6 +10,7 @@ from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .small import refused, run, verdicts
 
@@ -159,7 +160,7 @@ def user(directory: Path, from_types: str, from_paint: str, **more: str) -> Outc
         if text:
             (directory / f"{name}.model").write_text(text)
     text = USER.format(types=from_types, paint=from_paint)
-    return api.check(api.load_source(Source(str(directory / "user.model"), text))["only"])
+    return plain_search(api.load_source(Source(str(directory / "user.model"), text))["only"])
 
 
 def test_types_come_with_their_constructors(tmp_path: Path) -> None:
@@ -225,6 +226,6 @@ check only
   expect holds
 """
     source = Source(str(tmp_path / "user.model"), text)
-    assert api.check(api.load_source(source)["only"]).as_expected
+    assert plain_search(api.load_source(source)["only"]).as_expected
     with pytest.raises(SpecError):
         api.load_source(Source(str(inner / "user.model"), text))

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.model.settings import Settings
+from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
 
@@ -74,7 +74,7 @@ def test_nothing_relies_on_what_a_rule_binds(guard: str) -> None:
 def test_python_and_the_matrix_know_them() -> None:
     file = load(RULES)
     assert file.rules == ("logged", "forgets", "low", "capped", "marks", "idles", "early")
-    assert api.check(file.instance("all", Settings(rules={"capped": False}))).stats.distinct == 6
+    assert plain_search(file.instance("all", Settings(rules={"capped": False}))).stats.distinct == 6
     assert file.cells("all", ["without"])[0].check.name == "uncapped"
     assert file.cells("all", ["with"])[0].check.name == "all"
 

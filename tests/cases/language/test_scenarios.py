@@ -10,6 +10,7 @@ from modelcheck import api, describe
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.scenario import Cause
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .small import loaded, refused
 
@@ -56,7 +57,7 @@ def text_of(lines: str, more: str = "") -> str:
 
 
 def run(lines: str, more: str = "") -> Outcome:
-    return api.check(loaded(text_of(lines, more))["c"])
+    return plain_search(loaded(text_of(lines, more))["c"])
 
 
 @pytest.mark.slow
@@ -138,7 +139,7 @@ def test_a_check_needs_both_its_scenarios_and_its_expectations(engine: str) -> N
         text = text_of(f"acquire\nthen {condition}", f"  expect Free fails in {steps} step\n")
         text += "invariant Free\n  server.holder == none\n"
         text = text.replace("90000", "1")
-        return api.check(loaded(text)["c"], engine=engine).as_expected
+        return plain_search(loaded(text)["c"], engine=engine).as_expected
 
     assert as_expected("true", 1) is True
     assert as_expected("false", 1) is False
@@ -148,9 +149,9 @@ def test_a_check_needs_both_its_scenarios_and_its_expectations(engine: str) -> N
 def test_scenarios_are_independent_and_not_inherited() -> None:
     text = text_of("acquire(c1)") + "  scenario\n    release(c1)\n"
     file = loaded(text + "check d like c\n  scenario\n    acquire(c2)\n")
-    outcome = api.check(file["c"])
+    outcome = plain_search(file["c"])
     assert [outcome[f"scenario-{n}"].verdict.value for n in (1, 2)] == ["holds", "fails"]
-    assert api.check(file["d"]).as_expected is True
+    assert plain_search(file["d"]).as_expected is True
 
 
 def test_the_formatter_lays_out_a_scenario() -> None:

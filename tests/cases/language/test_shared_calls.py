@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.analysis.shared_calls import is_shared
 from modelcheck.model.terms import Function
 from modelcheck.model.visit import walk
@@ -12,6 +11,7 @@ from modelcheck.native.lower.program import lower
 from modelcheck.report.trace.violation import report
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.solver.queries import ProofOptions
+from tests.searching import plain_search
 
 from .written import comes_out, load
 
@@ -69,7 +69,7 @@ CHAINS = {
 @pytest.mark.parametrize("name", CHAINS)
 def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None:
     comes_out(CHAINS[name])
-    outcome = api.check(load(CHAINS[name])["c"])
+    outcome = plain_search(load(CHAINS[name])["c"])
     assert all(report(outcome, found) for found in outcome.results)
 
 

@@ -14,6 +14,7 @@ from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Outcome
 from tests.fuzz.generate.drawn import draft
+from tests.searching import plain_search
 
 TEXT = """\
 protocol P
@@ -48,7 +49,7 @@ def check_of(updates: str, more: str = "") -> Check:
 def storing_all(check: Check, limits: Limits | None = None) -> Outcome:
     none = lambda model: UnreadGhosts(frozenset(), model.actions)  # noqa: E731
     with patch("modelcheck.checking.engines.unread_ghosts", none):
-        return api.check(check, limits, "reference", keep_going=True)
+        return plain_search(check, limits, "reference", keep_going=True)
 
 
 def verdicts(outcome: Outcome) -> list[object]:
@@ -91,7 +92,7 @@ def test_exactly_the_ghosts_that_matter_are_stored(updates: str, more: str, stor
     kept = [each.name for each in check.model.variables[1:] if each.position not in unread]
     assert kept == stored.split()
     right = storing_all(check)
-    outcomes = [api.check(check, engine=each, keep_going=True) for each in api.ENGINES]
+    outcomes = [plain_search(check, engine=each, keep_going=True) for each in api.ENGINES]
     for outcome in outcomes:
         assert verdicts(outcome) == verdicts(right) and outcome.stats == outcomes[0].stats
         assert outcome.check.model == check.model
@@ -101,7 +102,7 @@ def test_exactly_the_ghosts_that_matter_are_stored(updates: str, more: str, stor
 
 
 def test_a_trace_has_the_values_of_the_ghosts() -> None:
-    trace = api.check(check_of("s.a := s.x;s.b := s.a;n.mark := true"))["Low"].trace
+    trace = plain_search(check_of("s.a := s.x;s.b := s.a;n.mark := true"))["Low"].trace
     assert trace is not None
     assert [state[:3] for state in trace.states] == [(0, 1, 0), (1, 0, 1), (2, 1, 0)]
     assert [state[4] for state in trace.states] == [(False, False), (True, False), (True, False)]
@@ -117,7 +118,7 @@ def test_computing_the_ghosts_of_a_trace_does_not_try_other_steps() -> None:
         return (tried.append(each) or each for each in steps_of(*given))
 
     with patch.object(Semantics, "steps_of", counting):
-        assert api.check(check)["Low"].steps == 1
+        assert plain_search(check)["Low"].steps == 1
     assert len(tried) == 1
 
 
@@ -127,7 +128,7 @@ def test_a_ghost_that_a_refinement_maps_is_stored(tmp_path) -> None:
     text = TEXT.format(updates="s.a := s.x", more="refines Still with (t.y = s.a)")
     text = text.replace("sort Node", 'import "./still.model" (Still)\nsort Node')
     (tmp_path / "p.model").write_text(text, "utf-8")
-    assert api.check(api.load(tmp_path / "p.model")["c"], keep_going=True)["Still"].steps == 1
+    assert plain_search(api.load(tmp_path / "p.model")["c"], keep_going=True)["Still"].steps == 1
 
 
 @pytest.mark.nightly
@@ -143,7 +144,9 @@ def test_random_models_keep_their_verdicts_without_their_unread_ghosts() -> None
         except api.SpecError:
             continue
         if right.complete:
-            assert verdicts(api.check(check, None, "reference", keep_going=True)) == verdicts(right)
+            assert verdicts(plain_search(check, None, "reference", keep_going=True)) == verdicts(
+                right
+            )
             compared += 1
             if compared == 3:
                 break

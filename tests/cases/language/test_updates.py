@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck import api
+from tests.searching import plain_search
 
 from .small import counts, loaded, refused, run, verdicts
 
@@ -304,5 +305,5 @@ action fill
     box.cells[41 - k] := 1
   box.cells := box.cells
 """
-    failure = api.check(loaded(text)["only"], engine=engine)["two-writes"].failure
+    failure = plain_search(loaded(text)["only"], engine=engine)["two-writes"].failure
     assert failure is not None and "box.cells[40]" in failure.reason

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck import api
+from tests.searching import plain_search
 
 from .written import load
 
@@ -50,4 +50,4 @@ REMEMBER = """client.status := response.status
 def test_a_successful_write_returns_the_stored_object() -> None:
     file = load(WRITES.format(remember=REMEMBER))
     for name in file:
-        assert api.check(file[name], engine="reference").as_expected, name
+        assert plain_search(file[name], engine="reference").as_expected, name

@@ -11,6 +11,7 @@ from modelcheck import api
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report.checks import summary
 from modelcheck.results.outcome import VIOLATED, Outcome
+from tests.searching import plain_search
 
 from .small import loaded, ran
 
@@ -108,7 +109,7 @@ def test_a_check_comes_out_as_the_table_says(
     file = counter(flaws, column)
     came = {}
     for expected, name in zip(column, file, strict=True):
-        outcome = api.check(file[name], engine=engine)
+        outcome = plain_search(file[name], engine=engine)
         assert_sound(outcome)
         assert outcome.verdict == ("violated" if flaws != "none" else "holds")
         came[expected] = outcome.as_expected

@@ -8,6 +8,7 @@ import pytest
 
 from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, SpecError
+from tests.searching import plain_search
 
 from .small import beside, loaded, verdicts
 
@@ -69,10 +70,10 @@ def only_error(text: str, directory: Path, sink: str = SINK) -> Diagnostic:
 def test_one_line_imports_a_library_of_several_files(names: str, tmp_path: Path) -> None:
     text = USER.replace('"front.model"', f'"front.model"{names}')
     file = load(text, tmp_path)
-    assert verdicts(api.check(file["only"])) == {"table.Few": "fails"}
-    assert verdicts(api.check(file.instance("only", {"SAFE": True}))) == {"table.Few": "holds"}
+    assert verdicts(plain_search(file["only"])) == {"table.Few": "fails"}
+    assert verdicts(plain_search(file.instance("only", {"SAFE": True}))) == {"table.Few": "holds"}
     file = load(text.replace("mode = AtLeastOnce", "mode = Retries(2)"), tmp_path)
-    assert verdicts(api.check(file["only"])) == {"table.Few": "holds"}
+    assert verdicts(plain_search(file["only"])) == {"table.Few": "holds"}
 
 
 @pytest.mark.parametrize(

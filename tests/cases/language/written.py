@@ -10,6 +10,7 @@ from modelcheck.parse.formatter import format_text
 from modelcheck.source import Source
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 
 
 def load(text: str) -> api.File:
@@ -20,7 +21,7 @@ def load(text: str) -> api.File:
 def comes_out(text: str, *, solver: bool = True) -> None:
     """Every check is as the file expects; native engine, referee and solver agree."""
     for check in map((file := load(text)).instance, file):
-        outcome = api.check(check)
+        outcome = plain_search(check)
         assert outcome.as_expected, (check.name, outcome.unmet_expectations)
         compare(check, NEVER, threads=(2,))
         assert not solver or isinstance(cross_check(outcome), Agreement), check.name
@@ -28,13 +29,13 @@ def comes_out(text: str, *, solver: bool = True) -> None:
 
 def is_as_expected(file: api.File) -> bool:
     """Whether each check is as the file expects. To test the resolver, one engine is enough."""
-    return all(api.check(file[name], engine="reference").as_expected for name in file)
+    return all(plain_search(file[name], engine="reference").as_expected for name in file)
 
 
 def refusal(text: str) -> str:
     """The id and the help of the first error."""
     with pytest.raises(SpecError) as refused:
         for name in (file := load(text)):
-            api.check(file[name])
+            plain_search(file[name])
     first = next(each for each in refused.value.diagnostics if each.severity.value == "error")
     return ": ".join([first.id, first.headline, *first.help])

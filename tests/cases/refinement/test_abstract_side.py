@@ -9,6 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from tests.cases.language.small import beside, refused
+from tests.searching import plain_search
 
 COUNTER = """\
 sort Node
@@ -38,14 +39,14 @@ def test_an_instance_that_an_abstract_axiom_excludes_is_rejected(
     tmp_path: Path, settings: dict[str, int]
 ) -> None:
     file = refining(tmp_path, AXIOM, "(w.a = w.a)")
-    assert api.check(file["small"]).verdict == "holds"
+    assert plain_search(file["small"]).verdict == "holds"
     with pytest.raises(SpecError, match="the axiom `Small` of `Spec` is false"):
         file.instance("small", settings)
 
 
 def test_the_axiom_is_about_the_mapped_value(tmp_path: Path) -> None:
     file = refining(tmp_path, AXIOM, "(N = N - 1, w.a = w.a div 2)")
-    assert api.check(file.instance("small", {"N": 2})).verdict == "holds"
+    assert plain_search(file.instance("small", {"N": 2})).verdict == "holds"
     with pytest.raises(SpecError, match="the axiom `Small` of `Spec` is false"):
         file.instance("small")
 
@@ -64,7 +65,7 @@ def test_the_liveness_of_a_protocol_without_any_is_rejected(tmp_path: Path, abst
 def test_a_check_whose_settings_remove_the_abstract_liveness_is_rejected(tmp_path: Path) -> None:
     abstract = f"{LIVENESS}use Ends(done = w.a == N) if N == 1\n"
     file = refining(tmp_path, abstract, "(w.a = w.a) and its liveness")
-    assert api.check(file["small"]).verdict == "holds"
+    assert plain_search(file["small"]).verdict == "holds"
     with pytest.raises(SpecError, match="`Spec` has no liveness property"):
         file.instance("small", {"N": 2})
 

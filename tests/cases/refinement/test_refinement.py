@@ -10,6 +10,7 @@ from attrs import frozen
 import modelcheck
 from modelcheck import Verdict
 from tests import command, corpus
+from tests.searching import plain_search
 
 ROOT = Path(__file__).resolve().parents[3]
 TWO_PHASE = Path(corpus.TWO_PHASE)
@@ -33,7 +34,7 @@ WRONG_MAPPING = ROOT / "tests/cases/refinement/wrong_mapping.model"
     ],
 )
 def test_a_protocol_refines_its_specification(path: Path, check: str, abstract: str) -> None:
-    found = modelcheck.check(modelcheck.load(path)[check])[abstract]
+    found = plain_search(modelcheck.load(path)[check])[abstract]
     assert (found.kind, found.verdict) == ("refines", Verdict.HOLDS)
 
 
@@ -49,7 +50,7 @@ def test_the_voting_that_tiny_paxos_refines_refines_consensus_itself() -> None:
             "LAST": "1",
         }
     )
-    assert modelcheck.check(same, keep_going=True)["Consensus"].verdict is Verdict.HOLDS
+    assert plain_search(same, keep_going=True)["Consensus"].verdict is Verdict.HOLDS
 
 
 # --- wrong mappings ---------------------------------------------------------------------
@@ -185,7 +186,7 @@ def with_liveness(path: Path, mapping: str) -> str:
 @pytest.mark.slow
 def test_two_phase_commit_has_the_liveness_of_atomic_commitment(tmp_path: Path) -> None:
     path = placed(tmp_path, with_liveness(TWO_PHASE, STAGE))
-    outcome = modelcheck.check(modelcheck.load(path)["correct"])
+    outcome = plain_search(modelcheck.load(path)["correct"])
     assert outcome.as_expected
     assert outcome["AtomicCommit"].verdict is Verdict.HOLDS
 
@@ -193,7 +194,7 @@ def test_two_phase_commit_has_the_liveness_of_atomic_commitment(tmp_path: Path) 
 @pytest.mark.slow
 def test_a_coordinator_that_stays_away_breaks_the_liveness_it_should_have(tmp_path: Path) -> None:
     path = placed(tmp_path, with_liveness(TWO_PHASE, STAGE))
-    outcome = modelcheck.check(modelcheck.load(path)["never_recovers"], keep_going=True)
+    outcome = plain_search(modelcheck.load(path)["never_recovers"], keep_going=True)
     assert outcome["AtomicCommit"].verdict in (Verdict.FAILS, Verdict.BLOCKS)
     assert outcome["AtomicCommit"].steps == 3
 
@@ -206,14 +207,14 @@ def test_a_coordinator_that_stays_away_breaks_the_liveness_it_should_have(tmp_pa
 def test_paxos_does_not_promise_that_a_value_is_chosen(tmp_path: Path) -> None:
     mapping = "(outcome.chosen = {v | v in Value where chosen(v)})"
     path = placed(tmp_path, with_liveness(PAXOS, mapping))
-    outcome = modelcheck.check(modelcheck.load(path)["correct"])
+    outcome = plain_search(modelcheck.load(path)["correct"])
     assert outcome["Consensus"].verdict in (Verdict.FAILS, Verdict.LIVELOCKS)
     assert "`Consensus.Termination` livelocks" in trace(path, "correct", "Consensus")
 
 
 @pytest.mark.slow
 def test_safety_alone_is_refined_without_the_liveness(tmp_path: Path) -> None:
-    outcome = modelcheck.check(modelcheck.load(TWO_PHASE)["never_recovers"], keep_going=True)
+    outcome = plain_search(modelcheck.load(TWO_PHASE)["never_recovers"], keep_going=True)
     assert outcome["AtomicCommit"].verdict is Verdict.HOLDS
     assert outcome["Decide"].verdict is Verdict.BLOCKS
 

@@ -9,6 +9,7 @@ import pytest
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Verdict
+from tests.searching import plain_search
 
 ABSTRACT = """\
 protocol Abstract
@@ -79,7 +80,10 @@ def test_the_refinement_holds_exactly_if_the_guard_allows_both_steps(
     for bound, verdict in (2, Verdict.HOLDS), (1, Verdict.FAILS):
         check = concrete(tmp_path, GUARDS[name].format(bound))["small"]
         for engine in api.ENGINES:
-            assert api.check(check, engine=engine)["Abstract"].verdict is verdict, (bound, engine)
+            assert plain_search(check, engine=engine)["Abstract"].verdict is verdict, (
+                bound,
+                engine,
+            )
 
 
 def test_a_variable_of_the_abstract_protocol_still_needs_its_bounds(tmp_path: Path) -> None:

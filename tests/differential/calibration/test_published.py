@@ -20,6 +20,7 @@ import modelcheck
 from modelcheck.model.model import ExpectCount
 from modelcheck.model.settings import Settings
 from tests.differential.twins.encode import neutral_graph, whole
+from tests.searching import plain_search
 
 ROOT = Path(__file__).resolve().parents[3]
 HERE = Path(__file__).parent
@@ -59,14 +60,14 @@ def file_of(name: str) -> modelcheck.File:
 
 @pytest.mark.parametrize(("file", "check", "counts"), ROWS)
 def test_a_published_count_is_reproduced(file: str, check: str, counts: Counts) -> None:
-    outcome = modelcheck.check(file_of(file)[check], keep_going=True)
+    outcome = plain_search(file_of(file)[check], keep_going=True)
     assert outcome.as_expected, outcome.unmet_expectations
     assert outcome.complete
     assert (outcome.stats.distinct, outcome.stats.generated, outcome.stats.depth) == counts
 
 
 def test_the_compiled_search_reproduces_the_count_of_paxos_commit() -> None:
-    outcome = modelcheck.check(file_of("paxos_commit_classic")["larger"])
+    outcome = plain_search(file_of("paxos_commit_classic")["larger"])
     assert outcome.as_expected, outcome.unmet_expectations
     assert outcome.complete
 
@@ -104,7 +105,7 @@ def test_the_classic_two_phase_commit_has_as_many_states_as_its_closed_form(mana
 def test_the_fenced_leader_has_the_counts_of_the_page(
     check: str, counts: Counts, lost: int | None
 ) -> None:
-    outcome = modelcheck.check(modelcheck.load(FENCED)[check], keep_going=True)
+    outcome = plain_search(modelcheck.load(FENCED)[check], keep_going=True)
     assert outcome.as_expected and outcome.complete
     stats = outcome.stats
     assert (stats.distinct, stats.generated, stats.depth) == counts
@@ -112,16 +113,14 @@ def test_the_fenced_leader_has_the_counts_of_the_page(
 
 
 def test_the_fenced_leader_shows_its_two_sanity_checks_after_five_and_six_steps() -> None:
-    outcome = modelcheck.check(modelcheck.load(FENCED)["fenced"])
+    outcome = plain_search(modelcheck.load(FENCED)["fenced"])
     assert outcome["TwoLeaders"].steps == 5
     assert outcome["CounterFull"].steps == 6
 
 
 @pytest.mark.parametrize("check", ["fenced", "read_before_fence", "reused_token"])
 def test_without_faults_the_fenced_leader_has_13_states_and_loses_nothing(check: str) -> None:
-    outcome = modelcheck.check(
-        modelcheck.load(FENCED).instance(check, Settings(other_faults=False))
-    )
+    outcome = plain_search(modelcheck.load(FENCED).instance(check, Settings(other_faults=False)))
     assert outcome.complete
     assert outcome.stats.distinct == 13
     assert outcome["NoLostUpdate"].verdict is modelcheck.Verdict.HOLDS

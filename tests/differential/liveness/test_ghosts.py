@@ -25,6 +25,7 @@ from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.population import model as generated
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 from tests.unit.reference.build import eq, lit, put, read
 
@@ -88,8 +89,8 @@ def compare_on_graphs(seeds: Iterable[int], engine: str) -> Counter[str]:
     for seed in seeds:
         plain = Check("random", graph_model(seed), (ExpectHolds(),))
         watched = evolve(plain, model=with_ghost(plain.model, random.Random(seed)))
-        right = api.check(plain, engine="reference", keep_going=True)
-        ours = api.check(watched, engine=engine, keep_going=True, threads=1)
+        right = plain_search(plain, engine="reference", keep_going=True)
+        ours = plain_search(watched, engine=engine, keep_going=True, threads=1)
         assert verdicts(ours) == verdicts(right), seed
         for found in ours.results:
             seen[f"{found.kind} {found.verdict.value}"] += 1
@@ -120,13 +121,13 @@ def compare_on_models(seeds: Iterable[int], engine: str) -> int:
     for seed in seeds:
         plain = fixed(load(generated(seed).files).checks()[0])
         try:
-            right = api.check(plain, Limits(states=100), "reference", keep_going=True)
+            right = plain_search(plain, Limits(states=100), "reference", keep_going=True)
         except SpecError:  # there is no initial state, or no step
             continue
         if not right.complete:
             continue
         watched = evolve(plain, model=with_ghost(plain.model, random.Random(seed)))
-        ours = api.check(watched, engine=engine, keep_going=True, threads=1)
+        ours = plain_search(watched, engine=engine, keep_going=True, threads=1)
         assert verdicts(ours) == verdicts(right), seed
         compared += 1
     return compared
@@ -158,20 +159,20 @@ def test_bounded_search_and_simulation_see_the_deadlock(name: str, deadlocks: bo
 
 
 def test_a_recorded_deadlock_is_replayed() -> None:
-    outcome = api.check(waiting("watched"), engine="reference")
+    outcome = plain_search(waiting("watched"), engine="reference")
     (run,) = recorded.read(recorded.write("waiting", "", outcome, [outcome["deadlock"]])).runs
     follow(outcome.check, run, lambda check: pytest.fail("the run alone shows the deadlock"))
 
 
 def test_a_deadlock_says_that_an_action_changes_only_ghosts() -> None:
-    outcome = api.check(waiting("watched"), engine="reference")
+    outcome = plain_search(waiting("watched"), engine="reference")
     said = readable.describe_trace(outcome, "deadlock")
     assert "`poll(n1)`: it changes only ghost variables" in said
 
 
 def test_a_livelock_says_that_fairness_does_not_force_a_ghost_step() -> None:
     check = api.load_file(CASES / "ghost_step_satisfies_fairness.model")["plain"]
-    said = readable.describe_trace(api.check(check, engine="reference"), "Noted", width=200)
+    said = readable.describe_trace(plain_search(check, engine="reference"), "Noted", width=200)
     assert "it livelocks: the run may stay in the last state forever\n" in said
     assert "`note` would change only ghost variables there" in said
 
@@ -203,4 +204,4 @@ check one
 def test_a_step_that_changes_a_ghost_and_the_history_is_progress() -> None:
     check = api.load_source(Source("step.model", STEP))["one"]
     for engine in api.ENGINES:
-        assert api.check(check, engine=engine, keep_going=True)["deadlock"].steps != 0
+        assert plain_search(check, engine=engine, keep_going=True)["deadlock"].steps != 0

@@ -15,6 +15,7 @@ from modelcheck.native.passes import components, edges
 from modelcheck.native.passes.edges import KeptEdges
 from tests.differential.symmetry.systems import system
 from tests.outcomes import NEVER, compare, differences
+from tests.searching import plain_search
 
 from .test_native import FORMULAS, random_case
 
@@ -46,14 +47,14 @@ def test_any_share_of_the_edges_may_be_kept(
     symmetric: int, seed: int, kept: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     check = check_of(system(seed)) if symmetric else random_case(seed, FORMULAS)[2]
-    right = api.check(check, engine="reference", keep_going=True)
+    right = plain_search(check, engine="reference", keep_going=True)
     totals = []
     # With small chunks, the long lists do not fit. One entry in the cache makes all misses collide.
     for chunk, recent in ((1 << 18, 1 << 12), (256, 1), (64, 8), (0, 1 << 12)):
         monkeypatch.setattr(edges, "_CHUNK_BYTES", chunk)
         monkeypatch.setattr(components, "_RECENT_WORDS", recent)
         kept.clear()
-        assert not list(differences(api.check(check, keep_going=True), right)), chunk
+        assert not list(differences(plain_search(check, keep_going=True), right)), chunk
         totals.append(sum(kept))
     assert totals[-1] == 0 < totals[0] and min(totals[1:-1]) < totals[0], totals
 
@@ -118,7 +119,7 @@ def test_instances_that_differ_only_in_high_bits(
     """If both instances had the same key, the first one's loop would count as fair."""
     check = check_of(TWO_INSTANCES.format(low=low, high=high))
     assert field_bytes(check.model) == size
-    assert api.check(check)["Ends"].verdict.value == "holds"
+    assert plain_search(check)["Ends"].verdict.value == "holds"
     assert kept == [2]
 
 
@@ -126,7 +127,7 @@ def test_a_key_that_does_not_fit_is_not_truncated(
     kept: list[int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("modelcheck.native.graph.liveness.field_bytes", lambda _: 1)
-    assert api.check(check_of(TWO_INSTANCES.format(low=0, high=256))).verdict == "holds"
+    assert plain_search(check_of(TWO_INSTANCES.format(low=0, high=256))).verdict == "holds"
     assert kept == [0]
 
 
@@ -139,16 +140,16 @@ def test_edges_give_way_to_memory_that_is_needed(monkeypatch: pytest.MonkeyPatch
         seen.append(self.bytes)
 
     monkeypatch.setattr(KeptEdges, "trim", filling_the_budget)
-    assert api.check(check_of(TWO_INSTANCES.format(low=0, high=1))).verdict == "holds"
+    assert plain_search(check_of(TWO_INSTANCES.format(low=0, high=1))).verdict == "holds"
     assert seen[0] > 0
 
 
 def test_a_memory_limit_keeps_fewer_edges(kept: list[int]) -> None:
     check = api.load(FENCED).instance("three", {"Node": 2, "WRITES": 1})
-    ample = api.check(check, threads=2)
+    ample = plain_search(check, threads=2)
     assert ample.stats.measured is not None and ample.verdict == "holds"
     # The walks need 23 bytes per state, and all edges about 50 more.
     needed = ample.stats.measured.bytes + 32 * ample.stats.measured.stored
     for memory in (needed, needed + 40 * ample.stats.measured.stored):
-        assert api.check(check, Limits(memory=memory), threads=2).results == ample.results
+        assert plain_search(check, Limits(memory=memory), threads=2).results == ample.results
     assert kept[1] == 0 and 0 < kept[2] < kept[0], kept

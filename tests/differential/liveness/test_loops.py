@@ -14,6 +14,7 @@ from modelcheck.native.graph import loop_search
 from modelcheck.native.graph.labels import sort_key
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import TraceTooLong
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 TYPES = {
@@ -105,7 +106,7 @@ def both(text: str, tmp_path: Path) -> tuple[Outcome, Outcome]:
     path = tmp_path / "ties.model"
     path.write_text(text, "utf-8")
     check = api.load(path)["c"]
-    return api.check(check, threads=1), api.check(check, engine="reference")
+    return plain_search(check, threads=1), plain_search(check, engine="reference")
 
 
 def compare(seed: int, tmp_path: Path) -> None:

@@ -20,6 +20,7 @@ from modelcheck.native.passes.passes import Bitmap
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.reasons import TraceTooLong
 from tests.markers import nightly_after
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 from tests.tuning import SANITY
 
@@ -43,8 +44,8 @@ def compare(seed: int, formulas: int, *, brute: bool) -> Counter[str]:
     brute  with brute force too, which takes seconds for some graphs
     """
     graph, chosen, check = random_case(seed, formulas)
-    ours = api.check(check, threads=1 + seed % 2, keep_going=True)
-    right = api.check(check, engine="reference", keep_going=True)
+    ours = plain_search(check, threads=1 + seed % 2, keep_going=True)
+    right = plain_search(check, engine="reference", keep_going=True)
     assert ours.results == right.results, (seed, graph, chosen)
     assert [f.trace for f in ours.results] == [f.trace for f in right.results], (
         seed,
@@ -99,21 +100,21 @@ def test_random_graphs_in_which_self_loops_satisfy_fairness() -> None:
     for seed in range(400, 406):
         usual = random_case(seed, FORMULAS)[2]
         check = counting_stuttering(usual)
-        ours = api.check(check, keep_going=True)
-        right = api.check(check, engine="reference", keep_going=True)
+        ours = plain_search(check, keep_going=True)
+        right = plain_search(check, engine="reference", keep_going=True)
         assert ours.results == right.results, seed
         assert [f.trace for f in ours.results] == [f.trace for f in right.results], seed
         for each in check.model.properties:
             if (found := ours[each.name]).verdict is not Verdict.HOLDS:
                 assert complaint(check.model, each.obligations[0], found) is None, seed
-        changed += right.results != api.check(usual, engine="reference", keep_going=True).results
+        changed += right.results != plain_search(usual, engine="reference", keep_going=True).results
     assert changed
 
 
 @pytest.mark.parametrize("seed", range(200, 206))
 def test_a_store_in_which_everything_collides(seed: int) -> None:
     _, _, check = random_case(seed, FORMULAS)
-    right = api.check(check, engine="reference", keep_going=True)
+    right = plain_search(check, engine="reference", keep_going=True)
     for threads in (1, 2):
         settings = SearchOptions(threads=threads, keep_going=True, tuning=SANITY)
         ours = native(check, settings)
@@ -132,10 +133,10 @@ def test_without_room_for_unvisited_successors_they_are_looked_up_again(
         return whole(self, *arguments)  # type: ignore[arg-type]
 
     cases = [random_case(seed, FORMULAS)[2] for seed in range(300, 306)]
-    roomy = [api.check(check, keep_going=True) for check in cases]
+    roomy = [plain_search(check, keep_going=True) for check in cases]
     monkeypatch.setattr(components.ComponentFinder, "components", cramped)
     for check, outcome in zip(cases, roomy, strict=True):
-        assert api.check(check, keep_going=True).results == outcome.results
+        assert plain_search(check, keep_going=True).results == outcome.results
 
 
 # --- by hand ---------------------------------------------------------------------------
@@ -167,7 +168,7 @@ check ring
 def run(tmp_path: Path, text: str, name: str, engine: str = "native") -> Outcome:
     path = tmp_path / "model.model"
     path.write_text(text, "utf-8")
-    return api.check(api.load(path)[name], engine=engine)
+    return plain_search(api.load(path)[name], engine=engine)
 
 
 def ring(mark: str, expect: str) -> str:
@@ -262,7 +263,7 @@ def test_a_walk_as_deep_as_there_are_states(tmp_path: Path) -> None:
 def test_a_search_that_is_cut_decides_no_liveness(tmp_path: Path) -> None:
     path = tmp_path / "model.model"
     path.write_text(COUNTER, "utf-8")
-    outcome = api.check(api.load(path)["all"], Limits(states=1000))
+    outcome = plain_search(api.load(path)["all"], Limits(states=1000))
     assert outcome["Full"].verdict is Verdict.UNDECIDED
     assert outcome["Past"].verdict is Verdict.UNDECIDED
     assert outcome.as_expected is None

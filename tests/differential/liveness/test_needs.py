@@ -14,6 +14,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.report.checks.fairness import needs
 from modelcheck.results.outcome import Verdict
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 # `door` is open every other moment: to go through it in the end takes strong fairness. `rest` is
 # always enabled until it is done, and weak fairness is all it needs.
@@ -79,7 +80,7 @@ check small
 
 def needed(text: str, engine: str = "native"):
     def decide(check):
-        return api.check(check, engine=engine)
+        return plain_search(check, engine=engine)
 
     outcome = decide(api.load_source(Source("door.model", text))["small"])
     assert outcome.as_expected
@@ -171,10 +172,10 @@ def test_the_command_line_and_json(tmp_path):
 
 
 def test_what_a_limit_leaves_open_is_neither_needed_nor_not():
-    outcome = api.check(api.load_source(Source("two.model", TWO))["small"])
+    outcome = plain_search(api.load_source(Source("two.model", TWO))["small"])
 
     def hurried(check):
-        return api.check(check, Limits(states=1))
+        return plain_search(check, Limits(states=1))
 
     (lights,) = with_fairness_needed(outcome, hurried).fairness_needed
     assert [mark.needed for mark in lights.marks] == [None, None]

@@ -17,6 +17,7 @@ from modelcheck.native.simulation import verdicts
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from tests.samples import Sample
+from tests.searching import plain_search
 from tests.unit.native.simulation import texts
 from tests.unit.reference.build import eq, read
 
@@ -60,7 +61,7 @@ def compare(seed: int) -> Counter[str]:
     sampled = api.simulate(check, SimulationOptions(300, seed, 40, keep_going=True)).outcome
     # A search decides no liveness under a constraint, so it searches the whole model.
     whole = evolve(check, model=evolve(check.model, constraint=None))
-    right = api.check(whole, engine="reference", keep_going=True)
+    right = plain_search(whole, engine="reference", keep_going=True)
     seen = Counter[str]()
     for each in check.model.properties:
         ours, is_violated = sampled[each.name], right[each.name].verdict in VIOLATED
@@ -151,7 +152,7 @@ TOGGLES = "lamp.served := if k in lamp.served then {} else {k}"
 )
 def test_a_loop_is_fair_as_the_model_declares(fairness: str, effect: str, fails: bool) -> None:
     text = BLINK.format(fairness=fairness, effect=effect)
-    assert api.check(texts.check_of(text), engine="reference").as_expected is fails
+    assert plain_search(texts.check_of(text), engine="reference").as_expected is fails
     assert outcome_of(text).as_expected is (True if fails else None)
 
 

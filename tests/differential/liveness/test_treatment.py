@@ -17,6 +17,7 @@ from modelcheck.report.trace.violation import report
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .check_lasso import _unfair
 from .random_graph import model_of, random_graph
@@ -53,7 +54,7 @@ check small
 
 
 def outcome_of(text: str, engine: str = "native"):
-    return api.check(api.load_source(Source("ring.model", text))["small"], engine=engine)
+    return plain_search(api.load_source(Source("ring.model", text))["small"], engine=engine)
 
 
 @pytest.mark.parametrize("engine", api.ENGINES)

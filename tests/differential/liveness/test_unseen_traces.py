@@ -17,6 +17,7 @@ from modelcheck.report.checks import matrix, summary, words
 from modelcheck.results.matrix import Cell
 from modelcheck.results.outcome import Outcome
 from tests import command
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 from .test_native import FORMULAS, JOB, REFINES, random_case
@@ -26,7 +27,7 @@ CASES = Path(__file__).parents[2] / "cases"
 
 def brief_and_same(check: Check) -> Outcome:
     """Search with `unexpected_only`, after comparing all that `check` would print."""
-    brief, full = (api.check(check, unexpected_only=only, threads=1) for only in (True, False))
+    brief, full = (plain_search(check, unexpected_only=only, threads=1) for only in (True, False))
     assert summary.line(brief) == summary.line(full)
     assert summary.remarks(brief) == summary.remarks(full)
     assert words.unexpected_violations(brief) == words.unexpected_violations(full)
@@ -41,7 +42,7 @@ def brief_and_same(check: Check) -> Outcome:
 def compare(seed: int) -> None:
     """Expect right and wrong verdicts and lengths of some properties, and nothing of the others."""
     check, chance = random_case(seed, FORMULAS)[2], random.Random(seed)
-    right = api.check(check, engine="reference")
+    right = plain_search(check, engine="reference")
     expectations = []
     for each in chance.sample(right.results[:FORMULAS], FORMULAS - 2):
         verdict = chance.choice([each.verdict.value] * 3 + ["fails", "blocks", "livelocks"])
@@ -152,6 +153,6 @@ def test_the_command_builds_one_loop_for_an_expected_livelock_of_many_claims(
 
 def test_only_the_named_properties_get_a_trace(tmp_path: Path) -> None:
     check = check_of(WALK.format(expect="Returns blocks, Home fails", limit=""), tmp_path)
-    outcome, full = api.check_with(check, SearchOptions(traced=("Home",))), api.check(check)
+    outcome, full = api.check_with(check, SearchOptions(traced=("Home",))), plain_search(check)
     assert traced(outcome) == {"Home"}
     assert (outcome["Home"], outcome["Returns"].steps) == (full["Home"], full["Returns"].steps)

@@ -15,12 +15,12 @@ NOT_COUNTED = (r"case .*:\n\s*(raise|assert_never)\b", r"^\s*raise\b")
 
 
 def lower_all() -> None:
-    from modelcheck import api
     from modelcheck.model.limits import Limits
     from modelcheck.native.lower.program import lower
     from tests.fuzz import nested
     from tests.fuzz.generate.drawn import draft
     from tests.fuzz.second.compare import by_tool, small
+    from tests.searching import plain_search
     from tests.unit.native.search.test_outcomes import drawn
 
     from .agreement import WRITTEN
@@ -30,7 +30,7 @@ def lower_all() -> None:
             lower(model, WRITTEN[seed % 2], detailed=True)
     for seed in range(1, 61):
         for check in drawn(seed):
-            api.check(check, Limits(states=300), keep_going=True)
+            plain_search(check, Limits(states=300), keep_going=True)
     for seed in range(150):
         by_tool(small(seed)[0], "native")
     for seed in range(300):

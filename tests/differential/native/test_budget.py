@@ -18,6 +18,7 @@ from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
 from modelcheck.native.lower import outlining
 from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.outcome import Verdict
+from tests.searching import plain_search
 
 LONG = "".join(f"define i64 @f{n}(i64 %a) {{\n  ret i64 %a\n}}\n" for n in range(100_000))
 
@@ -52,7 +53,7 @@ def growing(monkeypatch: pytest.MonkeyPatch) -> None:
 )
 def test_nothing_is_decided_of_what_was_not_compiled(limits, clause, growing):
     check = doubling("invariant Low\n  l16(0)")
-    outcome = api.check(check, limits)
+    outcome = plain_search(check, limits)
     assert (outcome.verdict, outcome.as_expected, stop_texts(outcome.limits)) == (
         "unfinished",
         None,
@@ -63,7 +64,7 @@ def test_nothing_is_decided_of_what_was_not_compiled(limits, clause, growing):
 
 
 def test_the_code_for_liveness_is_within_the_limits_too(growing):
-    outcome = api.check(doubling("liveness Low\n  eventually l16(0)"), Limits(memory=64 << 20))
+    outcome = plain_search(doubling("liveness Low\n  eventually l16(0)"), Limits(memory=64 << 20))
     assert reason_text(outcome["Low"].reason) == "a limit stopped the search (memory: 64M)"
     assert outcome.as_expected is None
 

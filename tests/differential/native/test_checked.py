@@ -15,6 +15,7 @@ from modelcheck import api
 from modelcheck.native.lower.writes import places
 from tests import corpus
 from tests.differential.mutation import Mutant, how_noticed
+from tests.searching import plain_search
 
 from .agreement import compare
 from .checked import checked
@@ -70,4 +71,4 @@ def test_whole_searches_stay_in_their_room(name):
     file = api.load(name)
     with checked():
         for check in list(file)[:2]:
-            assert api.check(file[check]).as_expected
+            assert plain_search(file[check]).as_expected

@@ -13,6 +13,7 @@ import pytest
 from modelcheck import api
 from modelcheck.model.model import Check
 from modelcheck.native.search import breadth_first
+from tests.searching import plain_search
 
 RING = 60
 SIZES = 65, 100, 1_000, 100_000
@@ -56,4 +57,4 @@ def test_a_message_is_taken_and_answered(kind, values, monkeypatch):
     monkeypatch.setattr(breadth_first, "_LARGE_LEVEL", 8)  # so that the second thread gets work
     check = check_of(kind, values, flying=2)
     for threads in (1, 2):
-        assert api.check(check, threads=threads).as_expected
+        assert plain_search(check, threads=threads).as_expected

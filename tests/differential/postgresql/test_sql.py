@@ -14,6 +14,7 @@ import modelcheck
 from examples.support.servers import running_postgres
 from tests.differential.servers.mutants import beside_mutant
 from tests.differential.servers.proxy import Loss
+from tests.searching import plain_search
 from tests.system.examples.availability import require
 
 from .history import Level, Statement, Verb
@@ -381,7 +382,7 @@ def test_the_module_follows_a_schedule_that_a_mutant_cannot(
 
 @pytest.mark.parametrize("name", ["serializable", "repeatable_read"])
 def test_only_serializable_prevents_cycles_of_dependencies(name: str) -> None:
-    outcome = modelcheck.check(modelcheck.load(SERIALIZABILITY)[name])
+    outcome = plain_search(modelcheck.load(SERIALIZABILITY)[name])
     assert outcome.as_expected, modelcheck.describe(outcome)
 
 
@@ -395,5 +396,5 @@ def test_only_serializable_prevents_cycles_of_dependencies(name: str) -> None:
 )
 def test_a_weaker_test_at_commit_allows_a_cycle(old: str, new: str, tmp_path: Path) -> None:
     file = modelcheck.load(beside_mutant(SERIALIZABILITY, "sql.model", old, new, tmp_path))
-    outcome = modelcheck.check(file["serializable"])
+    outcome = plain_search(file["serializable"])
     assert outcome["NoCycleOfThree"].verdict is modelcheck.Verdict.FAILS

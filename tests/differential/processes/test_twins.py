@@ -10,6 +10,7 @@ from modelcheck import api
 from modelcheck.results.outcome import Outcome
 from modelcheck.solver.queries import ProofOptions
 from tests.markers import nightly_if
+from tests.searching import plain_search
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[2]
@@ -37,7 +38,7 @@ def test_a_process_has_the_verdicts_and_trace_lengths_of_its_twin(name: str) -> 
     twin = api.load_file(TWINS[name])
     assert file.warnings == ()
     for check in (each for each in file if each != "larger"):
-        ours, theirs = api.check(file[check]), api.check(twin[check])
+        ours, theirs = plain_search(file[check]), plain_search(twin[check])
         assert ours.as_expected, (check, ours.unmet_expectations)
         assert findings(ours) == findings(theirs), check
         assert ours.complete == theirs.complete, check

@@ -25,6 +25,7 @@ from modelcheck.source import Source
 from tests import corpus
 from tests.corpus import expensive_sweep
 from tests.fuzz.generate.drawn import draft
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 from tests.unit.solver.test_deadlines import FILE as SLOW
 from tests.unit.solver.tokens import opened
@@ -39,7 +40,7 @@ QUICK_MODELS = 6
 
 def searched(check: Check, steps: int) -> Outcome:
     """By the referee, as far as it takes to know all that is met in so many steps."""
-    return api.check(check, Limits(depth=steps + 1), "reference", keep_going=True)
+    return plain_search(check, Limits(depth=steps + 1), "reference", keep_going=True)
 
 
 def compare(check: Check, steps: int = MOST_STEPS) -> None:
@@ -225,4 +226,4 @@ def test_a_run_that_the_referee_does_not_know_is_a_bug(monkeypatch: pytest.Monke
     assert found.met["deadlock"].steps == 0
     with pytest.raises(bounding.NotARun):
         bounding.outcome(counter("full"), found)
-    assert isinstance(cross_check(api.check(counter("full"))), Disagreement)
+    assert isinstance(cross_check(plain_search(counter("full"))), Disagreement)

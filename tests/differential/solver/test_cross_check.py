@@ -14,6 +14,7 @@ from modelcheck.model.proof import Argument
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
+from tests.searching import plain_search
 
 from .cross_check import Agreement, Disagreement, cross_check
 
@@ -99,7 +100,7 @@ def proved(file: api.File, standing: ProofVerdict = ProofVerdict.PROVED, **how: 
 
 
 def test_an_early_end_is_gone_along_with(election: Path) -> None:
-    outcome = api.check(api.load(str(election))["again"])
+    outcome = plain_search(api.load(str(election))["again"])
     # It ended when a range was left, in the third step.
     assert not outcome.complete
     assert cross_check(outcome) == Agreement(3)
@@ -107,31 +108,31 @@ def test_an_early_end_is_gone_along_with(election: Path) -> None:
 
 def test_a_limit_is_gone_along_with(election: Path) -> None:
     for depth in range(4):
-        outcome = api.check(api.load(str(election))["once"], Limits(depth=depth))
+        outcome = plain_search(api.load(str(election))["once"], Limits(depth=depth))
         assert isinstance(cross_check(outcome), Agreement)
 
 
 def test_a_proof_counts_for_the_checks_that_are_its_instances(election: Path) -> None:
     file = api.load(str(election))
-    outcome = api.check(file["once"])
+    outcome = plain_search(file["once"])
     assert cross_check(outcome, (proved(file),)) == Agreement(6, proofs=("AnySize",))
-    other = api.check(file["again"])
+    other = plain_search(file["again"])
     agreed = cross_check(other, (proved(file),))
     assert isinstance(agreed, Agreement) and agreed.proofs == ()
 
 
 def test_more_faults_than_a_proof_allows_are_none_of_its_instances(election: Path) -> None:
     file = api.load(str(election))
-    outcome = api.check(file.instance("once", Settings(budgets={"forget": 2})))
+    outcome = plain_search(file.instance("once", Settings(budgets={"forget": 2})))
     agreed = cross_check(outcome, (proved(file),))
     assert isinstance(agreed, Agreement) and agreed.proofs == ()
-    fewer = api.check(file.instance("once", Settings(other_faults=False)))
+    fewer = plain_search(file.instance("once", Settings(other_faults=False)))
     assert cross_check(fewer, (proved(file),)) == Agreement(6, proofs=("AnySize",))
 
 
 def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
     file = api.load(str(election))
-    wrong = changed(api.check(file["once"]), "Few", verdict=Verdict.FAILS)
+    wrong = changed(plain_search(file["once"]), "Few", verdict=Verdict.FAILS)
     for claimed in (
         proved(file, ProofVerdict.UNKNOWN),
         evolve(proved(file), alive=None),
@@ -158,7 +159,7 @@ def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
 def test_another_finding_is_noticed(
     election: Path, check: str, name: str, how: dict[str, Any]
 ) -> None:
-    outcome = api.check(api.load(str(election))[check], keep_going=True)
+    outcome = plain_search(api.load(str(election))[check], keep_going=True)
     assert isinstance(cross_check(outcome), Agreement)
     wrong = disagreement(changed(outcome, name, **how))
     assert wrong.name == name
@@ -167,7 +168,7 @@ def test_another_finding_is_noticed(
 
 def test_a_property_that_is_proved_must_not_be_violated(election: Path) -> None:
     file = api.load(str(election))
-    wrong = changed(api.check(file["once"]), "Few", verdict=Verdict.FAILS, steps=9)
+    wrong = changed(plain_search(file["once"]), "Few", verdict=Verdict.FAILS, steps=9)
     assert disagreement(wrong, (proved(file),)) == Disagreement(
         "Few", "fails after 9 steps", "the proof `AnySize` proves it for any size"
     )

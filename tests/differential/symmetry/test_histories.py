@@ -9,6 +9,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.symmetry import symmetry_of
 from tests.outcomes import compare
+from tests.searching import plain_search
 
 SWAPS = """
 protocol Swaps
@@ -76,5 +77,5 @@ def test_both_engines_agree(claim: str, clients: int, more: dict[str, str], sort
     check = swaps(clients, claim, **more)
     assert [each.name for each in symmetry_of(check.model).in_history] == sorts.split()
     compare(check, ({"keep_going": True}, DEPTH), threads=(2,))
-    stats = api.check(check, DEPTH, keep_going=True).stats
+    stats = plain_search(check, DEPTH, keep_going=True).stats
     assert stats.measured is not None and stats.measured.stored < 0.6 * stats.distinct

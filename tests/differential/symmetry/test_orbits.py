@@ -15,6 +15,7 @@ from modelcheck.model.model import Check
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.shape import Tuning
+from tests.searching import plain_search
 from tests.tuning import SANITY
 
 TWO_PHASE = Path(__file__).parents[3] / "benchmarks/search/models/twophase.model"
@@ -94,7 +95,7 @@ def test_at_most_255_members_are_renamed(last: int, stored: int) -> None:
 
 @pytest.mark.parametrize("n", [9, 20, pytest.param(50, marks=pytest.mark.nightly)])
 def test_two_phase_commit_has_its_closed_form(n: int) -> None:
-    stats = api.check(api.load(TWO_PHASE).instance("n9", {"Manager": n})).stats
+    stats = plain_search(api.load(TWO_PHASE).instance("n9", {"Manager": n})).stats
     assert stats.distinct == 6**n + 4**n + 2**n
     if n < 50:
         assert stats.generated == {9: 123_558_402, 20: 97_520_648_166_834_178}[n]
@@ -153,4 +154,4 @@ def compare_all_values(type_: str, nodes: int, values: int) -> Check:
 def test_a_check_may_expect_more_states_than_64_bits_count() -> None:
     text = f"protocol P\nsort Node\nstate\n  each Node{SWITCHES}\nstops when true\n"
     text += f"check c\n  Node = 64\n  expect distinct {2**64}\n"
-    assert api.check(api.load_source(api.decode("p.model", text.encode()))["c"]).as_expected
+    assert plain_search(api.load_source(api.decode("p.model", text.encode()))["c"]).as_expected

@@ -14,6 +14,7 @@ from modelcheck.native.engine import Run
 from modelcheck.native.lower import claims
 from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 from .systems import system
@@ -59,7 +60,7 @@ liveness Groups
 @pytest.mark.parametrize(("fair", "verdict"), [("fair", "livelocks"), ("strongly fair", "holds")])
 def test_a_token_that_moves_within_one_orbit(nodes: int, fair: str, verdict: str) -> None:
     check = check_of(TOKEN.format(fair=fair), nodes)
-    assert [each.verdict.value for each in api.check(check).results[:3]] == [
+    assert [each.verdict.value for each in plain_search(check).results[:3]] == [
         verdict,
         *["holds"] * 2,
     ]
@@ -72,7 +73,7 @@ def test_without_the_renamings_that_livelock_is_missed(monkeypatch: pytest.Monke
 
     monkeypatch.setattr(claims, "rename_instance_function", keep_names)
     check = check_of(TOKEN.format(fair="fair"), 3)
-    assert api.check(check)["Ends"].verdict.value == "holds"
+    assert plain_search(check)["Ends"].verdict.value == "holds"
 
 
 def test_choices_that_name_too_many_members_for_a_table(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -82,7 +83,7 @@ def test_choices_that_name_too_many_members_for_a_table(monkeypatch: pytest.Monk
 
 def test_many_instances_outgrow_their_room_while_loops_are_followed() -> None:
     text = TOKEN.format(fair="strongly fair").partition("liveness Groups")[0]
-    assert api.check(check_of(text, 64)).verdict == "holds"
+    assert plain_search(check_of(text, 64)).verdict == "holds"
 
 
 ERRORS = """
@@ -114,7 +115,9 @@ action burst
 )
 def test_errors_that_hide_each_other_are_all_found(burst: str) -> None:
     check = check_of(f"{ERRORS}  {burst}", 2)
-    assert sum(each.failure is not None for each in api.check(check, keep_going=True).results) == 2
+    assert (
+        sum(each.failure is not None for each in plain_search(check, keep_going=True).results) == 2
+    )
     compare(check, NEVER, threads=(1,))
 
 
@@ -131,13 +134,13 @@ def test_a_search_that_must_be_repeated_without_symmetry_ends_at_the_error(
     text = ERRORS.replace("    logs: Logs = []", "    logs: Logs = []\n    ticks: 0..20 = 0")
     burst = "for k in Node\n    k.many += 1\n    k.log += true"
     tick = "action tick\n  when s.ticks < 20\n  s.ticks += 1"
-    api.check(check_of(f"{text}  {burst}\n{tick}", 2), keep_going=True)
+    plain_search(check_of(f"{text}  {burst}\n{tick}", 2), keep_going=True)
     reduced, plain = depths
     assert reduced <= 3 and plain > 20
 
 
 def test_other_errors_are_found_among_representatives() -> None:
-    outcome = api.check(check_of(f"{ERRORS}  for k in Node\n    k.log += true", 30))
+    outcome = plain_search(check_of(f"{ERRORS}  for k in Node\n    k.log += true", 30))
     assert outcome.stats.measured is not None
     assert (outcome["capacity"].steps, outcome.stats.measured.stored) == (2, 2)
 

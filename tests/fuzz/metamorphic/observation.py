@@ -15,6 +15,7 @@ from modelcheck.diagnostics import Severity, SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.parse.parser import keywords
 from modelcheck.resolve.symbols.builtins import BUILTINS
+from tests.searching import plain_search
 
 from .project import Project
 
@@ -79,7 +80,7 @@ def observe(project: Project, checks: Sequence[str]) -> Observation:
 
 def _run(file: api.File, name: str) -> Results | Rejection:
     try:
-        outcome = api.check(file[name], LIMITS, "reference", keep_going=True)
+        outcome = plain_search(file[name], LIMITS, "reference", keep_going=True)
     except SpecError as error:
         return _rejection(error)
     stats = outcome.stats

@@ -15,6 +15,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 from .flat import flat_name, flat_text
@@ -56,7 +57,7 @@ def graph(model: Model, names: list[str]) -> tuple[list[tuple[Hashable, Hashable
 
 def verdicts(check: api.Check, engine: str) -> tuple[int, dict[str, int | None]]:
     """Return the number of states, and the length of the shortest violation of each property."""
-    outcome = api.check(check, engine=engine, keep_going=True)
+    outcome = plain_search(check, engine=engine, keep_going=True)
     return outcome.stats.distinct, {each.name: each.steps for each in outcome.results if each.trace}
 
 

@@ -12,6 +12,7 @@ import pytest
 from modelcheck import Verdict, api
 from modelcheck.source import Source
 from tests.samples import Sample
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 from .generator import generate
@@ -88,7 +89,7 @@ def agree(seed: int) -> Counter[str]:
         expected[name] = fails = can_stay(graph, staying, fairness)
         seen["fails" if fails else "holds"] += 1
     check = api.load_source(Source("random.model", written))["only"]
-    outcome = api.check(check, engine="reference" if seed % 4 else "native", keep_going=True)
+    outcome = plain_search(check, engine="reference" if seed % 4 else "native", keep_going=True)
     found = {name: outcome[name].verdict is not Verdict.HOLDS for name in expected}
     assert found == expected, f"seed {seed}\n{written}"
     return seen

@@ -26,6 +26,7 @@ from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
 from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 from .generator import generate
@@ -117,7 +118,7 @@ def agree(seed: int) -> Counter[str]:
     assert len(found) <= len(expected), context
 
     violations = shortest_violations(program, expected)
-    outcome = api.check(check, engine="native", keep_going=True)
+    outcome = plain_search(check, engine="native", keep_going=True)
     assert outcome.stats.distinct == len(found), context
     assert {name: outcome[name].steps for name in violations} == violations, context
     assert not any(each.name in ERROR_KINDS and each.trace for each in outcome.results), context

@@ -19,6 +19,7 @@ from modelcheck.native.tier_up import FOR_LONG_SEARCHES
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.trace import Trace
 from tests.differential.native.checked import checked
+from tests.searching import plain_search
 
 from .protocol import RUNTIME, Protocol, draw
 
@@ -188,7 +189,7 @@ def by_tool(protocol: Protocol, engine: str) -> Result:
         prepare, AT_ONCE=level, lower=lambda m, _, sorts: lower(m, written, sorts)
     )
     with checked(), code, patch.object(engines, "Run", Kept):
-        outcome = api.check(_check(protocol.model()), keep_going=True, engine=engine, threads=1)
+        outcome = plain_search(_check(protocol.model()), keep_going=True, engine=engine, threads=1)
     words = {Verdict.HOLDS: "holds", Verdict.UNDECIDED: "undecided"}
     found = {each.name: (words.get(each.verdict, "fails"), each.steps) for each in outcome.results}
     stats, states = outcome.stats, None

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
 from modelcheck.results.outcome import Verdict
+from tests.searching import plain_search
 
 from .chains import check_of
 
@@ -27,6 +27,6 @@ def cases() -> Iterator[Any]:
 @pytest.mark.parametrize(("chain", "failing"), list(cases()))
 def test_exactly_the_predicted_properties_fail(chain: str, failing: set[str]) -> None:
     # These searches are shorter than a compilation.
-    outcome = api.check(check_of(chain), engine="reference", keep_going=True)
+    outcome = plain_search(check_of(chain), engine="reference", keep_going=True)
     assert {each.name for each in outcome.results if each.verdict != Verdict.HOLDS} == failing
     assert not any(outcome.stats.at_limits)

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
+from tests.searching import plain_search
 
 from .test_templates import templates
 
@@ -27,7 +28,7 @@ def test_an_example_with_a_name_is_a_file_that_comes_out_as_it_expects(
     path.write_text(FILES[name], "utf-8")
     file = modelcheck.load(path)
     for check in file:
-        outcome = modelcheck.check(file[check])
+        outcome = plain_search(file[check])
         assert outcome.as_expected, outcome.unmet_expectations
 
 

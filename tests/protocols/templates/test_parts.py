@@ -10,6 +10,7 @@ import pytest
 import modelcheck
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.rules import rules_in
+from tests.searching import plain_search
 
 from .test_templates import shipped
 
@@ -24,7 +25,7 @@ def test_an_example_holds_and_fails_as_it_expects(text: str, tmp_path: Path) -> 
     (path := tmp_path / "example.model").write_text(text, "utf-8")
     file = modelcheck.load(path)
     assert file.warnings == ()
-    outcomes = [modelcheck.check(file[name]) for name in file]
+    outcomes = [plain_search(file[name]) for name in file]
     for outcome in outcomes:
         assert outcome.as_expected, (outcome.check.name, outcome.unmet_expectations)
     assert {each.verdict for each in outcomes} == {"holds", "violated"}

@@ -23,6 +23,7 @@ from modelcheck.parse.parser import parse
 from modelcheck.results.expectations import is_listed
 from modelcheck.source import Source
 from tests import declared
+from tests.searching import plain_search
 
 HERE = Path(__file__).parent
 SPECS = HERE.parents[2] / "specs"
@@ -112,7 +113,7 @@ def all_rows() -> list[Row]:
 
 @pytest.mark.parametrize(("path", "name"), CHECKS)
 def test_a_protocol_violates_what_it_says_and_nothing_else(path: Path, name: str) -> None:
-    outcome = modelcheck.check(loaded(path)[name])
+    outcome = plain_search(loaded(path)[name])
     assert outcome.as_expected, (outcome.unmet_expectations, outcome.results)
 
 

@@ -24,6 +24,7 @@ from benchmarks.search.instances import (
 )
 from modelcheck.model.model import ExpectCount
 from modelcheck.native.symmetry import symmetry_of
+from tests.searching import plain_search
 
 QUICK = 25_000
 """The number of generated states up to which a row is in CI."""
@@ -84,8 +85,8 @@ def test_a_larger_instance_comes_out(instance: Instance) -> None:
 def comes_out(instance: Instance) -> None:
     counts = instance.counts
     check = file_of(instance.model)[instance.check]
-    outcome = modelcheck.check(check, symmetry=False)
-    assert not symmetry_of(check.model) or modelcheck.check(check).stats == outcome.stats
+    outcome = plain_search(check, symmetry=False)
+    assert not symmetry_of(check.model) or plain_search(check).stats == outcome.stats
     assert outcome.as_expected, outcome.unmet_expectations
     assert outcome.complete
     stats = outcome.stats
@@ -98,7 +99,7 @@ def comes_out(instance: Instance) -> None:
 
 @pytest.mark.parametrize("row", rows(broken=True))
 def test_the_broken_variant_fails_where_the_table_says(row: Row) -> None:
-    outcome = modelcheck.check(file_of(row.instance.model)[f"{row.instance.check}_bug"])
+    outcome = plain_search(file_of(row.instance.model)[f"{row.instance.check}_bug"])
     assert outcome.as_expected, outcome.unmet_expectations
     lengths = {each.steps for each in outcome.results if each.verdict is modelcheck.Verdict.FAILS}
     # The table counts states.
@@ -155,5 +156,5 @@ def test_the_stack_has_as_many_states_as_its_closed_form(bits: int) -> None:
 def test_a_fair_network_has_the_states_of_an_unfair_one() -> None:
     unfair = known()["fenced-n1e2w1l2"]
     settings = {PARAMETERS["fenced"][name]: value for name, value in unfair.settings}
-    stats = modelcheck.check(file_of("fenced_fair").instance("plain", settings)).stats
+    stats = plain_search(file_of("fenced_fair").instance("plain", settings)).stats
     assert (stats.distinct, stats.generated) == (unfair.counts.distinct, unfair.counts.generated)

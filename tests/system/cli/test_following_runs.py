@@ -14,6 +14,7 @@ from modelcheck.checking.nearest_enabled import nearest_from
 from modelcheck.cli import program
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
+from tests.searching import plain_search
 
 CUT = """\
 protocol Cut
@@ -106,7 +107,7 @@ def test_an_error_in_the_constraint_is_replayed() -> None:
 @pytest.mark.parametrize(("bound", "steps"), [(1, 1), (2, 2)])
 def test_browse_and_the_reference_engine_stop_at_the_constraint(bound: int, steps: int) -> None:
     free = load(CUT)["c"]
-    trace = api.check(free, engine="reference")["Low"].trace
+    trace = plain_search(free, engine="reference")["Low"].trace
     cut = load(f"{CUT}constraint s.n < {bound}\n")["c"]
     assert trace is not None
     assert (replay(cut.model, trace) is None) == (steps == 2)

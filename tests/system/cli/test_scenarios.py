@@ -10,6 +10,7 @@ import pytest
 from modelcheck import api, describe
 from modelcheck.model.deadline import Deadline
 from tests.command import Ran, run
+from tests.searching import plain_search
 
 GATE = """protocol Gate
 
@@ -96,6 +97,6 @@ def test_a_scenario_that_a_time_limit_stops_is_undecided(
     monkeypatch.setattr("modelcheck.model.stopping._BETWEEN_CHECKS_SECONDS", 0)
     monkeypatch.setattr("modelcheck.api.Deadline", lambda _: Deadline(0))
     (tmp_path / "gate.model").write_text(GATE)
-    outcome = api.check(api.load(tmp_path / "gate.model")["closed"])
+    outcome = plain_search(api.load(tmp_path / "gate.model")["closed"])
     assert outcome.as_expected is None
     assert "scenario-1 is undecided" in describe(outcome)

@@ -21,6 +21,7 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 from tests import corpus
 from tests.markers import nightly_if
+from tests.searching import plain_search
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -56,7 +57,7 @@ check unsafe
 
 def run(text: str, folder: Path | None, path: str = "a.model", **how: object) -> list[Outcome]:
     file = api.load_source(Source(path, text))
-    return [api.check(file[name], cache=folder, threads=1, **how) for name in file]
+    return [plain_search(file[name], cache=folder, threads=1, **how) for name in file]
 
 
 def shown(outcome: Outcome) -> tuple[object, ...]:
@@ -141,7 +142,7 @@ def test_another_version_is_another_search(tmp_path: Path, monkeypatch: pytest.M
 )
 def test_what_was_stopped_is_not_kept(how: dict[str, object], tmp_path: Path) -> None:
     check = api.load("fencing/fenced_leader")["fenced"]
-    assert api.check(check, cache=tmp_path, **how).verdict == "unfinished"
+    assert plain_search(check, cache=tmp_path, **how).verdict == "unfinished"
     assert not list(tmp_path.iterdir())
 
 
@@ -194,10 +195,10 @@ def test_a_protocol_with_a_new_comment_is_shown_as_if_it_were_searched(
     before = api.load_source(source)
     after = api.load_source(Source(source.path, f"# more\n\n{source.text}"))
     for check in list(before)[:3]:
-        api.check(before[check], cache=tmp_path)
-        kept = api.check(after[check], cache=tmp_path)
+        plain_search(before[check], cache=tmp_path)
+        kept = plain_search(after[check], cache=tmp_path)
         assert kept.stats.cached
-        assert shown(kept) == shown(api.check(after.instance(check)))
+        assert shown(kept) == shown(plain_search(after.instance(check)))
         assert not any(replay(kept.check.model, e.trace) for e in kept.results if e.trace)
 
 

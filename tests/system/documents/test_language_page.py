@@ -15,6 +15,7 @@ from attrs import frozen
 
 import modelcheck
 from modelcheck.parse.words import DECLARATIONS, INNER, RESERVED, STATEMENTS
+from tests.searching import plain_search
 
 ROOT = Path(__file__).resolve().parents[3]
 PAGE = ROOT / "docs" / "reference" / "language.md"
@@ -83,7 +84,7 @@ def checked(chapter: Chapter, tmp_path: Path) -> list[modelcheck.Outcome]:
         assert file.warnings == ()
         for name in [*chapter.beside]:
             modelcheck.load(tmp_path / name)
-        outcomes = [modelcheck.check(file[name]) for name in file]
+        outcomes = [plain_search(file[name]) for name in file]
     except modelcheck.SpecError as refused:
         pytest.fail("\n".join(explained(each) for each in refused.diagnostics))
     for outcome in outcomes:

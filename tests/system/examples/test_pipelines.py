@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
-import modelcheck
 from examples.pipelines.catalog import PIPELINES, RUNS
 from examples.pipelines.command import report
 from examples.pipelines.pipeline import CHECKS, FOLDER, Pipeline, method_name, symptoms
 from examples.pipelines.run import Row
 from examples.support.ties import read_log, write_log
 from tests.markers import nightly_after
+from tests.searching import plain_search
 from tests.system.documents import test_readme
 
 from .availability import require
@@ -63,7 +63,7 @@ def test_the_model_fails_by_steps_that_the_harness_can_take_and_holds_after_the_
 ) -> None:
     steps = pipeline.predict().steps
     assert [each.text for each in steps if not hasattr(pipeline.new_run, method_name(each))] == []
-    assert modelcheck.check(pipeline.file["repaired"]).verdict == "holds"
+    assert plain_search(pipeline.file["repaired"]).verdict == "holds"
 
 
 @pytest.mark.nightly

@@ -10,6 +10,7 @@ from types import FrameType
 from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
+from tests.searching import plain_search
 
 PATIENCE_SECONDS = 60.0
 """Of processor time. It tells a hang from an answer, on the slowest machine too."""
@@ -56,7 +57,7 @@ def answer(
         said: set[str] = set()
         for name in file:
             try:
-                said.add(api.check(file.instance(name), limits).verdict)
+                said.add(plain_search(file.instance(name), limits).verdict)
             except SpecError as refused:
                 said |= ids(refused)
         return said

@@ -38,6 +38,7 @@ from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from modelcheck.results.progress import Progress
 from modelcheck.results.reasons import NoTimeForTrace
 from tests.in_process import InProcess
+from tests.searching import plain_search
 from tests.system.robustness.endless import (
     AFTER_THE_SEARCH,
     CHOICES,
@@ -102,7 +103,7 @@ def assert_unfinished(outcome: Outcome) -> None:
 @engines
 @pytest.mark.parametrize("text", ENDLESS.values(), ids=ENDLESS)
 def test_the_time_limit_ends_a_search_within_a_state(text: str, engine: str, no_grace) -> None:
-    assert_unfinished(api.check(check_of(text), SHORT, engine, threads=2))
+    assert_unfinished(plain_search(check_of(text), SHORT, engine, threads=2))
 
 
 @engines
@@ -112,14 +113,14 @@ def test_the_time_limit_ends_a_refinement(where: str, engine: str, no_grace) -> 
     if where == "the abstract model":
         abstract, mapped = IN_STATES["choices without a step"].replace("Endless", "Abstract"), "s.x"
     Path("abstract.model").write_text(abstract, encoding="utf-8")
-    outcome = api.check(check_of(endless.refining(mapped)), SHORT, engine)
+    outcome = plain_search(check_of(endless.refining(mapped)), SHORT, engine)
     assert_unfinished(outcome)
     assert outcome["Abstract"].verdict is Verdict.UNDECIDED
 
 
 @engines
 def test_a_state_whose_choices_were_cut_short_is_no_deadlock(engine: str) -> None:
-    outcome = api.check(
+    outcome = plain_search(
         check_of(IN_STATES["the only action"]), None, engine, progress=once_stored(1)
     )
     assert_unfinished(outcome)
@@ -130,13 +131,13 @@ def test_a_state_whose_choices_were_cut_short_is_no_deadlock(engine: str) -> Non
 @engines
 def test_with_few_choices_that_state_is_a_deadlock(engine: str) -> None:
     check = check_of(IN_STATES["the only action"].replace("1..16", "1..2"))
-    assert api.check(check, Limits(seconds=1000), engine)["deadlock"].verdict is Verdict.FAILS
+    assert plain_search(check, Limits(seconds=1000), engine)["deadlock"].verdict is Verdict.FAILS
 
 
 @engines
 def test_a_state_whose_invariant_was_cut_short_is_not_counted(engine: str, no_grace) -> None:
     check = check_of(IN_STATES["an invariant of a later state"])
-    outcome = api.check(check, None, engine, progress=once_stored(2))
+    outcome = plain_search(check, None, engine, progress=once_stored(2))
     assert_unfinished(outcome)
     assert (outcome.stats.distinct, outcome.stats.depth, outcome.outside) == (2, 2, 0)
 
@@ -144,13 +145,13 @@ def test_a_state_whose_invariant_was_cut_short_is_not_counted(engine: str, no_gr
 @engines
 def test_a_violation_in_a_state_that_was_cut_short_is_reported(engine: str, no_grace) -> None:
     text = endless.protocol(f"invariant Low\n  s.x < 2\n\ninvariant Slow\n  s.x < 2 or {TRUE}")
-    outcome = api.check(check_of(text), None, engine, progress=once_stored(2))
+    outcome = plain_search(check_of(text), None, engine, progress=once_stored(2))
     assert (outcome["Low"].verdict, outcome["Low"].steps) == (Verdict.FAILS, 2)
     assert outcome["Slow"].verdict is Verdict.UNDECIDED
 
 
 def test_a_violation_is_reported_without_a_trace_that_takes_too_long(no_grace) -> None:
-    outcome = api.check(check_of(endless.SLOW_TRACE), progress=once_stored(2))
+    outcome = plain_search(check_of(endless.SLOW_TRACE), progress=once_stored(2))
     found = outcome["Low"]
     assert (found.verdict, found.steps, found.trace) == (Verdict.FAILS, 1, None)
     assert found.reason == NoTimeForTrace()
@@ -161,22 +162,22 @@ def test_a_checkpoint_has_no_level_that_was_cut_short(tmp_path: Path) -> None:
     slow = f"action slow({CHOICES})\n  when s.x == 3\n  when {NEVER}\n  s.x := 0"
     check = check_of(endless.protocol(slow))
     for _ in range(2):
-        outcome = api.check(check, checkpoint=tmp_path / "kept", progress=once_stored(4))
+        outcome = plain_search(check, checkpoint=tmp_path / "kept", progress=once_stored(4))
         assert_unfinished(outcome)
         assert (outcome.complete, outcome.stats.distinct) == (False, 4)
 
 
 @pytest.mark.parametrize("name", ["the only action", "an invariant of a later state"])
 def test_a_search_in_parts_is_ended_within_a_state(name: str, no_grace) -> None:
-    outcome = api.check(check_of(IN_STATES[name]), SHORT, cluster=InProcess(2), hand_over=1)
+    outcome = plain_search(check_of(IN_STATES[name]), SHORT, cluster=InProcess(2), hand_over=1)
     assert_unfinished(outcome)
 
 
 def test_a_search_after_a_stopped_one_is_not_disturbed() -> None:
-    assert_unfinished(api.check(check_of(IN_STATES["a guard"]), progress=once_stored(1)))
+    assert_unfinished(plain_search(check_of(IN_STATES["a guard"]), progress=once_stored(1)))
     check = check_of(IN_STATES["a guard"].replace("1..16", "1..6"))
     assert lower(check.model, 0).module.polls
-    assert api.check(check).verdict == "holds"
+    assert plain_search(check).verdict == "holds"
 
 
 @pytest.mark.parametrize("text", IN_STATES.values(), ids=IN_STATES)
@@ -214,10 +215,10 @@ def test_ordinary_models_do_not_poll(name: str) -> None:
 
 def test_polls_change_no_result(monkeypatch: pytest.MonkeyPatch) -> None:
     check = api.load("fencing/fenced_leader")["read_before_fence"]
-    plain = api.check(check, keep_going=True)
+    plain = plain_search(check, keep_going=True)
     monkeypatch.setattr(polls, "LONG", 0)
     assert lower(check.model, 0).module.polls
-    polled = api.check(check, keep_going=True)
+    polled = plain_search(check, keep_going=True)
     assert (polled.results, polled.stats.distinct) == (plain.results, plain.stats.distinct)
 
 

@@ -8,6 +8,7 @@ from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.report.reasons import stop_texts
 from tests.markers import nightly_after
+from tests.searching import plain_search
 
 from .answers import answer, constant, model, patience
 
@@ -243,7 +244,7 @@ def test_a_limit_leaves_true_counts() -> None:
     text = model(state=DIGITS)
     check = api.load_source(api.decode("test.model", text.encode()))["small"]
     with patience():
-        outcome = api.check(check, Limits(states=100))
+        outcome = plain_search(check, Limits(states=100))
     assert (outcome.stats.distinct, outcome.stats.generated, outcome.stats.depth) == (100, 100, 1)
     assert (outcome.complete, outcome.as_expected) == (False, None)
     assert stop_texts(outcome.limits) == ("states: 100",)

@@ -25,6 +25,7 @@ from modelcheck.commands.new import STARTERS
 from modelcheck.conformance.drive import driver
 from tests.command import run
 from tests.markers import nightly_if, release_if
+from tests.searching import plain_search
 
 from .model_system import filled_in
 
@@ -77,7 +78,7 @@ def test_trace_and_why_not(starter: Starter) -> None:
 
 
 def test_browse(starter: Starter) -> None:
-    site = Site([starter.path], modelcheck.check)
+    site = Site([starter.path], plain_search)
     name = shipped.called(starter.path.as_posix())
     for keys in ({"check": starter.broken}, {"check": "correct", "then": ""}):
         page = site.answer("run", urlencode({"file": name, **keys}))

@@ -13,6 +13,7 @@ from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.trials import Target
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.model.stopping import OutOfTime
+from tests.searching import plain_search
 
 from .models import UNCOVERED, VOTES, changed, default, findings, loaded
 
@@ -101,7 +102,7 @@ def test_a_deleted_main_effect_is_one_finding_with_a_property_that_notices_it(
 
     def passes(text: str) -> bool:
         file = loaded(text)
-        return all(modelcheck.check(file[name], engine="reference") for name in file)
+        return all(plain_search(file[name], engine="reference") for name in file)
 
     # An action must not be empty, so the update is switched off rather than deleted.
     mutation = dropped, f"  if false\n  {dropped}"
@@ -165,7 +166,7 @@ EVENTUALLY = "\nliveness Runs\n  forall j in Job: j in server.seen ~> server.run
 )
 def test_a_strengthening_that_follows_from_the_invariants_is_no_finding(text, weak):
     file = loaded(text)
-    target = Target.of(modelcheck.check(file["small"], engine="reference"), {})
+    target = Target.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties(Searcher(file, lambda: False), [target])
     assert ([each.subject for each in found], undecided) == (weak, [])
 
@@ -176,7 +177,7 @@ def test_a_strengthening_is_undecided_if_the_time_ends_before_the_solver_answers
 
     monkeypatch.setattr("modelcheck.solver.implication.follows", out_of_time)
     file = loaded(JOBS)
-    target = Target.of(modelcheck.check(file["small"], engine="reference"), {})
+    target = Target.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties(Searcher(file, lambda: False), [target])
     assert (found, [each.subject for each in undecided]) == ([], ["DoneWasRun"])
 
@@ -200,6 +201,6 @@ invariant Few
 check small
   expect holds
 """)
-    target = Target.of(modelcheck.check(file["small"], engine="reference"), {})
+    target = Target.of(plain_search(file["small"], engine="reference"), {})
     found, _ = weak_properties(Searcher(file, lambda: False), [target])
     assert [each.primary.span.text for each in found] == ["7"]

@@ -22,6 +22,7 @@ from modelcheck.checking.faults.lattice import Lattice
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from tests.markers import nightly_after
+from tests.searching import plain_search
 
 from .models import (
     DEPOSITS,
@@ -66,14 +67,14 @@ def test_the_lattice_finds_the_frontier_of_random_monotone_properties(limited):
 
 def tolerance_alone(file, check: str, max_faults: int = 3) -> Tolerance:
     """Find the fault tolerance of a check, without the rest of an audit."""
-    base = modelcheck.check(file[check], unexpected_only=True, threads=1)
+    base = plain_search(file[check], unexpected_only=True, threads=1)
     searcher = Searcher(file, lambda: False)
     return BudgetSearch(searcher, base, {}, Allowance(), max_faults, 200_000).tolerance()
 
 
 def by_reference_engine(check: Check) -> Outcome:
     check = evolve(check, expectations=(ExpectHolds(),))
-    return modelcheck.check(check, engine="reference", keep_going=True)
+    return plain_search(check, engine="reference", keep_going=True)
 
 
 def compare_with_brute_force(file, found: Tolerance) -> None:

@@ -16,12 +16,13 @@ from modelcheck.model.model import ExpectHolds
 from modelcheck.model.settings import Settings
 from modelcheck.text import prose
 from tests import corpus
+from tests.searching import plain_search
 
 
 def test_the_list_of_files_loads_no_file(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(api, "load_file")
     monkeypatch.delattr(api, "load_source")
-    page = Site(shipped.protocols(), api.check).answer("", "")
+    page = Site(shipped.protocols(), plain_search).answer("", "")
     assert "fencing/fenced_leader" in page and "read_before_fence" in page
 
 
@@ -42,7 +43,7 @@ def test_a_missing_file_is_listed_with_its_error(tmp_path: Path) -> None:
 def test_a_page_has_the_settings_of_the_command_line(definitions: list[tuple[str, str]]) -> None:
     name, settings = "fencing/fenced_leader", Settings.from_text(definitions)
     query = urlencode({"file": name, "check": "fenced", "set": str(settings), "then": ""})
-    page = Site(shipped.protocols(), api.check).answer("run", query)
+    page = Site(shipped.protocols(), plain_search).answer("run", query)
     assert str(api.load(name).instance("fenced", settings).model.settings) in page
 
 

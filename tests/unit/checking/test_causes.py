@@ -19,6 +19,7 @@ from modelcheck.results.outcome import Verdict
 from modelcheck.results.progress import STATES_OF_A_FAILED_CHECK
 from modelcheck.results.reasons import Undecided
 from tests import command
+from tests.searching import plain_search
 
 pytestmark = pytest.mark.slow
 
@@ -74,7 +75,7 @@ def ran(folder: Path, text: str, verb: str, *arguments: str) -> command.Ran:
 
 
 def test_a_failed_search_ends_with_the_level_that_makes_it_large() -> None:
-    outcomes = [api.check(grid("large"), symmetry=each, threads=1) for each in (True, False)]
+    outcomes = [plain_search(grid("large"), symmetry=each, threads=1) for each in (True, False)]
     for outcome in outcomes:
         assert (outcome.as_expected, outcome.complete, outcome.limits) == (False, False, ())
         # A level is a diagonal of the grid, with four states of the nodes for each cell.
@@ -90,7 +91,7 @@ def test_a_failed_search_ends_with_the_level_that_makes_it_large() -> None:
 def test_both_engines_end_at_the_same_level(monkeypatch: pytest.MonkeyPatch) -> None:
     for module in ("reference.engine", "native.search.breadth_first"):
         monkeypatch.setattr(f"modelcheck.{module}.STATES_OF_A_FAILED_CHECK", 200)
-    ours, right = (api.check(grid("large"), engine=each) for each in api.ENGINES)
+    ours, right = (plain_search(grid("large"), engine=each) for each in api.ENGINES)
     assert 200 <= right.stats.distinct < 300
     assert ours.stats == right.stats
     assert [(e.verdict, e.reason) for e in ours.results] == [
@@ -99,8 +100,8 @@ def test_both_engines_end_at_the_same_level(monkeypatch: pytest.MonkeyPatch) -> 
 
 
 def test_small_searches_expected_failures_and_keep_going_decide_everything() -> None:
-    whole = api.check(grid("large"), keep_going=True, unexpected_only=True)
-    for outcome in (api.check(grid("small")), api.check(grid("known")), whole):
+    whole = plain_search(grid("large"), keep_going=True, unexpected_only=True)
+    for outcome in (plain_search(grid("small")), plain_search(grid("known")), whole):
         assert outcome.complete
         assert outcome["Late"].verdict is Verdict.FAILS
         assert outcome["Arrives"].verdict is Verdict.HOLDS
@@ -194,11 +195,11 @@ def test_the_causes_are_the_minimal_sets_that_brute_force_finds(top: int) -> Non
 
     def fails(faults: tuple[str, ...]) -> bool:
         only = Settings(budgets={each: budgets[each] for each in faults}, other_faults=False)
-        return not api.check(file.instance("weak", settings | only), engine="reference")
+        return not plain_search(file.instance("weak", settings | only), engine="reference")
 
     failing = [set(e) for size in range(5) for e in combinations(budgets, size) if fails(e)]
     minimal = [each for each in failing if not any(other < each for other in failing)]
-    outcome = api.check(file.instance("weak", settings), engine="reference")
+    outcome = plain_search(file.instance("weak", settings), engine="reference")
     search = api.cause_search(file, outcome, SearchOptions(engine="reference"), settings)
     assert search is not None
     (found,) = search.with_all(bool).causes or ()

@@ -19,6 +19,7 @@ from modelcheck.native.options import SearchOptions
 from tests.command import run
 from tests.in_process import InProcess
 from tests.outcomes import differences
+from tests.searching import plain_search
 from tests.uncached import cached, uncached
 
 TEXT = """\
@@ -62,24 +63,24 @@ def sizes(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[list[int]
 
 @pytest.mark.parametrize("limits", [Limits(), Limits(depth=18)])
 def test_the_first_and_second_run_search_once(limits: Limits, sizes: list[int]) -> None:
-    first, second = (api.check(check_of(), limits) for _ in range(2))
+    first, second = (plain_search(check_of(), limits) for _ in range(2))
     assert sizes == [64, 64]
     assert not list(differences(second, first))
     assert any(each.id == "keeps-growing" for each in second.warnings) == bool(limits.depth)
 
 
 def test_another_model_or_limit_starts_small(sizes: list[int]) -> None:
-    api.check(check_of())
+    plain_search(check_of())
     sizes.clear()
-    assert not api.check(check_of(), Limits(depth=2)).warnings
-    api.check(check_of(TEXT.replace("a < 20", "a < 2")))
+    assert not plain_search(check_of(), Limits(depth=2)).warnings
+    plain_search(check_of(TEXT.replace("a < 20", "a < 2")))
     assert sizes == [4, 4]
 
 
 @pytest.mark.slow
 def test_a_cluster_searches_once(sizes: list[int]) -> None:
     for _ in range(2):
-        outcome = api.check(check_of(), cluster=InProcess(2), hand_over=2)
+        outcome = plain_search(check_of(), cluster=InProcess(2), hand_over=2)
         assert outcome.as_expected and outcome.stats.measured.machines
     assert sizes == [64, 64]
 
@@ -91,14 +92,14 @@ def test_a_checkpoint_has_one_folder_and_resumes_once(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     saved = tmp_path / "saved"
-    api.check(check_of(), Limits(depth=18), checkpoint=saved)
+    plain_search(check_of(), Limits(depth=18), checkpoint=saved)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "another machine"))
     logger = logging.getLogger("modelcheck.native.search.checkpoint")
     monkeypatch.setattr(logger, "handlers", [caplog.handler])
     monkeypatch.setattr(logger, "propagate", False)
     caplog.clear()
     with caplog.at_level(logging.INFO, logger.name):
-        assert api.check(check_of(), checkpoint=saved).as_expected
+        assert plain_search(check_of(), checkpoint=saved).as_expected
     assert sizes == [64, 64]
     assert caplog.messages == ["resuming from the checkpoint, which has 19 levels"]
     assert sum(each.is_dir() for each in saved.iterdir()) == 1
@@ -127,7 +128,7 @@ def test_a_forged_entry_changes_no_verdict(
 ) -> None:
     key = RememberedCapacities(check_of(), SearchOptions(checkpoint=tmp_path))._key
     cache.store(tmp_path, key, json.dumps(entry).encode())
-    assert api.check(check_of(), checkpoint=tmp_path).as_expected
+    assert plain_search(check_of(), checkpoint=tmp_path).as_expected
     assert sizes[0] == first
 
 
@@ -166,7 +167,7 @@ def late(less: int = 89, more: str = "") -> Check:
 
 
 def test_a_search_names_all_bounds_that_it_exceeds_without_a_trace(sizes: list[int]) -> None:
-    outcome = api.check(late())
+    outcome = plain_search(late())
     assert outcome.as_expected and sizes == [4, 16]
     assert (outcome.stats.effort.searches, outcome.stats.effort.compilations) == (2, 2)
 
@@ -175,15 +176,15 @@ def test_the_verdict_cache_keeps_a_search_that_exceeded_bounds(
     sizes: list[int], tmp_path: Path
 ) -> None:
     with uncached():
-        first, second = (api.check(late(), cache=tmp_path / "verdicts") for _ in range(2))
+        first, second = (plain_search(late(), cache=tmp_path / "verdicts") for _ in range(2))
     assert sizes == [4, 16] and second.stats.cached and second.results == first.results
 
 
 @pytest.mark.slow
 def test_bounds_that_the_guess_misses_survive_edits_for_a_while(sizes: list[int]) -> None:
-    api.check(late())
+    plain_search(late())
     sizes.clear()
-    outcomes = [api.check(late(less=98)) for _ in range(MOST_USES + 1)]
+    outcomes = [plain_search(late(less=98)) for _ in range(MOST_USES + 1)]
     assert sizes == [16] * MOST_USES + [4, 4]  # the log still needs a second search
     assert not list(differences(outcomes[0], outcomes[-1]))
 
@@ -199,10 +200,10 @@ def test_bounds_that_the_guess_misses_survive_edits_for_a_while(sizes: list[int]
     ids=["error of the protocol", "rejected with larger bounds", "ghost that may be unread"],
 )
 def test_an_outcome_does_not_depend_on_what_was_remembered(more: str, sizes: list[int]) -> None:
-    api.check(late())
-    outcome = api.check(late(98, more))
+    plain_search(late())
+    outcome = plain_search(late(98, more))
     assert sizes[-1] == 4
-    assert not list(differences(outcome, api.check(late(98, more), engine="reference")))
+    assert not list(differences(outcome, plain_search(late(98, more), engine="reference")))
 
 
 def test_stats_account_for_all_searches_of_a_command(tmp_path: Path) -> None:
@@ -254,7 +255,7 @@ check c
 )
 def test_bounds_that_grow_late_need_few_compilations(batch: int, delay: int, most: int) -> None:
     text = STAGES.format(batch=batch, delay=delay, states=delay + 4 * batch + 1)
-    outcome = api.check(check_of(text))
+    outcome = plain_search(check_of(text))
     assert outcome.as_expected
     assert outcome.stats.effort.compilations <= outcome.stats.effort.searches <= most
 
@@ -262,6 +263,6 @@ def test_bounds_that_grow_late_need_few_compilations(batch: int, delay: int, mos
 def test_a_guess_after_a_miss_is_dropped_for_an_error_of_the_protocol() -> None:
     text = STAGES.format(batch=5, delay=70, states=0).replace("stops when", "{}\nstops when")
     check = check_of(text.format("action over\n  when grid.b == 5\n  grid.time += 1"))
-    outcome = api.check(check)
+    outcome = plain_search(check)
     assert outcome["range"].steps == 91
-    assert not list(differences(outcome, api.check(check, engine="reference")))
+    assert not list(differences(outcome, plain_search(check, engine="reference")))

@@ -9,6 +9,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.report.checks import words
 from modelcheck.report.trace.deciding import deciding_of
 from modelcheck.report.trace.picture.data import Deciding
+from tests.searching import plain_search
 
 SHOP = """protocol Shop
 param MOST: int = 2
@@ -32,7 +33,7 @@ SELL = "  limit shop.sold < 4\n  shop.sold += 1"
 
 def deciding(text: str, settings: Settings | None = None, name: str = "it") -> Deciding | None:
     check = api.load_source(api.decode("m.model", text.encode())).instance(name, settings)
-    outcome = api.check(check, engine="reference")
+    outcome = plain_search(check, engine="reference")
     return deciding_of(outcome.check, words.most_relevant(outcome)[0])
 
 

@@ -9,6 +9,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
 from tests.cases.language.small import loaded, refused
+from tests.searching import plain_search
 
 from .texts import cell, shipped
 
@@ -30,20 +31,20 @@ def engine(request: pytest.FixtureRequest) -> str:
 
 
 def test_a_single_copy_with_its_history_in_ghosts_has_as_many_states_as_published() -> None:
-    outcome = api.check(shipped("single_copy_published")["one_server"])
+    outcome = plain_search(shipped("single_copy_published")["one_server"])
     assert outcome.as_expected
     assert outcome.stats.distinct == 93  # stated in the test of Stateright's example
 
 
 def test_one_server_is_linearizable_in_fewer_states(engine: str) -> None:
-    outcome = api.check(shipped("single_copy")["one_server"], engine=engine)
+    outcome = plain_search(shipped("single_copy")["one_server"], engine=engine)
     assert outcome.as_expected and outcome["reg"].verdict is Verdict.HOLDS
     assert outcome["reg"].triggered
     assert outcome.stats.distinct == 1 + 67
 
 
 def test_two_servers_that_do_not_know_of_each_other_are_not(engine: str) -> None:
-    outcome = api.check(shipped("single_copy")["two_servers"], engine=engine)
+    outcome = plain_search(shipped("single_copy")["two_servers"], engine=engine)
     # As published: a write, its answer, a read elsewhere, its answer.
     assert outcome.as_expected and outcome["reg"].steps == 1 + 4
     assert names(outcome, "reg") == ["start", "put", "read_next", "get", "finish"]
@@ -53,7 +54,7 @@ def test_two_servers_that_do_not_know_of_each_other_are_not(engine: str) -> None
 
 
 def test_an_operation_that_takes_effect_as_it_returns_holds(engine: str) -> None:
-    assert api.check(cell()["only"], engine=engine).as_expected
+    assert plain_search(cell()["only"], engine=engine).as_expected
 
 
 def test_a_write_that_takes_effect_after_it_has_returned_is_found(engine: str) -> None:
@@ -63,7 +64,7 @@ action finish_early(c in Client)
   c.work := Idle
   return by c
 """
-    outcome = api.check(cell(late, "cell fails in 4 steps")["only"], engine=engine)
+    outcome = plain_search(cell(late, "cell fails in 4 steps")["only"], engine=engine)
     assert outcome.as_expected
     assert names(outcome, "cell") == ["start_write", "finish_early", "start_read", "finish_read"]
 
@@ -77,9 +78,9 @@ action both(c in Client)
   call cell.read() by c
   return memory.bit by c
 """
-    assert api.check(cell(wrong, "cell fails in 1 step")["only"], engine=engine).as_expected
+    assert plain_search(cell(wrong, "cell fails in 1 step")["only"], engine=engine).as_expected
     right = wrong.replace("  return memory.bit by c\n", "  c.work := Reading\n")
-    outcome = api.check(cell(right, "cell fails in 2 steps")["only"], engine=engine)
+    outcome = plain_search(cell(right, "cell fails in 2 steps")["only"], engine=engine)
     assert outcome.as_expected
     assert names(outcome, "cell") == ["both", "finish_read"]
 
@@ -99,9 +100,11 @@ fault give_up(c in Client) at most {n}
 @pytest.mark.parametrize("update", ["", "memory.bit := if c.work is Writing(v) then v else 0"])
 def test_an_abandoned_write_may_or_may_not_have_taken_effect(engine: str, update: str) -> None:
     without = cell(GIVE_UP.format(n=2, update=""))["only"]
-    assert api.check(without, engine=engine).as_expected
+    assert plain_search(without, engine=engine).as_expected
     with_it = "memory.bit := if c.work is Writing(v) then v else memory.bit"
-    assert api.check(cell(GIVE_UP.format(n=2, update=with_it))["only"], engine=engine).as_expected
+    assert plain_search(
+        cell(GIVE_UP.format(n=2, update=with_it))["only"], engine=engine
+    ).as_expected
 
 
 @pytest.mark.slow
@@ -118,17 +121,17 @@ action arrive
   memory.bit  := v
   memory.late := none
 """
-    assert api.check(cell(text)["only"], engine=engine).as_expected
+    assert plain_search(cell(text)["only"], engine=engine).as_expected
     # Twice is once too often: read 1, write 0, read 1 again.
     twice = text.replace("  memory.late := none\n", "")
-    outcome = api.check(cell(twice, "cell fails")["only"], engine=engine)
+    outcome = plain_search(cell(twice, "cell fails")["only"], engine=engine)
     assert outcome.as_expected and names(outcome, "cell").count("arrive") == 2
 
 
 @pytest.mark.slow
 def test_who_has_nothing_open_may_be_abandoned_all_the_same(engine: str) -> None:
     leave = "fault leave(c in Client) at most 2\n  c.work := Idle\n  abandon c\n"
-    assert api.check(cell(leave)["only"], engine=engine).as_expected
+    assert plain_search(cell(leave)["only"], engine=engine).as_expected
 
 
 # --- misuse --------------------------------------------------------------------------------------
@@ -153,7 +156,7 @@ def test_who_has_nothing_open_may_be_abandoned_all_the_same(engine: str) -> None
 def test_misuse_is_undefined_with_the_place(
     engine: str, more: str, clause: str, steps: int
 ) -> None:
-    outcome = api.check(cell(more, "undefined")["only"], engine=engine)
+    outcome = plain_search(cell(more, "undefined")["only"], engine=engine)
     found = outcome["undefined"]
     assert outcome.as_expected and found.steps == steps
     assert found.failure is not None and found.failure.reason == clause
@@ -168,7 +171,7 @@ action too_much(c in Client)
   call cell.write(memory.bit + 1) by c
   return by c
 """
-    outcome = api.check(cell(more, "range")["only"], engine=engine)
+    outcome = plain_search(cell(more, "range")["only"], engine=engine)
     assert outcome.as_expected
     failure = outcome["range"].failure
     assert failure is not None
@@ -186,7 +189,7 @@ action take(c in Client)
 
 linearizable ticket: Counter(LIMIT = 1)
 """
-    outcome = api.check(cell(text, "range")["only"], engine=engine)
+    outcome = plain_search(cell(text, "range")["only"], engine=engine)
     assert outcome.as_expected and outcome["range"].steps == 2
     failure = outcome["range"].failure
     assert failure is not None
@@ -205,10 +208,10 @@ action take(c in Client)
 
 linearizable ticket: Counter(LIMIT = 5)
 """
-    outcome = api.check(cell(text, "ticket fails in 1 step")["only"], engine=engine)
+    outcome = plain_search(cell(text, "ticket fails in 1 step")["only"], engine=engine)
     assert outcome.as_expected
     both = text.replace("  return 1 by c\n", "").replace("c.work == Idle", "c.work == Reading")
-    outcome = api.check(cell(both, "undefined")["only"], engine=engine)
+    outcome = plain_search(cell(both, "undefined")["only"], engine=engine)
     assert outcome.as_expected and outcome["undefined"].steps == 2
 
 
@@ -218,7 +221,7 @@ import "counter.model" (Counter)
 
 linearizable ticket: Counter(LIMIT = 5)
 """
-    outcome = api.check(cell(text, "holds", 1)["only"], engine=engine)
+    outcome = plain_search(cell(text, "holds", 1)["only"], engine=engine)
     assert outcome.as_expected
     assert (outcome["cell"].triggered, outcome["ticket"].triggered) == (True, False)
 
@@ -267,7 +270,7 @@ check only
 
 @pytest.mark.parametrize("claim", ["linearizable", "sequentially consistent"])
 def test_callers_from_two_ranges_are_not_one(claim: str, engine: str) -> None:
-    outcome = api.check(loaded(TWO_RANGES.format(claim=claim))["only"], engine=engine)
+    outcome = plain_search(loaded(TWO_RANGES.format(claim=claim))["only"], engine=engine)
     assert outcome.as_expected
     assert outcome.stats.distinct == 2**4
 
@@ -297,7 +300,7 @@ def test_a_computed_number_is_a_member_of_the_only_group(engine: str) -> None:
     text = TWO_RANGES.format(claim="linearizable").replace("type Admin = 0..1", "sort Admin")
     text = text.replace("check only\n", "check only\n  Admin = 2\n")
     computed = text.replace("return 0 by c", "return 0 by 1 - (1 - c)")
-    outcome = api.check(loaded(computed)["only"], engine=engine)
+    outcome = plain_search(loaded(computed)["only"], engine=engine)
     assert outcome.as_expected and outcome.stats.distinct == 2**4
 
 
@@ -334,14 +337,14 @@ def test_the_answer_of_another_operation_is_wrong_even_with_equal_bits(
     results: str, claim: str
 ) -> None:
     text = MIXED_UP.format(*results.split(), claim=claim)
-    outcome = api.check(api.load_source(Source("mixed.model", text))["only"])
+    outcome = plain_search(api.load_source(Source("mixed.model", text))["only"])
     assert (outcome["it"].verdict.value, outcome["it"].steps) == ("fails", 1)
 
 
 def test_a_set_may_be_returned_for_a_bag() -> None:
     results = "bag of Client up to 2", "{0}", "set of Client", "{0}"
     text = MIXED_UP.format(*results, claim="linearizable")
-    assert api.check(api.load_source(Source("mixed.model", text))["only"]).verdict == "holds"
+    assert plain_search(api.load_source(Source("mixed.model", text))["only"]).verdict == "holds"
 
 
 @pytest.mark.parametrize(

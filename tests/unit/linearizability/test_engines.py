@@ -12,6 +12,7 @@ from modelcheck.results.trace import Trace
 from modelcheck.source import Source
 from tests.differential.native.agreement import compare
 from tests.markers import nightly_after, nightly_if
+from tests.searching import plain_search
 
 from .objects import OBJECTS, Object
 from .texts import cell, shipped
@@ -224,7 +225,7 @@ def _steps(trace: Trace) -> list[tuple[object, ...]]:
 def test_both_come_to_the_same_outcome(make, threads: int) -> None:
     wanted = engine.check(make(), DEPTH, keep_going=True)
     # Another model, so that nothing is known yet.
-    found = api.check(make(), DEPTH, keep_going=True, threads=threads)
+    found = plain_search(make(), DEPTH, keep_going=True, threads=threads)
     assert not found.warnings or "slow" not in found.warnings[0].headline
     assert said(found) == said(wanted)
 

@@ -14,6 +14,7 @@ from modelcheck.model.types import INT
 from modelcheck.native.histories import Histories, Marker, histories_of
 from modelcheck.native.search.prepare import text_of
 from modelcheck.report.reasons import stop_texts
+from tests.searching import plain_search
 
 from .texts import cell
 
@@ -27,9 +28,9 @@ def test_what_goes_wrong_in_the_tracker_is_not_lost_in_machine_code(
     check = cell()["only"]
     monkeypatch.setattr(Tracker, "answer", fail)
     with pytest.raises(MemoryError, match="no room for a history"):
-        api.check(check)
+        plain_search(check)
     monkeypatch.undo()
-    assert api.check(check).as_expected  # nothing of it was remembered as an answer
+    assert plain_search(check).as_expected  # nothing of it was remembered as an answer
 
 
 def test_an_interruption_in_machine_code_comes_after_it(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -64,7 +65,7 @@ def test_markers_alike_are_one_so_that_code_is_the_same_each_time() -> None:
 @pytest.mark.slow
 def test_histories_count_as_memory_since_there_may_be_no_end_of_them() -> None:
     forever = "fault give_up(c in Client)\n  when c.work != Idle\n  c.work := Idle\n  abandon c\n"
-    outcome = api.check(cell(forever)["only"], api.Limits(memory=16_000_000))
+    outcome = plain_search(cell(forever)["only"], api.Limits(memory=16_000_000))
     assert outcome.verdict == "unfinished"
     assert stop_texts(outcome.limits) == ("memory: 15.3M",)
     assert outcome["cell"].verdict.value == "undecided"

@@ -9,6 +9,7 @@ from modelcheck.model.model import Check
 from modelcheck.report.checks.json_output import check as as_record
 from modelcheck.report.trace.violation import report
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 from .texts import cell, shipped
 
@@ -50,7 +51,7 @@ check only
 
 
 def shown(check: Check, name: str, width: int = 100) -> list[str]:
-    outcome = api.check(check)
+    outcome = plain_search(check)
     return report(outcome, outcome[name], width=width).split("\n\n")
 
 
@@ -89,7 +90,7 @@ def test_a_line_that_is_too_wide_is_a_list() -> None:
 
 
 def operations(check: Check, name: str) -> list[dict[str, Any]]:
-    document = as_record(api.check(check))
+    document = as_record(plain_search(check))
     [found] = [each for each in document["properties"] if each["name"] == name]
     result: list[dict[str, Any]] = found["operations"]
     return result
@@ -112,5 +113,5 @@ def test_the_operations_are_data_too() -> None:
 
 
 def test_other_findings_have_no_operations() -> None:
-    document = as_record(api.check(cell()["only"]))
+    document = as_record(plain_search(cell()["only"]))
     assert not any("operations" in each for each in document["properties"])

@@ -8,6 +8,7 @@ from modelcheck import api
 from modelcheck.report.checks.json_output import check as as_record
 from modelcheck.report.trace.violation import report
 from modelcheck.results.outcome import Outcome, Verdict
+from tests.searching import plain_search
 
 from .texts import cell, shipped, stronger
 
@@ -30,13 +31,13 @@ def names(outcome: Outcome, name: str) -> list[str]:
 
 @pytest.mark.slow
 def test_clients_that_stay_at_servers_of_their_own_are_consistent(engine: str) -> None:
-    outcome = api.check(shipped("own_server")["stay"], engine=engine)
+    outcome = plain_search(shipped("own_server")["stay"], engine=engine)
     assert outcome.as_expected and outcome["reg"].verdict is Verdict.HOLDS
     assert outcome["reg"].triggered and outcome.complete
 
 
 def test_they_are_not_linearizable_since_others_read_old_values(engine: str) -> None:
-    outcome = api.check(stronger("own_server")["stay"], engine=engine)
+    outcome = plain_search(stronger("own_server")["stay"], engine=engine)
     assert outcome["reg"].steps == 4
     assert names(outcome, "reg") == ["begin_write", "written", "begin_read", "have_read"]
     trace = outcome["reg"].trace
@@ -46,7 +47,7 @@ def test_they_are_not_linearizable_since_others_read_old_values(engine: str) -> 
 
 
 def test_a_client_that_misses_its_own_write_is_not_consistent(engine: str) -> None:
-    outcome = api.check(shipped("own_server")["roam"], engine=engine)
+    outcome = plain_search(shipped("own_server")["roam"], engine=engine)
     assert outcome.as_expected
     trace = outcome["reg"].trace
     assert trace is not None
@@ -54,7 +55,7 @@ def test_a_client_that_misses_its_own_write_is_not_consistent(engine: str) -> No
 
 
 def test_two_writes_seen_in_opposite_orders_are_not_consistent(engine: str) -> None:
-    outcome = api.check(shipped("replicas")["last_wins"], engine=engine)
+    outcome = plain_search(shipped("replicas")["last_wins"], engine=engine)
     # Nothing is missing in ten steps: two writes and two reads, called and returned, two copies.
     assert outcome.as_expected
     assert sorted(names(outcome, "reg")) == sorted(
@@ -63,8 +64,8 @@ def test_two_writes_seen_in_opposite_orders_are_not_consistent(engine: str) -> N
 
 
 def test_seen_in_one_order_they_are_and_still_not_linearizable(engine: str) -> None:
-    assert api.check(shipped("replicas")["in_order"], engine=engine).as_expected
-    outcome = api.check(stronger("replicas")["in_order"], engine=engine)
+    assert plain_search(shipped("replicas")["in_order"], engine=engine).as_expected
+    outcome = plain_search(stronger("replicas")["in_order"], engine=engine)
     # Either reads its own value after the other has written: write, write, read.
     assert outcome["reg"].verdict is Verdict.FAILS and outcome["reg"].steps == 6
 
@@ -74,7 +75,7 @@ def test_seen_in_one_order_they_are_and_still_not_linearizable(engine: str) -> N
 
 @pytest.mark.slow
 def test_without_an_end_of_runs_there_is_no_end_of_states() -> None:
-    outcome = api.check(cell(claim=WEAK)["only"], api.Limits(memory=16_000_000))
+    outcome = plain_search(cell(claim=WEAK)["only"], api.Limits(memory=16_000_000))
     assert outcome.verdict == "unfinished"
     assert outcome["cell"].verdict.value == "undecided"
 
@@ -88,7 +89,7 @@ action finish_early(c in Client)
   c.work := Idle
   return by c
 """
-    outcome = api.check(cell(late, "cell fails in 4 steps", claim=WEAK)["only"], engine=engine)
+    outcome = plain_search(cell(late, "cell fails in 4 steps", claim=WEAK)["only"], engine=engine)
     assert outcome.as_expected
     trace = outcome["cell"].trace
     assert trace is not None
@@ -105,7 +106,7 @@ action from_nowhere(c in Client, d in Client)
   d.work := Writing(1)
   call cell.write(1) by d
 """
-    outcome = api.check(cell(text, "cell fails in 2 steps", claim=WEAK)["only"], engine=engine)
+    outcome = plain_search(cell(text, "cell fails in 2 steps", claim=WEAK)["only"], engine=engine)
     assert outcome.as_expected
     assert names(outcome, "cell") == ["start_read", "from_nowhere"]
 
@@ -124,7 +125,7 @@ action from_nowhere(c in Client, d in Client)
     ],
 )
 def test_misuse_is_undefined(engine: str, more: str, clause: str) -> None:
-    outcome = api.check(cell(more, "undefined", claim=WEAK)["only"], engine=engine)
+    outcome = plain_search(cell(more, "undefined", claim=WEAK)["only"], engine=engine)
     found = outcome["undefined"]
     assert outcome.as_expected
     assert found.failure is not None and found.failure.reason == clause
@@ -144,7 +145,7 @@ action again(c in Client)
   call cell.read() by c
 """
     check = cell(more, "cell fails, undefined", claim=WEAK)["only"]
-    outcome = api.check(check, api.Limits(depth=2), engine=engine, keep_going=True)
+    outcome = plain_search(check, api.Limits(depth=2), engine=engine, keep_going=True)
     assert outcome["cell"].steps == 1
     assert outcome["undefined"].steps == 2
 
@@ -153,7 +154,7 @@ action again(c in Client)
 
 
 def test_the_violation_is_called_by_its_name_and_drawn() -> None:
-    outcome = api.check(shipped("replicas")["last_wins"])
+    outcome = plain_search(shipped("replicas")["last_wins"])
     _, line, excerpt = report(outcome, outcome["reg"], width=100).split("\n\n")
     assert line.count("no valid order") == 1
     assert excerpt.startswith("violated[sequentially-consistent]: reg, after step 10")
@@ -162,7 +163,7 @@ def test_the_violation_is_called_by_its_name_and_drawn() -> None:
 
 
 def test_the_kind_and_the_operations_are_data() -> None:
-    document = as_record(api.check(shipped("own_server")["roam"]))
+    document = as_record(plain_search(shipped("own_server")["roam"]))
     [found] = [each for each in document["properties"] if each["name"] == "reg"]
     assert found["kind"] == WEAK
     placed = [(each["operation"], each["placed"]) for each in found["operations"]]

@@ -20,6 +20,7 @@ from modelcheck.native import budget, engine, handover
 from modelcheck.native.budget import Budget
 from modelcheck.native.search import searcher
 from modelcheck.native.search.prepare import prepare
+from tests.searching import plain_search
 
 pytestmark = pytest.mark.skipif(os.name == "nt", reason="there is no handover on Windows")
 
@@ -108,15 +109,15 @@ def test_only_an_interrupted_search_cancels_its_compiler(monkeypatch: pytest.Mon
     for module in (engine, searcher):
         monkeypatch.setattr(module, "stop_optimising", lambda keep: kept.append(keep))
     check = api.load_source(api.decode("p.model", TEXT.encode()))["c"]
-    api.check(check)
-    api.check(check, Limits(depth=1))
+    plain_search(check)
+    plain_search(check, Limits(depth=1))
 
     def interrupt(*_: object) -> None:
         raise KeyboardInterrupt
 
     monkeypatch.setattr("modelcheck.native.search.breadth_first.Search._advance", interrupt)
     with pytest.raises(KeyboardInterrupt):
-        api.check(check)
+        plain_search(check)
     assert kept == [True, True, False]
 
 

@@ -22,6 +22,7 @@ from modelcheck.native.symmetry import symmetry_of
 from modelcheck.native.tier_up import TieredCode, TierUp, stop_optimising
 from tests import corpus
 from tests.outcomes import differences
+from tests.searching import plain_search
 
 FLIP = (
     "protocol P\nstate\n  s\n    n: 0..9 = 0\naction a\n  s.n := 9 - s.n\ncheck c\n  expect holds\n"
@@ -109,10 +110,10 @@ def test_what_is_found_does_not_depend_on_the_code(
 
 @pytest.mark.nightly
 def test_passes_and_traces_change_over_too(monkeypatch: pytest.MonkeyPatch) -> None:
-    first = api.check(check_of(RING), keep_going=True)
+    first = plain_search(check_of(RING), keep_going=True)
     monkeypatch.setattr(passes, "CHUNK", 256)
     changed = change_over_early(monkeypatch)
-    assert not list(differences(api.check(check_of(RING), keep_going=True), first))
+    assert not list(differences(plain_search(check_of(RING), keep_going=True), first))
     assert set(changed) == {"search", "stepper", "possible", "components"}
 
 
@@ -125,7 +126,7 @@ def test_nothing_waits_for_the_optimiser(monkeypatch: pytest.MonkeyPatch) -> Non
     monkeypatch.setattr(TieredCode, "_optimised", endless)
     monkeypatch.setattr(tier_up, "_Job", started := mock.Mock(wraps=tier_up._Job))
     monkeypatch.setattr(threads, "_TICK_SECONDS", 3600)  # short kernel calls start it as well
-    outcome = api.check(check_of(RING.replace("Node = 4", "Node = 1")), keep_going=True)
+    outcome = plain_search(check_of(RING.replace("Node = 4", "Node = 1")), keep_going=True)
     assert outcome["Low"].trace and outcome["Turns"].verdict.value == "holds"
     assert started.called
     for job in tier_up._JOBS.copy():

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.model.model import ERROR_KINDS, Model
 from modelcheck.reference.confirm import NotConfirmed, confirmed
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.trace import Trace
+from tests.searching import plain_search
 from tests.unit.native.simulation import texts
 
 RING = """\
@@ -52,7 +52,7 @@ def ring(fairness: str = "fair", constraint: str = "") -> Model:
 
 
 def found(text: str, name: str, **settings: str) -> tuple[Model, PropertyResult]:
-    outcome = api.check(texts.check_of(text, **settings), engine="reference", keep_going=True)
+    outcome = plain_search(texts.check_of(text, **settings), engine="reference", keep_going=True)
     return outcome.check.model, outcome[name]
 
 

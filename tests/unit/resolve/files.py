@@ -9,6 +9,7 @@ from modelcheck.api import File, load_source
 from modelcheck.model.model import Check, Model
 from modelcheck.model.types import Type
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 ELECTION = """\
 protocol Election
@@ -77,7 +78,7 @@ def variable_type(text: str, name: str) -> Type:
 
 def verdict(text: str, name: str, path: str | Path = "example.model") -> str:
     """What a search says of one property, or of `deadlock`."""
-    found = modelcheck.check(only_check(text, path), keep_going=True)[name]
+    found = plain_search(only_check(text, path), keep_going=True)[name]
     return found.verdict.value
 
 

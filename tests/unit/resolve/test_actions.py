@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-import modelcheck
 from modelcheck.api.settings import read_options
 from modelcheck.model.model import Fairness
+from tests.searching import plain_search
 
 from .files import ELECTION, check, ids, model, only_check, opened, problems, verdict
 
@@ -256,7 +256,7 @@ def test_two_writes_that_may_collide_are_judged_when_the_step_is_taken() -> None
     assert verdict(text, "two-writes") == "fails"
     apart = text.replace("m in Node)", "m in Node where m != n)").replace(" two-writes", " holds")
     assert "two-writes" not in [
-        found.name for found in modelcheck.check(only_check(apart)).results if found.trace
+        found.name for found in plain_search(only_check(apart)).results if found.trace
     ]
 
 

@@ -13,6 +13,7 @@ from modelcheck.commands.record import worth_keeping
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.settings import Settings
 from tests import command
+from tests.searching import plain_search
 
 ABSTRACT = """\
 protocol Still
@@ -88,7 +89,7 @@ def test_every_kind_of_property_can_be_left_out(tmp_path: Path, engine: str) -> 
     assert [each.name for each in model.properties] == ["Small"] and model.history is None
     assert model.settings == file.checks[0].settings
     assert (model.settings.left_out, model.settings.removed_rules) == (LEFT_OUT, ())
-    assert api.check(file["safety"], engine=engine).as_expected
+    assert plain_search(file["safety"], engine=engine).as_expected
 
 
 @pytest.mark.parametrize("name", LEFT_OUT)
@@ -96,7 +97,7 @@ def test_like_inherits_the_line_and_with_restores_a_property(tmp_path: Path, nam
     again = f"check again like safety\n  with {name}\n  expect {name} fails\n"
     check = api.load(written(tmp_path, DIAL + again))["again"]
     assert {each.name for each in check.model.properties} == {"Small", name}
-    assert api.check(check, engine="reference").as_expected
+    assert plain_search(check, engine="reference").as_expected
 
 
 @pytest.mark.parametrize(
@@ -128,7 +129,7 @@ def test_a_witness_is_recorded_for_the_first_check_that_has_its_property(tmp_pat
     more = "  without Top\nreachable Top\n  dial.n == 2\n"
     more += "".join(f"check {name} like safety\n  with Top\n  expect holds\n" for name in "ab")
     file = api.load(written(tmp_path, DIAL + more))
-    outcomes = (api.check(file[name], engine="reference") for name in file)
+    outcomes = (plain_search(file[name], engine="reference") for name in file)
     assert [len(worth_keeping(file, each)) for each in outcomes] == [0, 1, 0]
 
 

@@ -4,6 +4,7 @@ import pytest
 
 from modelcheck import SpecError, api
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 TEXT = """\
 protocol Subject
@@ -30,4 +31,4 @@ def test_a_name_of_a_pattern_inside_the_subject_is_rejected() -> None:
 
 def test_another_name_inside_the_subject_is_accepted() -> None:
     file = api.load_source(Source("subject.model", TEXT.replace("INNER", "w")))
-    assert api.check(file["c"], engine="reference").verdict == "holds"
+    assert plain_search(file["c"], engine="reference").verdict == "holds"

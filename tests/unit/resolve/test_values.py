@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-import modelcheck
 from modelcheck.model.types import Map, Option, Range, Seq, Set, Sort
 from modelcheck.resolve.instantiate import stems
+from tests.searching import plain_search
 
 from .files import ELECTION, check, ids, invariant, model, only_check, variable_type, verdict
 
@@ -179,14 +179,14 @@ def test_members_of_a_sort_are_shown_under_their_stem() -> None:
 def test_an_addition_under_a_guard_needs_no_ceremony() -> None:
     text = COUNTER + "\naction add\n  when store.value < MAX\n  store.value := store.value + 1\n"
     text += "\nstops when store.value == MAX\n"
-    outcome = modelcheck.check(only_check(text + check("")))
+    outcome = plain_search(only_check(text + check("")))
     assert outcome.as_expected
 
 
 def test_an_addition_without_a_guard_leaves_the_range_when_it_is_taken() -> None:
     text = COUNTER + "\naction add\n  store.value := store.value + 1\n" + check("", "range")
     assert ids(text) == []
-    assert modelcheck.check(only_check(text)).as_expected
+    assert plain_search(only_check(text)).as_expected
 
 
 @pytest.mark.parametrize(

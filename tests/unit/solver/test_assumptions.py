@@ -12,6 +12,7 @@ from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.reports import ReportOptions
 from modelcheck.results.proof import ProofResult
 from modelcheck.solver.queries import ProofOptions
+from tests.searching import plain_search
 
 from .tokens import opened
 
@@ -84,7 +85,7 @@ def test_the_verdict_states_the_sizes_that_the_types_allow(name: str) -> None:
     for n in range(-1, 5):
         names = {"N": n, "M": 1, "Node": 1, "size": int}
         if all(eval(each, names) for each in conditions):
-            assert api.check(file.instance("small", {"N": n}), engine="reference")
+            assert plain_search(file.instance("small", {"N": n}), engine="reference")
 
 
 @pytest.mark.parametrize(

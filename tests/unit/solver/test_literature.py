@@ -36,6 +36,7 @@ from modelcheck.solver.queries import ProofOptions, ask
 from tests.markers import nightly_after, nightly_if
 from tests.protocols import catalog
 from tests.samples import Sample
+from tests.searching import plain_search
 
 PROOF = "AnySize"
 SETTINGS = ProofOptions(suggest=False)
@@ -49,7 +50,7 @@ FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment",
 @pytest.mark.parametrize("name", nightly_after(6, WITH_LEMMAS))
 def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) -> None:
     file = api.load_file(WITH_LEMMAS[name])
-    assert api.check(file["small"], threads=1).as_expected
+    assert plain_search(file["small"], threads=1).as_expected
     (proved,) = api.prove(file, PROOF, SETTINGS)
     assert proved.verdict is ProofVerdict.PROVED, proved
 
@@ -113,7 +114,7 @@ def broken_variants(path: Path) -> Iterator[Broken]:
         instance = open_proof(file.resolved, proof.name, sizes)
         claims = {each.name: each for each in claims_of(instance)}
         model = evolve(instance.model, properties=tuple(claims.values()), history=None)
-        outcome = api.check(Check("variant", model, ()), LIMITS, until=list(claims), threads=1)
+        outcome = plain_search(Check("variant", model, ()), LIMITS, until=list(claims), threads=1)
         failing = [outcome[each] for each in claims if outcome[each].verdict is Verdict.FAILS]
         if failing:
             first = min(failing, key=lambda each: each.steps or 0)

@@ -29,6 +29,7 @@ from modelcheck.source import Source
 from tests.differential.solver.cross_check import Agreement, Disagreement, cross_check
 from tests.fuzz.ranked import drawn, holds, judged, loaded, proved
 from tests.markers import nightly_if
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 EXAMPLES = Path(__file__).resolve().parents[3] / "docs" / "examples"
@@ -378,7 +379,7 @@ check one
 def test_a_step_that_changes_only_the_history_takes_a_fair_action(body: str, holds: bool) -> None:
     """A run that repeats `write` is then fair, so `finish` need never happen."""
     file = loaded(WITH_HISTORY.format(body=body))
-    assert bool(api.check(file["one"])) == holds
+    assert bool(plain_search(file["one"])) == holds
     assert bool(api.prove(file)) == holds
 
 
@@ -522,7 +523,7 @@ def test_json_and_reports_for_ci_say_what_fails() -> None:
 def test_a_cross_check_holds_a_proved_liveness_against_the_search() -> None:
     check = "check small\n  Node = 1, MAX = 2\n  expect holds\n"
     fair, unfair = (box(each) + check for each in (DOWN, DOWN.removeprefix("fair ")))
-    true, false = (api.check(loaded(e)["small"], engine="reference") for e in (fair, unfair))
+    true, false = (plain_search(loaded(e)["small"], engine="reference") for e in (fair, unfair))
     agreed = cross_check(true, [proved(fair)])
     assert isinstance(agreed, Agreement) and agreed.proofs == ("Any",)
     assert isinstance(cross_check(false, [proved(fair)]), Disagreement)
@@ -552,7 +553,7 @@ def test_an_example_is_proved_and_its_wrong_rank_refused(name: str) -> None:
     met = wrong.goal_results[0].counterexample
     assert met is not None and met.witness is not None
     assert met.witness.steps[-1].action.name == RAISED_BY[name]
-    assert api.check(file["small"], engine="reference").as_expected
+    assert plain_search(file["small"], engine="reference").as_expected
     text = (EXAMPLES / f"{name}.model").read_text()
     assert format_text(Source(name, text)) == text
 

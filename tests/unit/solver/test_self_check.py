@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.results.proof import ProofVerdict
@@ -20,6 +19,7 @@ from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank import conditions
 from modelcheck.solver.rank.prover import Prover
+from tests.searching import plain_search
 
 from .tokens import opened
 
@@ -147,7 +147,7 @@ def test_a_livelock_that_only_the_model_of_a_check_has_is_noticed(
 ) -> None:
     plain = dict.fromkeys(("declarations", "variable", "open", "setting"), "")
     text = HISTORY.format(**plain | {"body": "store(c, v)"} | VARIANTS[variant])
-    assert api.check(opened(text)["one"], engine="reference")
+    assert plain_search(opened(text)["one"], engine="reference")
     assert standing(text, self_check=False) is ProofVerdict.NOT_INDUCTIVE
     monkeypatch.setattr(conditions, "may_change_history", lambda _: False)
     assert_only_the_self_check_notices(text, "`Done` livelocks in the instance Client = 1")

@@ -11,6 +11,7 @@ import pytest
 from modelcheck import api
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.solver.queries import ProofOptions
+from tests.searching import plain_search
 
 from .tokens import opened
 
@@ -151,7 +152,7 @@ proof Any
 )
 def test_a_proof_that_is_rejected_leaves_the_checks_alone(text: str, error: str) -> None:
     loaded = opened(text)
-    assert api.check(loaded["small"], engine="reference").as_expected
+    assert plain_search(loaded["small"], engine="reference").as_expected
     with pytest.raises(api.SpecError) as refused:
         loaded.prove()
     assert [each.id for each in refused.value.diagnostics] == [error]

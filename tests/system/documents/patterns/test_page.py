@@ -12,6 +12,7 @@ from modelcheck.api import format_source
 from modelcheck.cli import program
 from modelcheck.report.help.topics import TOPICS
 from modelcheck.source import Source
+from tests.searching import plain_search
 from tests.system.documents.test_language_page import ROOT, chapters, checked, read_page
 
 PAGE = ROOT / "docs" / "how-to" / "patterns.md"
@@ -77,8 +78,8 @@ def test_a_mistake_has_the_effect_that_the_text_warns_of(
     text = text.replace(right, wrong) + f"\ncheck mistaken like {check}\n  expect {expected}\n"
     (path := tmp_path / "example.model").write_text(text, "utf-8")
     file = modelcheck.load(path)
-    assert modelcheck.check(file["mistaken"]).as_expected
-    assert not modelcheck.check(file[check]).as_expected
+    assert plain_search(file["mistaken"]).as_expected
+    assert not plain_search(file[check]).as_expected
 
 
 def test_a_pattern_has_5_to_15_lines_below_its_name() -> None:

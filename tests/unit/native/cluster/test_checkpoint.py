@@ -29,6 +29,7 @@ from modelcheck.source import Source
 from tests import corpus
 from tests.markers import nightly_if, release_after
 from tests.samples import Sample
+from tests.searching import plain_search
 
 from .same import KINDS, ROOT, check_of, said, timeless
 
@@ -69,16 +70,16 @@ def test_a_search_in_instalments_equals_a_straight_one(
     kind: str, symmetry: bool, tmp_path: Path, expansions: list[int]
 ) -> None:
     check = check_of(kind)
-    straight = said(api.check(check, symmetry=symmetry))
+    straight = said(plain_search(check, symmetry=symmetry))
     for threads, depth in enumerate((2, 5), 1):
-        api.check(
+        plain_search(
             check, Limits(depth=depth), symmetry=symmetry, threads=threads, checkpoint=tmp_path
         )
     expansions.clear()
-    assert said(api.check(check, symmetry=symmetry, threads=3, checkpoint=tmp_path)) == straight
+    assert said(plain_search(check, symmetry=symmetry, threads=3, checkpoint=tmp_path)) == straight
     assert min(expansions) == 5
     expansions.clear()
-    assert said(api.check(check, symmetry=symmetry, threads=1, checkpoint=tmp_path)) == straight
+    assert said(plain_search(check, symmetry=symmetry, threads=1, checkpoint=tmp_path)) == straight
     assert not expansions
 
 
@@ -87,13 +88,13 @@ def test_a_search_in_instalments_equals_a_straight_one(
 @pytest.mark.parametrize("symmetry", [True, False])
 def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_path: Path) -> None:
     check = check_of("violated")
-    api.check(check, keep_going=True, symmetry=symmetry, checkpoint=tmp_path)
+    plain_search(check, keep_going=True, symmetry=symmetry, checkpoint=tmp_path)
     before = [each.read_bytes() for each in files(tmp_path)]
-    counts = {api.check(check, Limits(depth=depth)).stats.distinct for depth in range(8)}
+    counts = {plain_search(check, Limits(depth=depth)).stats.distinct for depth in range(8)}
     ends = [Limits(states=count + more) for count in counts for more in (0, 1)]
     for limits in (Limits(), *ends, *(Limits(depth=depth) for depth in range(14))):
-        resumed = api.check(check, limits, symmetry=symmetry, checkpoint=tmp_path)
-        assert said(resumed) == said(api.check(check, limits, symmetry=symmetry)), limits
+        resumed = plain_search(check, limits, symmetry=symmetry, checkpoint=tmp_path)
+        assert said(resumed) == said(plain_search(check, limits, symmetry=symmetry)), limits
     assert [each.read_bytes() for each in files(tmp_path)] == before
 
 
@@ -102,7 +103,7 @@ def test_limits_end_a_resumed_search_where_they_end_another(symmetry: bool, tmp_
 @pytest.mark.parametrize("kind", ["violated", "histories"])
 def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) -> None:
     check, whole, random = check_of(kind), tmp_path / "whole", Random(0)
-    straight = said(api.check(check, symmetry=False, checkpoint=whole))
+    straight = said(plain_search(check, symmetry=False, checkpoint=whole))
     sizes = {each.name.partition("-")[0]: each.stat().st_size for each in files(whole)}
     for number in range(18 if kind == "violated" else 6):
         copy = shutil.copytree(whole, tmp_path / str(number))
@@ -116,7 +117,7 @@ def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) 
             path.write_bytes(data)
         else:
             path.unlink()
-        assert said(api.check(check, symmetry=False, checkpoint=copy)) == straight, number
+        assert said(plain_search(check, symmetry=False, checkpoint=copy)) == straight, number
         kept = sum(each.stat().st_size for each in files(copy) if each.name != checkpoint.INDEX)
         assert 0.8 < kept / sizes["states"] < 1.2  # it is whole again, and nothing is left over
 
@@ -124,7 +125,7 @@ def test_damage_anywhere_costs_time_and_nothing_else(kind: str, tmp_path: Path) 
 def test_an_error_that_may_pass_deletes_nothing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    api.check(check_of("one word"), checkpoint=tmp_path)
+    plain_search(check_of("one word"), checkpoint=tmp_path)
     before, real = [each.read_bytes() for each in files(tmp_path)], Path.open
 
     def stale(path: Path, *how: Any, **more: Any) -> Any:
@@ -134,7 +135,7 @@ def test_an_error_that_may_pass_deletes_nothing(
 
     with monkeypatch.context() as patched, pytest.raises(SpecError, match="input/output error"):
         patched.setattr(Path, "open", stale)
-        api.check(check_of("one word"), checkpoint=tmp_path)
+        plain_search(check_of("one word"), checkpoint=tmp_path)
     assert [each.read_bytes() for each in files(tmp_path)] == before
 
 
@@ -146,18 +147,18 @@ def test_a_full_disk_is_a_warning_and_what_was_written_stays(
 ) -> None:
     resource = pytest.importorskip("resource")
     check = check_of("one word")
-    straight = said(api.check(check, symmetry=False))
+    straight = said(plain_search(check, symmetry=False))
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (room, limits[1]))
     try:
-        outcome = api.check(check, symmetry=False, checkpoint=tmp_path)
+        outcome = plain_search(check, symmetry=False, checkpoint=tmp_path)
     finally:
         resource.setrlimit(resource.RLIMIT_FSIZE, limits)
     assert said(outcome) == straight
     (warning,) = (each.message for each in caplog.records if each.levelno == logging.WARNING)
     assert os.strerror(errno.EFBIG).lower() in warning
     expansions.clear()
-    assert said(api.check(check, symmetry=False, checkpoint=tmp_path)) == straight
+    assert said(plain_search(check, symmetry=False, checkpoint=tmp_path)) == straight
     assert f"stays at {expansions[0] + 1} levels" in warning and (expansions[0] > 0 or room < 200)
 
 
@@ -165,7 +166,7 @@ def test_no_memory_for_packets_is_a_warning_too(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
     monkeypatch.setattr(packets, "PACKET_WORDS", 1 << 55)
-    assert api.check(check_of("one word"), checkpoint=tmp_path).as_expected
+    assert plain_search(check_of("one word"), checkpoint=tmp_path).as_expected
     assert "out of memory; the search continues" in caplog.text
 
 
@@ -174,11 +175,11 @@ def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: 
     check = api.load(ROOT / "benchmarks/search/models/twophase.model")["n8"]
     for memory in (16, 12):  # the second has no room for what the first has written
         limits = Limits(memory=memory << 20)
-        cut = api.check(check, limits, symmetry=False, checkpoint=tmp_path, disk=False)
+        cut = plain_search(check, limits, symmetry=False, checkpoint=tmp_path, disk=False)
         assert (cut.verdict, stop_texts(cut.limits)) == ("unfinished", (f"memory: {memory}M",))
     reached = expansions[-1]
     expansions.clear()
-    assert api.check(check, symmetry=False, checkpoint=tmp_path).as_expected
+    assert plain_search(check, symmetry=False, checkpoint=tmp_path).as_expected
     assert expansions[0] == reached > 8
 
 
@@ -192,11 +193,13 @@ def test_small_levels_are_kept_when_time_is_up(tmp_path: Path, expansions: list[
 
     check = api.load(ROOT / "benchmarks/search/models/window.model")["l50000"]
     with patch.object(Search, "_ending", ending):
-        cut = api.check(check, checkpoint=tmp_path)
+        cut = plain_search(check, checkpoint=tmp_path)
     assert cut.stats.depth > 100 and cut.stats.distinct < breadth_first._STATES_A_RECORD / 2
     expansions.clear()
     limits = Limits(depth=cut.stats.depth + 10)
-    assert said(api.check(check, limits, checkpoint=tmp_path)) == said(api.check(check, limits))
+    assert said(plain_search(check, limits, checkpoint=tmp_path)) == said(
+        plain_search(check, limits)
+    )
     assert not cut.complete and expansions[0] >= cut.stats.depth - 2
 
 
@@ -233,7 +236,7 @@ def test_only_the_same_model_goes_on(tmp_path: Path) -> None:
 
     def verdict(text: str) -> str:
         check = api.load_source(Source("p.model", text))["small"]
-        return api.check(check, checkpoint=tmp_path).verdict
+        return plain_search(check, checkpoint=tmp_path).verdict
 
     assert verdict(REGISTER) == verdict(f"## A comment.{REGISTER}") == "holds"
     assert len(list(tmp_path.iterdir())) == 1
@@ -249,19 +252,19 @@ def test_callers_keep_their_order_and_the_outcome_its_check(tmp_path: Path) -> N
     text = text.replace("get(c in Client)", "get(c in Other)").replace("store.value by", "0 by")
     straight, check = (api.load_source(Source("p.model", text))["small"] for _ in range(2))
     how: dict[str, Any] = {"checkpoint": tmp_path / "saved", "cache": tmp_path / "cache"}
-    outcome = api.check(check, **how)
-    assert outcome.verdict == "violated" and said(outcome) == said(api.check(straight))
-    assert api.check(check, **how).stats.cached
+    outcome = plain_search(check, **how)
+    assert outcome.verdict == "violated" and said(outcome) == said(plain_search(straight))
+    assert plain_search(check, **how).stats.cached
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="there is no lock")
 def test_a_folder_has_one_user(tmp_path: Path) -> None:
-    api.check(check_of("one word"), checkpoint=tmp_path)
+    plain_search(check_of("one word"), checkpoint=tmp_path)
     other = checkpoint.Checkpoint(next(tmp_path.iterdir()))
     with pytest.raises(SpecError, match="another process is using"):
-        api.check(check_of("one word"), checkpoint=tmp_path)
+        plain_search(check_of("one word"), checkpoint=tmp_path)
     other.close()
-    assert api.check(check_of("one word"), checkpoint=tmp_path).as_expected
+    assert plain_search(check_of("one word"), checkpoint=tmp_path).as_expected
 
 
 @pytest.mark.slow

@@ -35,6 +35,7 @@ from tests.cases.refinement.test_refinement import SEEDED, Seeded
 from tests.in_process import InProcess
 from tests.markers import nightly_after, nightly_if
 from tests.outcomes import written_once
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 from tests.tuning import SANITY
 from tests.unit.native.search.test_outcomes import drawn
@@ -88,8 +89,8 @@ def two_phase(name: str) -> Check:
 
 
 def compare(check: Check, parts: InProcess, hand_over: int = 1, **how: Any) -> Outcome:
-    outcome = api.check(check, cluster=parts, hand_over=hand_over, **how)
-    assert said(outcome) == said(api.check(check, **how))
+    outcome = plain_search(check, cluster=parts, hand_over=hand_over, **how)
+    assert said(outcome) == said(plain_search(check, **how))
     return outcome
 
 
@@ -206,7 +207,7 @@ def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.M
 @pytest.mark.slow
 def test_limits_mean_what_they_do_on_one_machine() -> None:
     check = check_of("violated")
-    counts = [api.check(check, Limits(depth=depth)).stats.distinct for depth in (0, 1, 4)]
+    counts = [plain_search(check, Limits(depth=depth)).stats.distinct for depth in (0, 1, 4)]
     ends = [Limits(states=count + more) for count in counts for more in (0, 1)]
     for limits in (*ends, *(Limits(depth=depth) for depth in (0, 1, 2, 10, 11, 12))):
         compare(check, InProcess(2), 2, limits=limits, keep_going=True)
@@ -214,7 +215,7 @@ def test_limits_mean_what_they_do_on_one_machine() -> None:
 
 def test_a_small_search_never_meets_the_cluster() -> None:
     parts = Losing()
-    assert api.check(check_of("one word"), cluster=parts).as_expected and not parts.calls
+    assert plain_search(check_of("one word"), cluster=parts).as_expected and not parts.calls
 
 
 # --- refinement, which the parts judge themselves ---
@@ -282,7 +283,7 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
     monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
     check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
     parts = Hanging()
-    outcome = api.check(check, cluster=parts, hand_over=1, progress=lambda _: bool(parts.fatal))
+    outcome = plain_search(check, cluster=parts, hand_over=1, progress=lambda _: bool(parts.fatal))
     assert outcome.as_expected is None and "interruption" in reason_text(
         outcome["Consensus"].reason
     )
@@ -297,12 +298,12 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
 def test_a_loss_in_any_call_changes_nothing(kind: str, saves: bool, tmp_path: Path) -> None:
     """Also while the parts get ready after another, mark a trace, or hand their states back."""
     check, whole, random = check_of(kind), Losing(), Random(kind)
-    straight = said(api.check(check, cluster=whole, hand_over=3))
+    straight = said(plain_search(check, cluster=whole, hand_over=3))
     firsts = {whole.calls.index(method) for method in whole.calls} | {len(whole.calls) - 1}
     for call in sorted(firsts)[:: -1 if kind == "violated" else -3]:
         parts = Losing(call, call + random.randint(1, 30))
         folder = tmp_path / str(random.random()) if saves else None
-        assert said(api.check(check, cluster=parts, hand_over=3, checkpoint=folder)) == straight
+        assert said(plain_search(check, cluster=parts, hand_over=3, checkpoint=folder)) == straight
         assert parts.calls.count("describe") > 1
 
 
@@ -311,12 +312,12 @@ def test_after_a_loss_only_what_the_checkpoint_lacks_is_searched(tmp_path: Path)
     whole, parts = Losing(), Losing(20)
     for exchange in (whole, parts):
         folder = tmp_path / str(exchange.fatal)
-        api.check(check_of("one word"), cluster=exchange, hand_over=3, checkpoint=folder)
+        plain_search(check_of("one word"), cluster=exchange, hand_over=3, checkpoint=folder)
     assert parts.calls.count("expand") <= whole.calls.count("expand") + 1 and "read" in parts.calls
 
 
 def test_losses_without_end_leave_the_check_unfinished() -> None:
-    outcome = api.check(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
+    outcome = plain_search(check_of("one word"), cluster=Losing(*range(12, 99)), hand_over=3)
     assert outcome.as_expected is None and stop_texts(outcome.limits) == (
         "10 machine failures in a row",
     )
@@ -342,7 +343,7 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
     monkeypatch.setattr(part, "OUTBOX_WORDS", 10)
     monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1)
     parts = Hanging()
-    outcome = api.check(
+    outcome = plain_search(
         two_phase("n6"), symmetry=False, cluster=parts, hand_over=1, progress=is_enough
     )
     assert parts.fatal and (outcome.verdict, stop_texts(outcome.limits)) == (
@@ -363,7 +364,7 @@ def test_every_finding_outlasts_the_loss_of_its_trace(mapped: str, broken: str) 
 
     text = CHOOSER.replace("MAPPED", mapped).replace("stops when true", "")
     check = api.load_source(Source("chooser.model", text))["small"]
-    outcome = api.check(check, keep_going=True, cluster=Gone(2), hand_over=1)
+    outcome = plain_search(check, keep_going=True, cluster=Gone(2), hand_over=1)
     assert outcome.as_expected is False and outcome["deadlock"].steps == 6
     assert (outcome[broken].steps, outcome[broken].trace) == (4, None)
     for name in ("deadlock", broken):
@@ -391,7 +392,9 @@ def test_a_violation_stays_when_its_states_are_lost_for_good(end: str) -> None:
 
     check, parts = evolve(check_of("violated"), expectations=(ExpectHolds(),)), Failing()
     with patch("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1):
-        outcome = api.check(check, keep_going=True, cluster=parts, hand_over=1, progress=is_enough)
+        outcome = plain_search(
+            check, keep_going=True, cluster=parts, hand_over=1, progress=is_enough
+        )
     assert (outcome.verdict, outcome.as_expected, outcome.complete) == ("violated", False, False)
     assert outcome["Consistent"].steps == 11 and parts.calls.count("expand") == 12
     assert "Consistent, after step 11" in violation.report(
@@ -409,14 +412,14 @@ def test_one_machine_and_clusters_go_on_from_each_other(
     monkeypatch.setattr(breadth_first, "_LARGE_LEVEL", 40)
     check = check_of(kind)
     for depth, parts in ((3, None), (5, Apart(3)), (6, None), (7, InProcess(2))):
-        api.check(check, Limits(depth=depth), cluster=parts, hand_over=1, checkpoint=tmp_path)
-    straight, parts = said(api.check(check)), Losing()
-    assert said(api.check(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
+        plain_search(check, Limits(depth=depth), cluster=parts, hand_over=1, checkpoint=tmp_path)
+    straight, parts = said(plain_search(check)), Losing()
+    assert said(plain_search(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
     assert "read" in parts.calls
     path = max(tmp_path.glob("*/states-*"), key=lambda each: each.stat().st_size)
     path.write_bytes(path.read_bytes()[:-1])
-    assert said(api.check(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
-    assert said(api.check(check, checkpoint=tmp_path)) == straight
+    assert said(plain_search(check, cluster=parts, hand_over=1, checkpoint=tmp_path)) == straight
+    assert said(plain_search(check, checkpoint=tmp_path)) == straight
 
 
 def test_a_part_that_cannot_write_is_a_warning(
@@ -428,9 +431,9 @@ def test_a_part_that_cannot_write_is_a_warning(
         return "no space" if (own.place.number, depth) == (1, 6) else save(own, depth)
 
     monkeypatch.setattr(part.Part, "_save", full)
-    assert api.check(check, cluster=Losing(40), hand_over=3, checkpoint=tmp_path).as_expected
+    assert plain_search(check, cluster=Losing(40), hand_over=3, checkpoint=tmp_path).as_expected
     assert "no space; the search continues, and the checkpoint stays at 6 levels" in caplog.text
-    assert api.check(check, checkpoint=tmp_path).as_expected
+    assert plain_search(check, checkpoint=tmp_path).as_expected
 
 
 def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
@@ -440,7 +443,9 @@ def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
             return super().start(make, answer, tick)
 
     with pytest.raises(SpecError, match="not every machine has the directory"):
-        api.check(two_phase("n3"), cluster=Elsewhere(2), hand_over=1, checkpoint=tmp_path / "saved")
+        plain_search(
+            two_phase("n3"), cluster=Elsewhere(2), hand_over=1, checkpoint=tmp_path / "saved"
+        )
 
 
 # --- memory, time and balance ---
@@ -449,15 +454,15 @@ def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_what_outgrows_this_machine_is_handed_over() -> None:
     check, limits = two_phase("n8"), Limits(memory=22 << 20)
-    assert api.check(check, limits, symmetry=False, disk=False).verdict == "unfinished"
-    assert api.check(check, limits, symmetry=False, cluster=InProcess(4)).as_expected
+    assert plain_search(check, limits, symmetry=False, disk=False).verdict == "unfinished"
+    assert plain_search(check, limits, symmetry=False, cluster=InProcess(4)).as_expected
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("memory", [1, 9])
 def test_a_full_part_ends_the_search_with_what_was_found(memory: int) -> None:
     check, parts = two_phase("n9"), InProcess(2, memory=memory << 20)
-    outcome = api.check(check, symmetry=False, cluster=parts, hand_over=1000)
+    outcome = plain_search(check, symmetry=False, cluster=parts, hand_over=1000)
     assert outcome.verdict == "unfinished" and outcome.as_expected is None
     assert stop_texts(outcome.limits)[0].startswith(f"memory: {memory}M on part ")
     assert 1000 < outcome.stats.distinct < 10**6
@@ -473,8 +478,8 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
     monkeypatch.setattr("modelcheck.native.cluster.driver.GRACE_SECONDS", 300.0)
     monkeypatch.setattr("modelcheck.native.engine.TRACE_GRACE_SECONDS", 300.0)
     check = two_phase("n6_bug")
-    before, whole = (api.check(check, Limits(depth=d)).stats.distinct for d in (12, 13))
-    outcome = api.check(
+    before, whole = (plain_search(check, Limits(depth=d)).stats.distinct for d in (12, 13))
+    outcome = plain_search(
         check,
         symmetry=False,
         cluster=InProcess(3),
@@ -490,7 +495,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
 def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
     file = api.load(ROOT / "benchmarks/search/models/fenced_fair.model")
     check = file.instance("one", {"WRITES": 1})
-    outcome = api.check(check, Limits(memory=24 << 20), symmetry=False, cluster=InProcess(4))
+    outcome = plain_search(check, Limits(memory=24 << 20), symmetry=False, cluster=InProcess(4))
     assert outcome.complete and outcome["NoOlderAfterNewer"].verdict.value == "holds"
     assert outcome["AckArrives"].verdict.value == "undecided" and not outcome.as_expected
     assert (
@@ -503,7 +508,7 @@ def test_progress_and_statistics_tell_of_the_machines() -> None:
     seen = Machines(3, 96, "node-3", 150 << 30, 200 << 30, 1.2, 4000, 0.07, 2.5)
     line = terminal._counts(Snapshot(3_000_000, 0, 9, 0, 0, 0, 10, machines=seen))
     assert line == {"depth": "9", "fullest": "node-3 75%", "capacity": "4.0M", "waiting": "7%"}
-    outcome = api.check(two_phase("n4"), cluster=InProcess(3, threads=2), hand_over=1)
+    outcome = plain_search(two_phase("n4"), cluster=InProcess(3, threads=2), hand_over=1)
     assert "3 machines with 6 threads" in "".join(summary.measured(outcome))
     assert json_output.check(outcome)["stats"]["machines"]["sent"] == machines(outcome).sent
 
@@ -511,7 +516,9 @@ def test_progress_and_statistics_tell_of_the_machines() -> None:
 @pytest.mark.slow
 def test_learned_bits_keep_most_steps_at_home(monkeypatch: pytest.MonkeyPatch) -> None:
     def sent() -> int:
-        outcome = api.check(two_phase("n7"), symmetry=False, cluster=InProcess(4), hand_over=5000)
+        outcome = plain_search(
+            two_phase("n7"), symmetry=False, cluster=InProcess(4), hand_over=5000
+        )
         assert outcome.as_expected
         return machines(outcome).sent
 
@@ -540,5 +547,5 @@ def test_a_larger_machine_gets_more_states() -> None:
             return super().start(sized, answer, tick)
 
     made = list[part.Part]()
-    api.check(two_phase("n6"), symmetry=False, cluster=Unequal(2), hand_over=1)
+    plain_search(two_phase("n6"), symmetry=False, cluster=Unequal(2), hand_over=1)
     assert 2.8 < made[1].levels.states / made[0].levels.states < 3.2

@@ -27,6 +27,7 @@ from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.native import jit, memory
 from modelcheck.native.kernel.abi import FOLDER
+from tests.searching import plain_search
 
 _LIBC = ctypes.CDLL(None)
 _LIBC.calloc.restype = ctypes.c_void_p
@@ -91,13 +92,13 @@ def run(name: str, checks: int) -> None:
 
     file = api.load(name)
     for check in map(file.instance, list(file)[:checks]):
-        one, two = (api.check(check, Limits(states=_STATES), threads=n) for n in (1, 2))
+        one, two = (plain_search(check, Limits(states=_STATES), threads=n) for n in (1, 2))
         assert one.as_expected is not False and one.results == two.results, check.name
         assert one.stats.distinct == two.stats.distinct, check.name
         print(name, check.name, one.verdict, one.stats.distinct)
     with tempfile.TemporaryDirectory() as folder:
         for parts in (InProcess(3, threads=2), None):  # the second reads what the first has written
-            other = api.check(
+            other = plain_search(
                 check, Limits(states=_STATES), checkpoint=folder, cluster=parts, hand_over=10
             )
             assert other.stats == one.stats, check.name

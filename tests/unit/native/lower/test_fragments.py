@@ -26,6 +26,7 @@ from modelcheck.native.symmetry import NO_SYMMETRY, symmetry_of
 from tests import corpus
 from tests.markers import nightly_after
 from tests.outcomes import differences
+from tests.searching import plain_search
 from tests.uncached import cached, uncached
 
 TEXT = """\
@@ -216,7 +217,7 @@ def test_another_processor_compiles_the_cached_ir_again(
     for processor, expected in ((name, 1), (name, 1), ("generic", 2)):
         monkeypatch.setattr(jit, "_processor", lambda processor=processor: (processor, features))
         background_compile.compile_ir.cache_clear()
-        assert api.check(check_of(TEXT.replace("s.x >= 2", "true"))).as_expected
+        assert plain_search(check_of(TEXT.replace("s.x >= 2", "true"))).as_expected
         assert (lowerings, sum("@step" in each for each in compiled)) == (ALL, expected)
     background_compile.compile_ir.cache_clear()
 
@@ -239,7 +240,7 @@ def test_a_runtime_error_in_a_cached_step_property_is_described() -> None:
     """Its function is a fragment inside that of the action."""
     text = TEXT.replace("check c", "step Halves\n  [0, 1][s.x'] >= 0\ncheck c")
     for before in ("", "\n"):
-        failure = api.check(check_of(before + text))["undefined"].failure
+        failure = plain_search(check_of(before + text))["undefined"].failure
         assert failure is not None and failure.span is not None
         assert failure.span.line == 20 + len(before)
 
@@ -247,7 +248,7 @@ def test_a_runtime_error_in_a_cached_step_property_is_described() -> None:
 def test_a_runtime_error_in_cached_code_points_into_the_current_text() -> None:
     text = TEXT.replace("s.x += 1", "s.x += 4")
     for before in ("", "\n\n"):
-        failure = api.check(check_of(before + text))["range"].failure
+        failure = plain_search(check_of(before + text))["range"].failure
         assert failure is not None and failure.span is not None
         assert failure.span.line == 11 + len(before) and "would become 4" in failure.reason
 
@@ -263,7 +264,7 @@ def test_equal_expressions_have_equal_code_whether_or_not_they_share_nodes() -> 
             f"let f0(a: 0..3): 0..3 = if a + 1 in {name} or a + 2 in {name} then 0 else a\n{lets}"
             "action go\n  g.x := f4(g.x) + 2\ncheck c\n  expect holds\n"
         )
-        failure = api.check(check_of(text))["range"].failure
+        failure = plain_search(check_of(text))["range"].failure
         assert failure is not None and "would become 4" in failure.reason
 
 
@@ -289,8 +290,8 @@ def test_code_has_the_markers_of_its_own_history() -> None:
 def test_a_second_search_finds_the_same(name: str, lowerings: list[str]) -> None:
     """With histories, refinement and violated liveness, whose code has addresses."""
     for check in api.load(name):
-        first = api.check(api.load(name)[check], threads=1)
+        first = plain_search(api.load(name)[check], threads=1)
         lowerings.clear()
-        second = api.check(api.load(name)[check], threads=1)
+        second = plain_search(api.load(name)[check], threads=1)
         assert first.as_expected and (first.check.model.history or not lowerings)
         assert not list(differences(second, first))

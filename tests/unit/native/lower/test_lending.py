@@ -19,6 +19,7 @@ from modelcheck.native.search.prepare import Prepared, prepare
 from modelcheck.results.outcome import Verdict
 from modelcheck.source import Source
 from tests.outcomes import NEVER, compare
+from tests.searching import plain_search
 
 # Each result depends on one switch of the lent steps, as its comment says.
 LAMPS = """\
@@ -82,7 +83,7 @@ def lowerings(monkeypatch: pytest.MonkeyPatch) -> Iterator[Mock]:
 def test_the_steps_are_compiled_once_unless_the_pending_bit_needs_another_word(
     bits: int, expected: int, lowerings: Mock
 ) -> None:
-    outcome = api.check(lamps(bits), threads=1, unexpected_only=True)
+    outcome = plain_search(lamps(bits), threads=1, unexpected_only=True)
     assert outcome.as_expected
     assert (outcome["Mended"].verdict, outcome["Mended"].steps) == (Verdict.BLOCKS, 1)
     assert lowerings.call_count == expected

@@ -27,6 +27,7 @@ from modelcheck import api
 from modelcheck.model.settings import Settings
 from modelcheck.native.search import breadth_first
 from modelcheck.results.estimate import LEAST_LEVELS, WEIGHTS, Estimate, estimate, signs
+from tests.searching import plain_search
 
 ROOT = Path(__file__).resolve().parents[4]
 DATA = Path(__file__).with_name("levels.jsonl")
@@ -89,7 +90,9 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
         patch.object(breadth_first, "_LOG_CAPACITY", 1),  # the kernel returns after each level
         patch.object(breadth_first.Search, "_count_level", note),
     ):
-        outcome = api.check(check, keep_going=True, progress=lambda now: now.checking is not None)
+        outcome = plain_search(
+            check, keep_going=True, progress=lambda now: now.checking is not None
+        )
     whole = next(each for each in counts.values() if each[-1][1] == outcome.stats.distinct)
     stored, distinct = ([b - a for a, b in pairwise(each)] for each in zip(*whole, strict=True))
     named = {key: value for key, value in row.items() if key not in _KEYS}

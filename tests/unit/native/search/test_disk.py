@@ -38,6 +38,7 @@ from tests import command
 from tests.fuzz.generate.loading import load
 from tests.markers import nightly_after
 from tests.outcomes import differences, written_once
+from tests.searching import plain_search
 from tests.unit.native.cluster.same import ROOT, check_of
 
 TINY = Tuning(buffer=4, block=4, segment=32, lines=2, capacity=100)
@@ -172,7 +173,7 @@ def test_a_trace_with_too_many_marked_states_is_still_a_shortest_one(
 def test_a_real_budget_is_kept_and_the_command_says_where_the_file_is(tmp_path: Path) -> None:
     seen = list[Snapshot]()
     check = api.load(STACK).instance("b21", {"BITS": 19})
-    outcome = api.check(check, Limits(memory=8 << 20), disk=tmp_path, progress=seen.append)
+    outcome = plain_search(check, Limits(memory=8 << 20), disk=tmp_path, progress=seen.append)
     assert (outcome.stats.distinct, outcome.stats.generated) == (2**20 - 1, 2**21 - 3)
     assert outcome.stats.measured is not None and outcome.stats.measured.disk is not None
     assert outcome.stats.measured.disk.bytes == 8 * (2**20 - 1)
@@ -476,4 +477,4 @@ def test_a_checkpoint_resumes_on_disk_or_in_memory(
     )
     found = cramped(check, tuning=evolve(TINY, capacity=second), **how)
     assert (expanded[0], went_to_disk(found)) == (41, second == 100)
-    assert not list(differences(found, api.check(check, keep_going=True)))
+    assert not list(differences(found, plain_search(check, keep_going=True)))

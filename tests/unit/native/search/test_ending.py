@@ -14,6 +14,7 @@ from modelcheck.results import progress
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.progress import Snapshot
 from tests.fuzz.generate.loading import load
+from tests.searching import plain_search
 
 WIDE = """protocol Wide
 
@@ -88,7 +89,7 @@ def test_a_violation_in_a_level_that_was_cut_has_its_trace(
         # Threads claim 4,096 states at a time: one has expanded all that it had claimed.
         return so_far.frontier == 998_001 and so_far.expanded > 4_096 * threads
 
-    outcome = api.check(wide(), keep_going=True, threads=threads, progress=enough)
+    outcome = plain_search(wide(), keep_going=True, threads=threads, progress=enough)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
     assert outcome.as_expected is False
@@ -101,7 +102,7 @@ def test_a_violation_in_a_level_that_was_cut_has_its_trace(
 
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_a_search_that_is_ended_at_once_has_found_nothing(engine: str) -> None:
-    outcome = api.check(wide(), engine=engine, progress=lambda so_far: True)
+    outcome = plain_search(wide(), engine=engine, progress=lambda so_far: True)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
     assert outcome.as_expected is None
@@ -115,7 +116,7 @@ def test_a_violation_is_told_before_the_search_has_ended(engine: str) -> None:
         return bool(so_far.violated)
 
     told: list[Snapshot] = []
-    outcome = api.check(wide(), engine=engine, progress=enough)
+    outcome = plain_search(wide(), engine=engine, progress=enough)
     assert [(each.name, each.steps) for each in told[-1].violated] == [("Hoisted", 1)]
     assert told[-1].distinct < 10_000_000
     is_partial(outcome)
@@ -129,7 +130,7 @@ def test_an_interruption_that_nobody_wants_goes_on() -> None:
         raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
-        api.check(wide(), progress=interrupt)
+        plain_search(wide(), progress=interrupt)
 
 
 @pytest.mark.parametrize("engine", api.ENGINES)
@@ -146,7 +147,7 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
 
     monkeypatch.setattr("modelcheck.native.engine.Backtracker", interrupt)
     monkeypatch.setattr("modelcheck.reference.engine.find_in_time", interrupt)
-    outcome = api.check(wide(), engine=engine, progress=enough)
+    outcome = plain_search(wide(), engine=engine, progress=enough)
     is_partial(outcome)
     assert outcome.limits == (INTERRUPTION,)
     early = outcome["Hoisted"]
@@ -159,7 +160,7 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
 
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_a_search_until_a_violation_ends_with_its_level(engine: str) -> None:
-    outcome = api.check(wide(), engine=engine, until=["Hoisted"])
+    outcome = plain_search(wide(), engine=engine, until=["Hoisted"])
     is_partial(outcome)
     assert outcome.limits == ()
     assert outcome["Hoisted"].trace is not None
@@ -169,7 +170,7 @@ def test_a_search_until_a_violation_ends_with_its_level(engine: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_a_search_until_two_violations_goes_on_to_the_second(engine: str) -> None:
-    outcome = api.check(wide("small"), engine=engine, until=["Hoisted", "Late"])
+    outcome = plain_search(wide("small"), engine=engine, until=["Hoisted", "Late"])
     assert {outcome["Hoisted"].steps, outcome["Late"].steps} == {1, 3}
     assert outcome["Never"].verdict is Verdict.UNDECIDED
 
@@ -177,7 +178,7 @@ def test_a_search_until_two_violations_goes_on_to_the_second(engine: str) -> Non
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", api.ENGINES)
 def test_a_search_until_what_never_comes_visits_everything(engine: str) -> None:
-    outcome = api.check(wide("small"), engine=engine, until=["Never"])
+    outcome = plain_search(wide("small"), engine=engine, until=["Never"])
     assert outcome.complete
     assert outcome["Never"].verdict is Verdict.HOLDS
 
@@ -223,7 +224,7 @@ def test_errors_that_no_state_can_have_stay_decided_without_time(
 ) -> None:
     """Every state and step was judged, and the goals of liveness cannot lack a value."""
     monkeypatch.setattr(FairRuns, "truths", late)
-    outcome = api.check(lively("it.at == 6"), Limits(seconds=1000))
+    outcome = plain_search(lively("it.at == 6"), Limits(seconds=1000))
     assert outcome.complete and outcome.as_expected is None
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert reason_text(outcome["First"].reason) == "a limit stopped the search (seconds: 1000)"
@@ -239,7 +240,7 @@ def test_an_error_is_open_as_long_as_a_goal_may_have_it(
 ) -> None:
     """`undefined` is, before the goal was evaluated in every state; the others are not."""
     monkeypatch.setattr(Obligations if method == "answer" else FairRuns, method, late)
-    outcome = api.check(lively("(the n in 0..9: n == it.at) == 6"), Limits(seconds=1000))
+    outcome = plain_search(lively("(the n in 0..9: n == it.at) == 6"), Limits(seconds=1000))
     assert outcome["Second"].verdict is Verdict.UNDECIDED
     assert outcome["undefined"].verdict is verdict
     assert outcome["range"].verdict is outcome["capacity"].verdict is Verdict.HOLDS
@@ -251,7 +252,7 @@ def test_liveness_tells_how_far_it_is_and_can_be_ended() -> None:
         return so_far.checking == "Second"
 
     told: list[Snapshot] = []
-    outcome = api.check(lively("it.at == 6"), progress=enough)
+    outcome = plain_search(lively("it.at == 6"), progress=enough)
     assert next(each.checking for each in told if each.checking) == "First"
     assert outcome.complete and outcome.as_expected is not True
     assert outcome["Second"].verdict is Verdict.UNDECIDED
@@ -268,15 +269,15 @@ def test_an_interruption_of_the_compiler_leaves_liveness_open(
 
     came: list[bool] = []
     monkeypatch.setattr("modelcheck.native.graph.liveness.PassCode", interrupt)
-    outcome = api.check(lively("it.at == 6"), progress=lambda so_far: bool(came))
+    outcome = plain_search(lively("it.at == 6"), progress=lambda so_far: bool(came))
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert outcome["Low"].verdict is Verdict.HOLDS
     with pytest.raises(KeyboardInterrupt):
-        api.check(lively("it.at == 6"))
+        plain_search(lively("it.at == 6"))
 
 
 def test_only_the_wanted_liveness_is_judged_if_it_is_violated() -> None:
-    outcome = api.check(lively("it.at == 6"), until=["Second"])
+    outcome = plain_search(lively("it.at == 6"), until=["Second"])
     assert outcome["Second"].verdict is Verdict.LIVELOCKS
     assert outcome["First"].verdict is Verdict.UNDECIDED
     assert outcome["range"].verdict is Verdict.HOLDS

@@ -14,6 +14,7 @@ from modelcheck.commands.terminal import _counts
 from modelcheck.native.search.breadth_first import Search
 from modelcheck.results.estimate import WEIGHTS, Estimate, estimate
 from modelcheck.results.progress import Snapshot
+from tests.searching import plain_search
 
 from . import estimate_fit
 
@@ -56,7 +57,7 @@ def test_a_level_that_the_kernel_has_counted_but_not_yet_written_is_not_read(
         place_level(search)
 
     monkeypatch.setattr(Search, "_place_level", estimate_too_early)
-    assert modelcheck.check(modelcheck.load(MODELS / "twophase.model")["n3"]).as_expected
+    assert plain_search(modelcheck.load(MODELS / "twophase.model")["n3"]).as_expected
     assert any(guesses)
 
 

@@ -22,6 +22,7 @@ from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.size import begins
 from tests.markers import nightly_if, release_after
 from tests.outcomes import EARLY, NEVER, End, compare
+from tests.searching import plain_search
 from tests.seeds import NewSeeds
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -92,7 +93,7 @@ def test_an_initial_state_outside_the_constraint_triggers_an_invariant(tmp_path:
         "utf-8",
     )
     check = api.load(path)["small"]
-    assert api.check(check)["Even"].triggered
+    assert plain_search(check)["Even"].triggered
     compare(check, NEVER)
 
 

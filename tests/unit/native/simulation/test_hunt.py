@@ -33,6 +33,7 @@ from modelcheck.results.reasons import Undecided
 from tests import command
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.in_process import InProcess
+from tests.searching import plain_search
 
 from . import texts
 
@@ -142,7 +143,7 @@ def test_a_search_that_is_interrupted_or_out_of_memory_keeps_the_violation() -> 
     ids=["budget", "larger budget", "constraint", "wider constraint", "liveness", "cut liveness"],
 )
 def test_runs_report_only_what_the_search_would(text: str, name: str, is_violated: bool) -> None:
-    whole = api.check(texts.check_of(text), engine="reference")
+    whole = plain_search(texts.check_of(text), engine="reference")
     assert (whole[name].steps is not None) is is_violated
     assert hunted(text)[name].verdict is (Verdict.FAILS if is_violated else Verdict.UNDECIDED)
 
@@ -176,7 +177,7 @@ check c
 
 def test_a_short_fair_loop_does_not_refute_the_expected_length_of_a_liveness_violation() -> None:
     check = texts.check_of(LATE_BLOCK)
-    assert api.check(check, engine="reference").as_expected is True
+    assert plain_search(check, engine="reference").as_expected is True
     for outcome in (api.simulate(check).outcome, hunted(LATE_BLOCK, Limits(states=1))):
         assert (outcome["Done"].steps, outcome.as_expected) == (0, None)
 
@@ -199,7 +200,7 @@ def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
     grows = "action grow\n  when box.x == 0\n  box.drops := 1000 * box.drops + 1"
     text = deep("Low fails", grows, drops=0).replace("box.drops < 3", "box.drops >= 0")
     with pytest.raises(SpecError, match="keeps growing"):
-        api.check(texts.check_of(text))
+        plain_search(texts.check_of(text))
     outcome = hunted(text.replace("Low fails", "Low holds"), Limits())
     assert (outcome.verdict, outcome["Low"].steps, outcome.as_expected) == ("violated", 20, False)
     assert "keeps-growing" in [each.id for each in outcome.warnings]
@@ -265,7 +266,7 @@ def test_the_search_goes_on_for_what_runs_cannot_decide(
 ) -> None:
     check = texts.check_of(deep(expect))
     outcome = api.check_with(check, SearchOptions(hunt=AT_ONCE, **settings))
-    assert outcome.results == api.check(check, **settings).results
+    assert outcome.results == plain_search(check, **settings).results
 
 
 @pytest.mark.slow
@@ -320,7 +321,7 @@ def test_a_run_decides_an_invariant_that_is_undefined_in_another_state(
 
 def test_a_cross_check_allows_for_the_level_that_runs_have_cut_short() -> None:
     check = texts.check_of(deep("Low fails", "invariant Tiny\n  box.x < 2"))
-    whole_levels = api.check(check, Limits(depth=1))
+    whole_levels = plain_search(check, Limits(depth=1))
     results = (evolve(each, reason=Undecided.DECIDED_BY_RUNS) for each in whole_levels.results)
     stats = evolve(whole_levels.stats, depth=3)  # some states of the next level were found
     ended = evolve(whole_levels, results=tuple(results), stats=stats, limits=())
@@ -334,7 +335,7 @@ def test_only_an_undecided_search_offers_to_resume_from_its_checkpoint(
 ) -> None:
     check = texts.check_of(deep(expect, more=STIR))
     limits = Limits(states=1000) if resumes else Limits(memory=1 << 28)
-    api.check(check, Limits(depth=2), checkpoint=tmp_path)
+    plain_search(check, Limits(depth=2), checkpoint=tmp_path)
     with caplog.at_level("INFO"):
         caplog.clear()
         api.check_with(check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path))
@@ -344,7 +345,7 @@ def test_only_an_undecided_search_offers_to_resume_from_its_checkpoint(
 def test_a_search_that_runs_have_ended_is_not_cached(tmp_path: Path) -> None:
     check = texts.check_of(deep("Low fails"))
     assert not api.check_with(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))["Low"].shortest
-    assert api.check(check, cache=tmp_path)["Low"].trace is not None
+    assert plain_search(check, cache=tmp_path)["Low"].trace is not None
 
 
 def test_a_search_that_is_nearly_finished_is_not_ended() -> None:

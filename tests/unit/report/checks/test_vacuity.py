@@ -18,6 +18,7 @@ from modelcheck.cli import program
 from modelcheck.lint.vacuity import file_warnings
 from modelcheck.results.outcome import Outcome, Vacuity
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 COUNTER = """\
 protocol Counter
@@ -91,7 +92,7 @@ LINES: list[tuple[str, list[Vacuity | None]]] = [
 
 def run(text: str, engine: str = "native") -> Outcome:
     file = api.load_source(Source("counter.model", COUNTER + text + CHECK))
-    return api.check(file["small"], engine=engine)
+    return plain_search(file["small"], engine=engine)
 
 
 @pytest.mark.slow
@@ -179,8 +180,8 @@ def test_a_check_in_which_a_line_says_something_is_enough() -> None:
     text += "invariant P\n  box.x == 2 implies box.x > 1\n"
     text += "\ncheck low\n  Node = 1, TOP = 1\n  expect holds\n"
     file = api.load_source(Source("counter.model", text))
-    low = api.check(file["low"])
-    high = api.check(file.instance("low", {"TOP": 3}))
+    low = plain_search(file["low"])
+    high = plain_search(file.instance("low", {"TOP": 3}))
     assert [each.id for each in file_warnings([low]) if "`P`" in each.headline] == ["vacuous"]
     assert not [each for each in file_warnings([low, high]) if "`P`" in each.headline]
     assert not [each for each in file_warnings([high, low]) if "`P`" in each.headline]
@@ -231,7 +232,7 @@ SAFE = "\ncheck safe\n  SAFE = true\n  expect Small holds\n"
 def of_file(text: str, *, error: bool = False, keep_going: bool = False) -> list[tuple[str, str]]:
     """Severity and headline of what is told of all checks."""
     file = api.load_source(Source("early.model", text))
-    outcomes = [api.check(file[name], keep_going=keep_going) for name in file]
+    outcomes = [plain_search(file[name], keep_going=keep_going) for name in file]
     assert all(outcome.as_expected for outcome in outcomes)
     return [(each.severity.value, each.headline) for each in file_warnings(outcomes, error=error)]
 

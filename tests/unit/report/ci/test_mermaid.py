@@ -17,6 +17,7 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
 from modelcheck.results.outcome import PropertyResult
 from tests.samples import Sample
+from tests.searching import plain_search
 from tests.unit.report.runs import hostile
 
 KEPT = Path(__file__).resolve().parents[4] / "counterexamples"
@@ -50,7 +51,7 @@ def test_mermaid_parses_every_diagram(folders, mermaid_module, sample: Sample):
     made = [diagram for path in sample(paths, 60) for diagram in diagrams(path)]
     Path("hostile.model").write_text(hostile(), "utf-8")
     check = api.load("hostile.model")["it"]
-    made.append(mermaid(picture_of_finding(check, api.check(check).results[0])))
+    made.append(mermaid(picture_of_finding(check, plain_search(check).results[0])))
     assert max(map(len, made)) <= LONGEST and any(": down\n" in each for each in made)
     texts = [each.removeprefix("```mermaid\n").removesuffix("```") for each in made]
     planted = "sequenceDiagram\n  loop without an end\n"

@@ -13,6 +13,7 @@ from modelcheck import api, describe
 from modelcheck.report.color import paint
 from modelcheck.report.trace.table import table
 from tests.command import run
+from tests.searching import plain_search
 
 STOCK = """protocol Stock
 state
@@ -98,7 +99,9 @@ def test_the_files_for_ci_have_it():
 
 
 def test_the_report_of_pytest_and_the_api_has_it():
-    assert HEADLINE in describe(api.check(api.load("stock.model")["forgotten"], engine="reference"))
+    assert HEADLINE in describe(
+        plain_search(api.load("stock.model")["forgotten"], engine="reference")
+    )
 
 
 def test_an_expected_failure_that_is_not_shown_builds_no_baseline(monkeypatch):
@@ -141,7 +144,7 @@ check it
 
 def test_a_table_never_breaks_inside_a_name_with_its_key():
     check = api.load_source(api.decode("webhook.model", WEBHOOK.encode()))["it"]
-    trace = api.check(check, engine="reference")["Unseen"].trace
+    trace = plain_search(check, engine="reference")["Unseen"].trace
     shown = [table(check.model, trace, width=width) for width in range(60, 130, 3)]
     assert {" step " in each for each in shown} == {True, False}, "both tables and lists"
     assert [each for each in shown if re.search(r"\w[\[(]( |$)", each, re.M)] == []

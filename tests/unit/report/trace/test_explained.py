@@ -9,6 +9,7 @@ from modelcheck.report.checks.words import unexpected_violations
 from modelcheck.report.trace.violation import by_trace, violation
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 PROTOCOL = """\
 protocol Shapes
@@ -48,7 +49,7 @@ check small
 
 def outcome(rest: str) -> Outcome:
     text = PROTOCOL + dedent(rest).strip("\n") + CHECK
-    return api.check(api.load_source(Source("shapes.model", text))["small"])
+    return plain_search(api.load_source(Source("shapes.model", text))["small"])
 
 
 def explained(body: str) -> list[str]:

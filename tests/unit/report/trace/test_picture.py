@@ -32,6 +32,7 @@ from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.size import begins
 from tests.markers import nightly_after
+from tests.searching import plain_search
 from tests.unit.report.runs import hostile, relay
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -46,7 +47,7 @@ def by_hand(file: str, check: str, steps: str) -> Picture:
 
 
 def found_in(check) -> Picture:
-    (found,) = words.most_relevant(api.check(check))
+    (found,) = words.most_relevant(plain_search(check))
     return picture_of_finding(check, found)
 
 
@@ -160,7 +161,7 @@ def test_numbers_and_booleans_among_the_arguments_have_names():
         "action run(n in Node, a in JobAttempt, retry in bool, k in 2..2)\n  job.done := true\n"
         "invariant Idle\n  not job.done\ncheck it\n  Node = 1\n  expect Idle fails\n"
     )
-    found = api.check(check, engine="reference")["Idle"]
+    found = plain_search(check, engine="reference")["Idle"]
     assert picture_of_finding(check, found).rows[1].text == (
         "run(n1, job_attempt=0, retry=false, k=2)"
     )
@@ -216,7 +217,7 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
     if not begins(check.model):
         return
     try:
-        outcome = api.check(check, Limits(states=200), keep_going=True)
+        outcome = plain_search(check, Limits(states=200), keep_going=True)
     except SpecError as refused:  # a constraint may cut off every initial state
         assert refused.diagnostics[0].id == "no-step" and check.model.constraint is not None
         return
@@ -242,7 +243,7 @@ def test_a_long_quiet_stretch_is_folded(steps, rows):
 
 def test_a_refinement_shows_both_levels():
     check = api.load(corpus.PAXOS)["quorum_of_one"]
-    found = api.check(check, until=["Consensus"])["Consensus"]
+    found = plain_search(check, until=["Consensus"])["Consensus"]
     drawn = svg(picture_of_finding(check, found), "")
     assert ">a1<" in drawn and ">Consensus:outcome<" in drawn
 

@@ -12,6 +12,7 @@ from modelcheck.report.trace.picture.build import LONGEST_WITH_NAMES
 from modelcheck.report.trace.picture.data import Picture
 from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.report.trace.picture.svg import svg
+from tests.searching import plain_search
 
 MAIL = """protocol Mail
 
@@ -45,7 +46,7 @@ LONGEST_FIELD = LONGEST_WITH_NAMES - len("+ Put(key=1, =2)")
 
 def picture_with(field: str) -> Picture:
     check = api.load_source(api.decode("mail.model", MAIL.format(field=field).encode()))["it"]
-    return picture_of_finding(check, api.check(check, engine="reference")["Never"])
+    return picture_of_finding(check, plain_search(check, engine="reference")["Never"])
 
 
 def test_a_message_shows_its_field_names_and_needs_no_legend() -> None:

@@ -17,6 +17,7 @@ from modelcheck.report.trace.cells import lane_names
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
+from tests.searching import plain_search
 
 TEXT = """\
 protocol Noted
@@ -57,8 +58,8 @@ def values(outcome: Outcome, name: str = "Small") -> list[object]:
 @pytest.mark.parametrize(
     "search",
     [
-        api.check,
-        lambda check: api.check(check, engine="reference"),
+        plain_search,
+        lambda check: plain_search(check, engine="reference"),
         lambda check: api.simulate(check).outcome,
         lambda check: api.bounded(check, 5),
     ],
@@ -72,14 +73,14 @@ def test_the_variable_is_hidden_if_there_is_no_time_to_compute_it() -> None:
     choices = "a in subset of 1..16, b in subset of 1..16, c in subset of 1..16"
     days = f"forall {choices}: size(a union b) + size(c) <= 40 + box.level"
     file = noted(update=f"past.noted := if ({days}) then 1 else 2")
-    outcome = api.check(file["c"], engine="reference")
+    outcome = plain_search(file["c"], engine="reference")
     with stopping_when(lambda: True, grace=60):
         assert values(outcome) == ["hidden"] * 6
 
 
 def test_the_table_the_json_and_the_page_show_the_computed_values() -> None:
     file = noted(update="past.noted := 3")
-    outcome = api.check(file["c"], engine="reference")
+    outcome = plain_search(file["c"], engine="reference")
     model, trace = outcome.check.model, outcome["Small"].trace
     picture = picture_of(model, trace)
     assert picture.rows[1].cells["past"] == ("3",)
@@ -96,35 +97,35 @@ def test_the_table_the_json_and_the_page_show_the_computed_values() -> None:
 
 def test_it_still_costs_no_states() -> None:
     file = noted(update="past.noted := 1\n\naction forget\n  past.noted := 0")
-    assert api.check(file["c"], engine="reference", keep_going=True).stats.distinct == 6
+    assert plain_search(file["c"], engine="reference", keep_going=True).stats.distinct == 6
 
 
 def test_a_collection_may_outgrow_the_first_capacity_of_a_search() -> None:
     file = noted("proof noted: seq of 0..5 = []", "past.noted += box.level")
-    assert values(api.check(file["c"], engine="reference"))[-1] == (0, 1, 2, 3, 4)
+    assert values(plain_search(file["c"], engine="reference"))[-1] == (0, 1, 2, 3, 4)
 
 
 @pytest.mark.parametrize(("most", "last"), [(5, 5), (4, "hidden")])
 def test_it_is_hidden_if_an_update_has_a_runtime_error(most: int, last: object) -> None:
     check = noted(f"proof noted: 0..{most} = 0", "past.noted += 1")["c"]
-    outcome = api.check(check, engine="reference")
+    outcome = plain_search(check, engine="reference")
     assert outcome.as_expected
     assert values(outcome)[-1] == last
     assert ("past" in readable.describe_trace(outcome, "Small")) == (last != "hidden")
 
 
 def test_it_is_hidden_in_a_trace_that_begins_later() -> None:
-    outcome = api.check(noted()["c"], engine="reference")
+    outcome = plain_search(noted()["c"], engine="reference")
     trace = outcome["Small"].trace
     later = evolve(trace, states=trace.states[2:], steps=trace.steps[2:])
     assert all("past.noted" not in e.state for e in readable.walk(outcome.check.model, later))
 
 
 def test_a_record_leaves_it_out_and_is_replayed() -> None:
-    outcome = api.check(noted()["c"], engine="reference")
+    outcome = plain_search(noted()["c"], engine="reference")
     text = recorded.write("box", "", outcome, [outcome["Small"]])
     assert "past.noted" not in json.dumps(json.loads(text)["findings"])
-    follow(outcome.check, recorded.read(text).runs[0], api.check)
+    follow(outcome.check, recorded.read(text).runs[0], plain_search)
 
 
 @pytest.mark.parametrize(

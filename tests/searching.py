@@ -1,0 +1,41 @@
+"""The search for tests that need only verdicts, counts and shortest traces.
+
+`modelcheck.check` also looks for causes, smaller instances and vacuity, which takes more searches.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+from modelcheck.api import check_with as search
+from modelcheck.api import processors
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check
+from modelcheck.native.options import SearchOptions
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.progress import Progress
+
+
+def plain_search(
+    check: Check,
+    limits: Limits | None = None,
+    engine: str = "native",
+    *,
+    threads: int | None = None,
+    disk: Path | bool = True,
+    progress: Progress | None = None,
+    **fields: Any,
+) -> Outcome:
+    """Search a check once. `fields` are further fields of `SearchOptions`."""
+    for folder in ("cache", "checkpoint"):
+        if fields.get(folder) is not None:
+            fields[folder] = Path(fields[folder])
+    options = SearchOptions(
+        limits=limits or Limits(),
+        engine=engine,
+        threads=threads or processors(),
+        disk=disk,
+        **fields,
+    )
+    return search(check, options, progress)
