@@ -1,7 +1,6 @@
 """A model checker that explores all reachable states and shows shortest counterexamples.
 
-    file = modelcheck.load("fencing/fenced_leader")
-    outcome = modelcheck.check(file["read_before_fence"])
+    outcome = modelcheck.check("fencing/fenced_leader", "read_before_fence")
     print(modelcheck.describe_trace(outcome, "NoLostUpdate"))
 
 Importing the package is cheap: the names below are loaded when they are used.
@@ -16,7 +15,6 @@ from typing import TYPE_CHECKING, Any
 if TYPE_CHECKING:  # the public names; `as` tells a type checker that they are exported
     from modelcheck.api import File as File
     from modelcheck.api import check as check
-    from modelcheck.api import check_with as check_with
     from modelcheck.api import load as load
     from modelcheck.api import prove as prove
     from modelcheck.api import simulate as simulate
@@ -59,7 +57,6 @@ if TYPE_CHECKING:  # the public names; `as` tells a type checker that they are e
     from modelcheck.model.model import Check as Check
     from modelcheck.model.model import Model as Model
     from modelcheck.model.settings import Settings as Settings
-    from modelcheck.native.options import SearchOptions as SearchOptions
     from modelcheck.native.simulation.simulate import SimulationOptions as SimulationOptions
     from modelcheck.report.reasons import reason_text as reason_text
     from modelcheck.results.caveats import Caveats as Caveats
@@ -77,6 +74,7 @@ if TYPE_CHECKING:  # the public names; `as` tells a type checker that they are e
     from modelcheck.results.sample import SimulationResult as SimulationResult
     from modelcheck.results.trace import Step as Step
     from modelcheck.results.trace import Trace as Trace
+    from modelcheck.running.result import FileResult as FileResult
     from modelcheck.solver.queries import ProofOptions as ProofOptions
 
     __version__: str

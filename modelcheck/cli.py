@@ -54,7 +54,7 @@ if TYPE_CHECKING:
     from modelcheck.api import File
     from modelcheck.commands.console import Console
     from modelcheck.commands.loader import Selection
-    from modelcheck.commands.settings import Options
+    from modelcheck.running.options import CheckOptions
 
 _OUT = Output(dir_okay=False, path_type=Path)
 
@@ -178,7 +178,7 @@ def _only(checks: Iterable[str]) -> str:
 @shared()
 @selection("check")
 def check(
-    options: Options, out: Console, selected: Selection, emit: str | None, watch: bool
+    options: CheckOptions, out: Console, selected: Selection, emit: str | None, watch: bool
 ) -> None:
     """Run all checks in the files, or only the named ones.
 
@@ -245,7 +245,7 @@ def check(
 @output_format("text", "mermaid", "json")
 @shared(but=("--stats",))
 def trace(
-    options: Options,
+    options: CheckOptions,
     out: Console,
     file: str,
     check: str | None,
@@ -294,7 +294,7 @@ def trace(
 )  # fmt: skip
 @click.option("--no-open", is_flag=True, help="Print the address, but do not open a browser.")
 @shared("-D", "--seconds", "--memory", "-j", "--trace-order", "--color")
-def browse(options: Options, out: Console, no_open: bool, **own: Any) -> None:
+def browse(options: CheckOptions, out: Console, no_open: bool, **own: Any) -> None:
     """Explore runs in the browser, step by step.
 
     On the page you can take any enabled step, see why the other actions are disabled, change sizes
@@ -323,7 +323,7 @@ def browse(options: Options, out: Console, no_open: bool, **own: Any) -> None:
 )
 @shared("-j", "--seconds", "--memory", "--disk", "--color")
 @selection("check")
-def record(options: Options, out: Console, selected: Selection, into: Path) -> None:
+def record(options: CheckOptions, out: Console, selected: Selection, into: Path) -> None:
     """Save counterexamples as files, to replay or to read.
 
     For each check that finds the violation it expects, the command writes a JSON trace, a picture
@@ -349,7 +349,7 @@ def record(options: Options, out: Console, selected: Selection, into: Path) -> N
 )
 @reports()
 @shared("--total-seconds", "-j", "--color")
-def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
+def replay(options: CheckOptions, out: Console, traces: tuple[str, ...]) -> None:
     """Replay recorded counterexamples as regression tests.
 
     TRACE is a JSON file that `record` has written, or a directory of such files. If the protocol no
@@ -376,7 +376,7 @@ def replay(options: Options, out: Console, traces: tuple[str, ...]) -> None:
 @reports(markdown=False, formats=("text", "markdown", "json", "github"))
 @shared("-D", "--states", "--depth", "--seconds", "--memory", "--disk", "-j", "--color")
 def matrix(
-    options: Options,
+    options: CheckOptions,
     out: Console,
     file: str,
     check: str | None,
@@ -437,7 +437,9 @@ def matrix(
 )  # fmt: skip
 @reports()
 @shared("-j", "--color")
-def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **own: Any) -> None:
+def audit(
+    options: CheckOptions, out: Console, file: str, checks: tuple[str, ...], **own: Any
+) -> None:
     """Find gaps in the properties, and the fault tolerance.
 
     The command puts one small bug at a time into the protocol, and sees which property notices it.
@@ -499,7 +501,7 @@ def audit(options: Options, out: Console, file: str, checks: tuple[str, ...], **
 )
 @reports()
 @shared("-D", "--seconds", "-j", "--color")
-def simulate(options: Options, out: Console, file: str, check: str | None, **own: Any) -> None:
+def simulate(options: CheckOptions, out: Console, file: str, check: str | None, **own: Any) -> None:
     """Try random runs of a model that is too large to search.
 
     CHECK is optional if the file has only one check. The simulation stops when it has found every
@@ -564,7 +566,7 @@ def simulate(options: Options, out: Console, file: str, check: str | None, **own
 @reports()
 @shared("-D", "--seconds", "--color")
 def drive(
-    options: Options,
+    options: CheckOptions,
     out: Console,
     file: str,
     check: str,
@@ -657,7 +659,7 @@ def drive(
 @reports()
 @shared("-D", "--seconds", "--memory", "--color")
 def conform(
-    options: Options,
+    options: CheckOptions,
     out: Console,
     arguments: tuple[str, ...],
     object: str | None,
@@ -728,7 +730,7 @@ def conform(
 @output_format("text", "json")
 @shared("-D", "--states", "--depth", "--seconds", "--memory", "-j", "--color")
 def why_not(
-    options: Options,
+    options: CheckOptions,
     out: Console,
     file: str,
     check: str,
@@ -787,7 +789,7 @@ def why_not(
 @shared("-D", "--seconds", "-j", "--color")
 @selection("proof")
 def prove(
-    options: Options,
+    options: CheckOptions,
     out: Console,
     selected: Selection,
     query_seconds: float | None,
@@ -844,7 +846,7 @@ def prove(
 @click.argument("starter", required=False, shell_complete=completion.starters)
 @click.argument("file", required=False, shell_complete=completion.files)
 @shared("--color")
-def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:
+def new(options: CheckOptions, out: Console, starter: str | None, file: str | None) -> None:
     """Write an example model to start from, and check it.
 
     STARTER is a classic protocol: lock, lease (a leader with a lease), queue (a queue and its

@@ -2,8 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from attrs import evolve
+
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.model.model import Check
 from modelcheck.report import snippet
+from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.report import check_report, simulation_report
 from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.reports import Report, ReportOptions
@@ -11,7 +17,11 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.results.proof import ProofResult, ProofResults
 from modelcheck.results.result import Result
 from modelcheck.results.sample import SimulationResult
-from modelcheck.text import WIDTH
+from modelcheck.running.file import CheckOrigin
+from modelcheck.running.options import CheckOptions
+from modelcheck.running.reports import columns_of, vacuity_line, whole_report
+from modelcheck.running.result import FileResult
+from modelcheck.text import WIDTH, wrap
 
 
 def describe(what: Result | SpecError | Diagnostic, *, width: int = WIDTH) -> str:
@@ -27,8 +37,45 @@ def describe(what: Result | SpecError | Diagnostic, *, width: int = WIDTH) -> st
             return snippet.diagnostic(what, width)
         case ProofResults():
             return "\n\n".join(describe(result, width=width) for result in what)
+        case FileResult():
+            return _file_text(what, width)
+        case Outcome(check=Check(origin=CheckOrigin() as origin)):
+            return _check_text(what, origin, width)
         case _:
             return _report(what, ReportOptions(width, line_width=width)).text(width)
+
+
+def _file_text(result: FileResult, width: int) -> str:
+    path = result.file.path
+    layout = ReportOptions(width, line_width=width, declared=False)
+    columns = columns_of(result.file, list(result.outcomes))
+    outcomes = list(result.outcomes.values())
+    lines = []
+    for outcome in outcomes:
+        report = whole_report(path, outcome, result.options, layout, columns)
+        # Warnings are shown once, for the whole file.
+        lines.append(evolve(report, diagnostics=()).text(width))
+        if report.details:
+            lines.append("")
+    for note in file_notes(outcomes):
+        lines += wrap(note, width, "  ")
+    return _with_warnings("\n".join(lines).rstrip(), path, result.warnings, width)
+
+
+def _check_text(outcome: Outcome, origin: CheckOrigin, width: int) -> str:
+    path = origin.file.path
+    options = CheckOptions(settings=origin.settings)
+    # A vacuity error has a result line of its own, so it must not change that of the check.
+    own = evolve(outcome, file_warnings=())
+    report = whole_report(path, own, options, ReportOptions(width, line_width=width))
+    return _with_warnings(report.text(width), path, outcome.file_warnings, width)
+
+
+def _with_warnings(text: str, path: str, warnings: Sequence[Diagnostic], width: int) -> str:
+    paragraphs = [text, *(snippet.diagnostic(each, width) for each in warnings)]
+    if line := vacuity_line(path, warnings, 'vacuity="error"', width):
+        paragraphs.append(line)
+    return "\n\n".join(paragraphs)
 
 
 def _report(result: Result, options: ReportOptions) -> Report:

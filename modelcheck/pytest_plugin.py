@@ -13,6 +13,7 @@ from _thread import interrupt_main
 from collections.abc import Callable, Generator, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from ctypes import ArgumentError
+from functools import cached_property, partial
 from pathlib import Path
 from shutil import get_terminal_size
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -23,6 +24,8 @@ if TYPE_CHECKING:
     from modelcheck.api import File
     from modelcheck.report.reports import Report, ReportOptions
     from modelcheck.resolve.file import CheckInfo, ProofInfo
+    from modelcheck.running.options import Vacuity
+    from modelcheck.running.runner import Runner
 
 SUFFIX = ".model"
 _NARROWEST = 40
@@ -56,9 +59,11 @@ class _Options(NamedTuple):
     memory: int | None
     disk: Path | bool
     html: Path | None
+    vacuity: Vacuity | None
 
 
 _OPTIONS = pytest.StashKey[_Options]()
+_RUNNER = pytest.StashKey["Runner"]()
 
 
 def _number(kind: Callable[[str], float], least: int, what: str) -> Callable[[str], float]:
@@ -80,6 +85,12 @@ def _size(text: str) -> int:
     return size
 
 
+def _vacuity(text: str) -> str:
+    if text not in ("warn", "error", "off"):
+        raise ValueError(f"{text!r} is not a choice; give `warn`, `error` or `off`")
+    return text
+
+
 _DECLARED = {
     "disk": ("DIR", "continue a search in DIR when memory is full, or stop if DIR is `off`"),
     "html": ("DIR", "write an HTML report into DIR, with a page for each trace"),
@@ -87,6 +98,7 @@ _DECLARED = {
     "depth": ("N", "search at most N steps from the initial states"),
     "seconds": ("T", "stop each check or proof after T seconds"),
     "memory": ("SIZE", "limit the memory for the states of each check to SIZE"),
+    "vacuity": ("MODE", "report vacuous properties and unused actions: warn, error or off"),
 }
 """The placeholder and the help text of each option, which is also an ini setting."""
 
@@ -118,7 +130,10 @@ def pytest_configure(config: pytest.Config) -> None:
         memory=_parsed(config, "memory", _size),
         disk=_disk(config),
         html=html,
+        vacuity=_parsed(config, "vacuity", _vacuity),
     )
+    if config.stash[_OPTIONS].vacuity != "off":
+        config.pluginmanager.register(_FileWarnings(is_worker=hasattr(config, "workerinput")))
     if html is not None and not config.option.collectonly:
         config.pluginmanager.register(_HtmlReport(html, is_worker=hasattr(config, "workerinput")))
 
@@ -151,6 +166,20 @@ def _parsed(config: pytest.Config, name: str, parse: Callable[[str], object]) ->
         raise pytest.UsageError(f"modelcheck_{name}: {error}") from None
 
 
+def _runner(config: pytest.Config) -> Runner:
+    """Return the runner of this process: that of `modelcheck check`, with the plugin's options."""
+    from modelcheck.model.limits import Limits
+    from modelcheck.running.options import CheckOptions
+    from modelcheck.running.runner import Runner
+
+    if _RUNNER not in config.stash:
+        given = config.stash[_OPTIONS]
+        limits = Limits(given.states, given.depth, given.seconds, given.memory)
+        options = CheckOptions(vacuity=given.vacuity, all_traces=given.html is not None)
+        config.stash[_RUNNER] = Runner(options.with_search(limits=limits, disk=given.disk))
+    return config.stash[_RUNNER]
+
+
 # --- files and checks ----------------------------------------------------------------
 
 
@@ -167,16 +196,19 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ModelFile 
 class ModelFile(pytest.File):
     """The pytest collector for a `.model` file, which is loaded once during collection."""
 
-    file: File
+    @cached_property
+    def file(self) -> File:
+        """The loaded file. Raises SpecError."""
+        from modelcheck import api, shipped
+
+        with _within_time_limit(self.config, "the loading of the file"):
+            return api.load_file(shipped.shown(self.path))
 
     def collect(self) -> Iterator[CheckItem | ProofItem]:
         """Load the file, and yield a test item for each check and each proof."""
-        from modelcheck import api, shipped
         from modelcheck.description import describe
 
         self.add_marker("modelcheck")
-        with _within_time_limit(self.config, "the loading of the file"):
-            self.file = api.load_file(shipped.shown(self.path))
         for warning in self.file.warnings:
             self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
         # As in `modelcheck check`, a library is passed over only if it was found in a directory.
@@ -188,15 +220,36 @@ class ModelFile(pytest.File):
         for proof in self.file.proofs:
             yield ProofItem.from_parent(self, name=proof.name, info=proof)
 
+    def report_vacuity(self, coverage: dict[str, dict[str, Any]]) -> None:
+        """Warn of vacuity, given the coverage of each check. Raises SpecError for errors."""
+        # pytest has no public way to apply its warning filters outside a test.
+        from _pytest.warnings import catch_warnings_for_item
+
+        from modelcheck.description import describe
+        from modelcheck.diagnostics import Severity, SpecError
+        from modelcheck.running.vacuity import from_coverage_data
+
+        outcomes = [from_coverage_data(self.file[name], coverage[name]) for name in self.file]
+        errors = []
+        with catch_warnings_for_item(self.config, self.ihook, when="runtest", item=None):
+            for found in _runner(self.config).finish_file(self.file, outcomes).vacuity:
+                if found.severity is Severity.ERROR:
+                    errors.append(found)
+                    continue
+                try:
+                    self.warn(SpecificationWarning(describe(found, width=_width(self.config))))
+                except SpecificationWarning:  # warnings are errors in this run; show them all
+                    errors.append(found)
+        if errors:
+            raise SpecError(errors)
+
     def repr_failure(self, excinfo: pytest.ExceptionInfo[BaseException], style: Any = None) -> Any:
         """Format an error in loading the file as a diagnostic instead of a traceback."""
         return _failure(self, excinfo, 1) or super().repr_failure(excinfo)
 
 
 class _Item(pytest.Item):
-    """The base class of test items; `verb` is the subcommand that reproduces the result."""
-
-    verb: str
+    """The base class of the test items for checks and proofs."""
 
     def __init__(self, *, info: CheckInfo | ProofInfo, **keywords: Any) -> None:
         super().__init__(**keywords)
@@ -219,14 +272,6 @@ class _Item(pytest.Item):
         return self.path, self.info.span.line - 1, f"{owner}.{self.name}"
 
     @property
-    def command(self) -> str:
-        """The shell command that reproduces this test's result outside pytest."""
-        from modelcheck import shipped
-        from modelcheck.text import command_line
-
-        return command_line(["modelcheck", self.verb, shipped.called(self.file.path), self.name])
-
-    @property
     def report_options(self) -> ReportOptions:
         """The layout of this test's report."""
         from modelcheck.report.reports import ReportOptions
@@ -247,57 +292,50 @@ class _Item(pytest.Item):
 class CheckItem(_Item):
     """The pytest item for a check, which passes if all verdicts are decided and as expected."""
 
-    verb = "trace"
+    coverage: dict[str, Any] | None = None
+    """What the warnings about the whole file need to know of this check, once it has run."""
 
     def runtest(self) -> None:
         """Run the check, and raise NotPassed unless its outcome is as expected."""
-        from attrs import evolve
+        from modelcheck import shipped
+        from modelcheck.description import describe
+        from modelcheck.running.reports import whole_report
+        from modelcheck.running.vacuity import coverage_data
 
-        from modelcheck import api
-        from modelcheck.diagnose.blocked import with_continuations
-        from modelcheck.model.deadline import Deadline
-        from modelcheck.model.limits import Limits
-        from modelcheck.native.options import SearchOptions
-        from modelcheck.report.checks.report import check_report
-
-        options = self.config.stash[_OPTIONS]
-        limits = Limits(options.states, options.depth, options.seconds, options.memory)
+        runner = _runner(self.config)
         with _interrupted_here():
-            with _within_time_limit(self.config, "the evaluation of constants"):
-                check = self.file[self.name]
-            with _within_time_limit(self.config, "the search"):
-                deadline = Deadline(options.seconds)
-                search = SearchOptions(limits=limits)
-                first = evolve(search, threads=api.processors(), disk=options.disk)
-                if options.html is None:
-                    first = first.for_text(check)
-                outcome = with_continuations(api.check_with(check, first))
-                if (causes := api.cause_search(self.file, outcome, search)) is not None:
-                    outcome = causes.with_all(deadline.is_over)
-                report = check_report(
-                    outcome,
-                    self.report_options,
-                    self.file.path,
-                    lambda name: f"{self.command} {name}",
-                )
-                if options.html is not None:
+            outcome = runner.run_check(self.file, self.name)
+            assert outcome is not None  # the default reporter swallows no error
+            with _within_time_limit(self.config, "the report"):
+                report = whole_report(self.file.path, outcome, runner.options, self.report_options)
+                if self.config.stash[_OPTIONS].html is not None:
                     from modelcheck.browse.static_report import with_pages
 
-                    browse = self.command.replace(self.verb, "browse", 1)
+                    called = shipped.called(self.file.path)
+                    browse = partial(runner.options.command, called, self.name, verb="browse")
                     with _part_of_report("pages"):
-                        report = with_pages(report, self.file, outcome, lambda p: f"{browse} {p}")
+                        report = with_pages(report, self.file, outcome, browse)
+        self.coverage = coverage_data(outcome)
         self.user_properties += [
             ("verdict", outcome.verdict),
             ("states", outcome.stats.distinct),
             ("depth", outcome.stats.depth),
         ]
         self.conclude(report)
+        for warning in report.diagnostics:  # the text of a failure has them already
+            self.warn(SpecificationWarning(describe(warning, width=_width(self.config))))
 
 
 class ProofItem(_Item):
     """The pytest item for a proof, which passes if everything is proved."""
 
-    verb = "prove"
+    @property
+    def command(self) -> str:
+        """The shell command that reproduces this test's result outside pytest."""
+        from modelcheck import shipped
+        from modelcheck.text import command_line
+
+        return command_line(["modelcheck", "prove", shipped.called(self.file.path), self.name])
 
     def runtest(self) -> None:
         """Run the proof, and raise NotPassed unless everything is proved."""
@@ -361,6 +399,71 @@ def _interrupted_here() -> Iterator[None]:
         raise KeyboardInterrupt from None
     finally:
         sys.unraisablehook = report
+
+
+# --- the warnings about a whole file -------------------------------------------------
+
+
+class _FileWarnings:
+    """The hooks that report vacuity, for each file of which all checks have run.
+
+    Under xdist, the checks of a file run in several workers. So the coverage of a check travels
+    with pytest's report of its test, and the controller puts it together.
+    """
+
+    def __init__(self, *, is_worker: bool) -> None:
+        self._is_worker = is_worker
+        self._collectors: dict[Path, ModelFile] = {}  # empty in the controller of xdist
+        self._coverage: dict[Path, dict[str, dict[str, Any]]] = {}
+        self._finished: dict[Path, str] = {}  # with the id of each file's node
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any, None]:
+        """Attach the coverage of a check to the report of its test, as JSON text."""
+        made = (yield).get_result()
+        if isinstance(item, CheckItem) and made.when == "call" and item.coverage is not None:
+            assert isinstance(item.parent, ModelFile)
+            self._collectors[item.path] = item.parent
+            message = [str(item.path), len(item.file.checks), item.name, item.coverage]
+            made.modelcheck_coverage = json.dumps(message)
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        """Keep the coverage of a check."""
+        if attached := getattr(report, "modelcheck_coverage", None):
+            path, check_count, name, coverage = json.loads(attached)
+            of_file = self._coverage.setdefault(Path(path), {})
+            of_file[name] = coverage
+            if len(of_file) == check_count:
+                self._finished[Path(path)] = report.nodeid.partition("::")[0]
+
+    @pytest.hookimpl(wrapper=True, trylast=True)
+    def pytest_runtestloop(self, session: pytest.Session) -> Generator[None, object, object]:
+        """Examine the files after the last test, and before pytest chooses its exit code."""
+        result = yield
+        if not self._is_worker:
+            for path, nodeid in sorted(self._finished.items()):
+                collector = self._collectors.get(path)
+                if collector is None:
+                    collector = ModelFile.from_parent(session, path=path, nodeid=nodeid)
+                examine = partial(collector.report_vacuity, self._coverage[path])
+                call = pytest.CallInfo.from_call(examine, "call", reraise=KeyboardInterrupt)
+                if call.excinfo is not None:
+                    _add_failed_test(collector, call.excinfo)
+        return result
+
+
+def _add_failed_test(collector: ModelFile, error: pytest.ExceptionInfo[BaseException]) -> None:
+    """Report an additional failed test. It has the file's id, so `--lf` reruns every check."""
+    nodeid = collector.nodeid
+    location = (nodeid, 0, "vacuity")
+    hook = collector.config.hook
+    report = partial(pytest.TestReport, nodeid, location, {})
+    collector.session.testscollected += 1
+    hook.pytest_runtest_logstart(nodeid=nodeid, location=location)
+    hook.pytest_runtest_logreport(report=report("passed", None, "setup"))
+    hook.pytest_runtest_logreport(report=report("failed", collector.repr_failure(error), "call"))
+    hook.pytest_runtest_logreport(report=report("passed", None, "teardown"))
+    hook.pytest_runtest_logfinish(nodeid=nodeid, location=location)
 
 
 # --- the HTML report -----------------------------------------------------------------
@@ -485,13 +588,15 @@ def _failure(
         case SpecError() as error:
             text = describe(error, width=width)
             first, *others = error.diagnostics
-            message = f"error[{first.id}]: {first.headline}"
+            message = f"{first.severity.value}[{first.id}]: {first.headline}"
             message += f" (and {len(others)} more)" if others else ""
             if first.primary is not None:
                 path, line = first.primary.span.source.path, first.primary.span.line
         case SpecificationWarning() as warning:  # warnings are errors in this run
             text = str(warning)
             message = text.partition("\n")[0]
+        case TimeoutError() as error:
+            text = message = f"undecided: {error} (--modelcheck-seconds)"
         case MemoryError():
             text = message = f"undecided: out of memory in {node.nodeid}"
         case Exception():

@@ -8,13 +8,13 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from modelcheck.api import check_with as search
-from modelcheck.api import processors
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
+from modelcheck.native.control_groups import processors
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
+from modelcheck.running.search import search
 
 
 def plain_search(

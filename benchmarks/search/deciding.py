@@ -26,9 +26,12 @@ from modelcheck.diagnose.deciding_step import Exit, deciding_step
 from modelcheck.diagnose.replay import open_run
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.model import Check, Expectation, ExpectError, ExpectProperty, Reachable
+from modelcheck.native.control_groups import processors
+from modelcheck.native.options import SearchOptions
 from modelcheck.report.checks import words
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.results.outcome import VIOLATED, PropertyResult
+from modelcheck.running.search import search
 
 
 def measure(
@@ -111,7 +114,7 @@ def _expects_a_trace(check: Check) -> bool:
 
 def _violation(check: Check, record: Path | None) -> PropertyResult | None:
     if record is None:
-        results = words.most_relevant(api.check(check))
+        results = words.most_relevant(search(check, SearchOptions(threads=processors(), disk=True)))
         return next((each for each in results if each.verdict in VIOLATED and each.trace), None)
     for run in read_record(record).runs:
         if run.trace and not run.is_witness:

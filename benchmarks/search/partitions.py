@@ -17,6 +17,8 @@ from tempfile import TemporaryDirectory
 from attrs import frozen
 
 from modelcheck import api
+from modelcheck.native.options import SearchOptions
+from modelcheck.running.search import search
 from tests.in_process import InProcess
 
 PARTITIONS = 16
@@ -50,16 +52,16 @@ class Costs:
 def measure(path: str, name: str, hand_over: int) -> Costs:
     """Search a check without symmetry reduction: in one piece, and then in partitions."""
     check = api.load(path)[name]
-    whole = api.check(check, symmetry=False, threads=1).stats
+    whole = search(check, SearchOptions(symmetry=False, disk=True)).stats
     with TemporaryDirectory() as folder:
-        split = api.check(
-            check,
+        options = SearchOptions(
             symmetry=False,
             threads=1,
             cluster=InProcess(PARTITIONS),
             hand_over=hand_over,
-            checkpoint=folder,
-        ).stats
+            checkpoint=Path(folder),
+        )
+        split = search(check, options).stats
         written = sum(each.stat().st_size for each in Path(folder).glob("*/*"))
     assert whole.measured and split.measured and split.measured.machines
     assert split.distinct == whole.distinct

@@ -97,7 +97,7 @@ class Pipeline:
 
     def predict(self) -> Prediction:
         """Search the check `broken`. Raises RuntimeError if no fault leads to the symptom."""
-        outcome = modelcheck.check(self.file["broken"])
+        outcome = modelcheck.check(self.file, "broken", hunt=False)
         name = f"{self.sink}.{self.symptom}"
         trace = outcome[name].trace
         steps = list(modelcheck.walk(outcome.check.model, trace))[1:] if trace else []

@@ -1,8 +1,7 @@
 """The Python API: load a model file, then run its checks, simulations and proofs.
 
     >>> import modelcheck
-    >>> file = modelcheck.load("fencing/fenced_leader")
-    >>> outcome = modelcheck.check(file["read_before_fence"])
+    >>> outcome = modelcheck.check("fencing/fenced_leader", "read_before_fence")
     >>> outcome.verdict, outcome.as_expected
     ('violated', True)
 
@@ -14,13 +13,11 @@ next one can rely on.
 from __future__ import annotations
 
 import os
-import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
 from functools import partial
 from math import prod
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Unpack, overload
 
 from attrs import evolve
 
@@ -31,12 +28,16 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds, ExpectProperty, has_only_scenarios
 from modelcheck.model.settings import Settings, SettingsLike, as_names
-from modelcheck.native.options import Hunting, SearchOptions
-from modelcheck.results.outcome import Outcome, PropertyResult
+from modelcheck.results.outcome import Outcome
+from modelcheck.running.file import CheckOrigin, LoadedFile
+from modelcheck.running.recursion import allow_deep_recursion as allow_deep_recursion
+from modelcheck.running.recursion import rejecting_long_chains
+from modelcheck.running.search import ENGINES as ENGINES
+from modelcheck.running.search import scenario_results
 from modelcheck.source import Source, Span
 
 if TYPE_CHECKING:
-    from modelcheck.checking.faults.causes import CauseSearch
+    from modelcheck.api.check_keywords import CheckKeywords
     from modelcheck.model.capacities import Inferred
     from modelcheck.model.proof_scope import ChosenScope
     from modelcheck.model.view import Change
@@ -45,39 +46,12 @@ if TYPE_CHECKING:
     from modelcheck.resolve.file import CheckInfo, ProofInfo, Read, ResolvedFile
     from modelcheck.resolve.symbols.uses import Uses
     from modelcheck.results.matrix import Axis, Cell
-    from modelcheck.results.progress import Progress
     from modelcheck.results.proof import ProofResult, ProofResults
     from modelcheck.results.sample import SimulationResult
+    from modelcheck.running.result import FileResult
     from modelcheck.solver.queries import ProofOptions
 
-ENGINES = ("native", "reference")
-"""The names of the search engines; the first is the default."""
-
 _MOST_CELLS = 10_000
-
-_DEEPEST_RECURSION = 20_000
-"""The recursion limit. Expressions can nest more deeply than Python's default limit allows."""
-
-
-def allow_deep_recursion() -> None:
-    """Raise Python's recursion limit; never lower what a caller has set."""
-    if sys.getrecursionlimit() < _DEEPEST_RECURSION:
-        sys.setrecursionlimit(_DEEPEST_RECURSION)
-
-
-@contextmanager
-def _rejecting_long_chains() -> Iterator[None]:
-    """Turn a RecursionError from a very long chain of definitions into a SpecError.
-
-    Each definition is shallow by itself, so the parser cannot detect such a chain.
-    """
-    allow_deep_recursion()
-    try:
-        yield
-    except RecursionError:
-        from modelcheck.report.usage_errors import long_chain
-
-        raise SpecError([long_chain()]) from None
 
 
 @frozen
@@ -163,7 +137,7 @@ class File:
                 return each
         raise SpecError([unknown_check(name, [self])])
 
-    @_rejecting_long_chains()
+    @rejecting_long_chains()
     def proof_errors(self) -> tuple[Diagnostic, ...]:
         """Return the errors for which `prove` would reject a proof. They do not affect checks.
 
@@ -185,7 +159,7 @@ class File:
         """Instantiate the check `name` with the file's own settings. Raises SpecError."""
         return self.instance(name)
 
-    @_rejecting_long_chains()
+    @rejecting_long_chains()
     def instance(
         self,
         name: str,
@@ -224,7 +198,10 @@ class File:
             argument = tree.ValueBinding(setting, None, value, span=value.span)
             overrides = evolve(overrides, changed=(*overrides.changed, (part.module, argument)))
         terms = tuple((text, parse_term(text, f"--show {text}")) for text in as_names(shown))
-        return instantiate(self.resolved, name, evolve(overrides, shown=terms, private=private))
+        check = instantiate(self.resolved, name, evolve(overrides, shown=terms, private=private))
+        if change is not None:  # the settings alone would not give this check again
+            return check
+        return evolve(check, origin=CheckOrigin(self, Settings.of(settings)))
 
     @property
     def rules(self) -> tuple[str, ...]:
@@ -361,7 +338,7 @@ class File:
         return prove(self, name, options, settings=settings, waive=waive)
 
 
-@_rejecting_long_chains()
+@rejecting_long_chains()
 def interpreted_instance(
     file: File,
     name: str,
@@ -418,7 +395,7 @@ def load_parsed(source: Source, parsed: tree.File) -> File:
     return load_tree(source, parsed, partial(_read_import, known={}))
 
 
-@_rejecting_long_chains()
+@rejecting_long_chains()
 def load_tree(source: Source, parsed: tree.File, read: Read, uses: Uses | None = None) -> File:
     """Resolve a file that is already parsed, using `read` for its imports. Raises SpecError."""
     from modelcheck.parse.tree import Import
@@ -473,145 +450,71 @@ def format_source(source: Source) -> str:
     return format_text(source).replace("\n", ending)
 
 
+@overload
 def check(
-    check: Check,
-    limits: Limits | None = None,
-    engine: str = "native",
-    *,
-    threads: int | None = None,
-    disk: str | os.PathLike[str] | bool = True,
-    hunt: bool = False,
-    progress: Progress | None = None,
-    **options: Any,
-) -> Outcome:
-    """Search a check's states and return the outcome. Raises SpecError if nothing can be checked.
+    subject: File | str | os.PathLike[str], name: None = None, **keywords: Unpack[CheckKeywords]
+) -> FileResult: ...
 
-    engine    "native", or the slow and simple "reference"; both give the same results
-    threads   the number of search threads; None is one for each processor. The outcome does not
-              depend on it
-    disk      the folder in which the native search continues when memory is full; true for a
-              temporary folder, false to stop instead. Liveness is undecided on disk
-    hunt      make random runs beside a long search, as the command does. If the search is stopped,
-              or they decide the check first, the outcome has their violations, so it depends on
-              timing
-    progress  called now and then with the counts so far. If it returns true, the search ends as
-              soon as it can, and so it does if it is interrupted and progress then returns true
-    options   further fields of `SearchOptions`, which describes them, such as `keep_going`,
-              `until`, `least`, `cache`, `checkpoint` and `cluster`. A folder may be a string
 
-    A search that is stopped by a limit also returns an outcome, which is never a success:
+@overload
+def check(
+    subject: File | str | os.PathLike[str], name: str, **keywords: Unpack[CheckKeywords]
+) -> Outcome: ...
 
-    >>> from modelcheck import Limits
-    >>> outcome = check(load("fencing/fenced_leader")["fenced"], Limits(states=100))
+
+@overload
+def check(subject: Check, **keywords: Unpack[CheckKeywords]) -> Outcome: ...
+
+
+@rejecting_long_chains()
+def check(
+    subject: Check | File | str | os.PathLike[str],
+    name: str | None = None,
+    **keywords: Unpack[CheckKeywords],
+) -> FileResult | Outcome:
+    """Do what `modelcheck check` does, for all checks of a file or for one.
+
+    subject   a path, the name of a shipped protocol, a loaded file, or a check of such a file
+    name      the check to run. Without it, the result for a file is a `FileResult`
+    keywords  the options of the command, with its defaults: `settings`, `states`, `depth`,
+              `seconds`, `memory`, `disk`, `threads`, `keep_going`, `hunt`, `grow`, `vacuity`,
+              `cache`, `checkpoint`, `cluster`, `engine`, `symmetry` and `trace_order`. `progress`
+              is called now and then with the counts of a search, and ends it by returning true
+
+    Raises SpecError if the file is invalid or has nothing to check, ValueError for an invalid
+    option, and TimeoutError if `seconds` ends work that has no partial result, such as the
+    evaluation of constants. A search that a limit stops has an outcome, which is never a success:
+
+    >>> outcome = check("fencing/fenced_leader", "fenced", depth=3)
     >>> outcome.verdict, outcome.as_expected, outcome.limits[0].reason.name
-    ('unfinished', None, 'STATES')
+    ('unfinished', None, 'DEPTH')
     """
-    for folder in ("cache", "checkpoint"):
-        if options.get(folder) is not None:
-            options[folder] = Path(options[folder])
-    search_options = SearchOptions(
-        limits=limits or Limits(),
-        engine=engine,
-        threads=threads or processors(),
-        disk=disk if isinstance(disk, bool) else Path(disk),
-        hunt=Hunting() if hunt else None,
-        **options,
-    )
-    return check_with(check, search_options, progress)
+    from modelcheck.api.check_keywords import runner_for
 
-
-@_rejecting_long_chains()
-def check_with(check: Check, options: SearchOptions, progress: Progress | None = None) -> Outcome:
-    """Search a check's model, as `check` does, with the options given as one value.
-
-    Raises SpecError if there is nothing to check, and ValueError for an unknown engine or an option
-    that the engine does not support.
-
-    >>> check_with(load("fencing/fenced_leader")["fenced"], SearchOptions(threads=2)).verdict
-    'holds'
-    """
-    if options.engine not in ENGINES:
-        raise ValueError(f"no engine {options.engine!r}; the engines are {', '.join(ENGINES)}")
-    if options.engine == "reference" and (options.checkpoint or options.cluster):
-        raise ValueError("checkpoints and clusters require the native engine")
-    from modelcheck.checking.engines import search
-    from modelcheck.checking.hunt import Hunt
-    from modelcheck.diagnose.after_error import with_possible_causes
-    from modelcheck.diagnose.empty_check import nothing_to_check
-    from modelcheck.diagnose.fair_loop import with_loop_fairness
-    from modelcheck.diagnose.limit_notes import with_edge, with_edge_of_runs
-    from modelcheck.diagnose.removed_rules import with_removed_rules
-    from modelcheck.diagnose.scenarios import with_scenarios
-
-    def annotate(outcome: Outcome) -> Outcome:
-        return with_edge(with_loop_fairness(outcome))
-
-    deadline = Deadline(options.limits.seconds)
-    scenarios = _run_scenarios(check, options.limits, deadline)
-    started = deadline if scenarios else None  # the scenarios and the search share the time
-    if has_only_scenarios(check.expectations) and not (options.keep_going or options.until):
-        # The search ends at the initial states, so there is no point in compiling the model.
-        options = evolve(options, engine="reference", checkpoint=None, cluster=None)
-    if options.hunt is None or options.engine != "native":
-        outcome = search(check, options, progress, annotate, started)
+    file: LoadedFile
+    if isinstance(subject, Check):
+        if name is not None or keywords.get("settings") is not None:
+            raise TypeError("a check has its name and settings; pass its file to choose others")
+        if not isinstance(subject.origin, CheckOrigin):
+            raise TypeError("the check must come from `file[name]` or `file.instance`")
+        file = subject.origin.file
+        keywords["settings"] = subject.origin.settings
+        runner = runner_for(keywords)
+        outcome = runner.run_instance(file, subject)
     else:
-        hunt = Hunt(check, options, options.hunt, progress)
-        options = evolve(options, met=hunt.met)
-        exhaustive = partial(search, check, options, annotate=annotate, started=started)
-        outcome = with_edge_of_runs(hunt.beside(exhaustive))
-    nothing = nothing_to_check(outcome)
-    if nothing is not None:
-        raise SpecError([nothing])
-    return with_scenarios(with_removed_rules(with_possible_causes(outcome)), scenarios)
+        runner = runner_for(keywords)
+        loaded = subject if isinstance(subject, File) else load(subject)
+        loaded.require_checks()
+        file = loaded
+        if name is None:
+            return runner.run_file(file)
+        outcome = runner.run_check(file, name)
+    assert outcome is not None  # this runner's reporter swallows no error
+    result = runner.finish_file(file, [outcome], [outcome.check.name])
+    return evolve(outcome, file_warnings=(*file.warnings, *result.vacuity))
 
 
-def cause_search(
-    file: File, outcome: Outcome, options: SearchOptions, settings: SettingsLike = None
-) -> CauseSearch | None:
-    """Prepare the search for the minimal sets of faults with which a check fails.
-
-    Returns None if no unexpected violation has a fault in its trace. `options` and `settings` are
-    those with which the check was searched.
-
-    >>> file = load("fencing/fenced_leader")
-    >>> cause_search(file, check(file["fenced"]), SearchOptions()) is None
-    True
-    """
-    from modelcheck.checking.faults.causes import CauseSearch, violations_with_faults
-    from modelcheck.diagnose.blocked import with_continuations
-    from modelcheck.text import command_line
-
-    given, name = Settings.of(settings), outcome.check.name
-
-    def search(faults: Settings, options: SearchOptions, progress: Progress) -> Outcome:
-        other = file.instance(name, given | faults)
-        # A scenario may need a fault that is now disabled.
-        model = evolve(other.model, scenarios=())
-        other = evolve(other, model=model, expectations=(ExpectHolds(),))
-        return with_continuations(check_with(other, options, progress))
-
-    def command(violated: str, faults: Settings) -> str:
-        words = [shipped.called(file.path), name, violated, *(given | faults).arguments()]
-        order = ["--trace-order", "file"] if options.least else []
-        return command_line(["modelcheck", "trace", *words, *order])
-
-    if not violations_with_faults(outcome):
-        return None
-    return CauseSearch(outcome, options, search, command)
-
-
-def _run_scenarios(check: Check, limits: Limits, deadline: Deadline) -> tuple[PropertyResult, ...]:
-    """Run a check's scenarios. Without a memory limit they get that of the native engine."""
-    if not check.model.scenarios:
-        return ()
-    from modelcheck.diagnose.scenarios import run_scenarios
-    from modelcheck.native.memory import SHARE, available_memory
-
-    memory = limits.memory or int(SHARE * available_memory())
-    return run_scenarios(check, evolve(limits, memory=memory), deadline)
-
-
-@_rejecting_long_chains()
+@rejecting_long_chains()
 def simulate(
     check: Check,
     options: SimulationOptions | None = None,
@@ -641,14 +544,14 @@ def simulate(
     if unknown := dict(options.weights).keys() - {each.name for each in actions}:
         raise SpecError(unknown_action(name, actions) for name in sorted(unknown))
     deadline = Deadline(options.seconds)
-    scenarios = _run_scenarios(check, Limits(), deadline)
+    scenarios = scenario_results(check, Limits(), deadline)
     with rejecting_uncompiled():
         sampled = simulate(check, options, deadline, progress)
     outcome = with_edge_of_runs(sampled.outcome)
     return evolve(sampled, outcome=with_scenarios(outcome, scenarios))
 
 
-@_rejecting_long_chains()
+@rejecting_long_chains()
 def prove(
     file: File | str | os.PathLike[str],
     name: str | None = None,
@@ -733,7 +636,7 @@ def _with_default_proof(file: File, given: Sequence[tree.Setting]) -> tuple[File
     return File(file.path, resolved), scope
 
 
-@_rejecting_long_chains()
+@rejecting_long_chains()
 def bounded(
     check: Check,
     steps: int,
@@ -752,17 +655,10 @@ def bounded(
     def search(sized: Check, most: int | None = None) -> Outcome:
         return bounded.check(sized, steps if most is None else most, options, progress)
 
-    scenarios = _run_scenarios(check, Limits(), Deadline() if options is None else options.deadline)
+    scenarios = scenario_results(
+        check, Limits(), Deadline() if options is None else options.deadline
+    )
     return with_scenarios(with_enough_capacity(check, search, probe=search), scenarios)
-
-
-def processors() -> int:
-    """Return the number of processors that this process may use, within a container's quota."""
-    from modelcheck.native.control_groups import processor_quota
-
-    has_affinity = hasattr(os, "sched_getaffinity")
-    count = len(os.sched_getaffinity(0)) if has_affinity else os.cpu_count() or 1
-    return min(count, processor_quota() or count)
 
 
 def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:

@@ -47,6 +47,7 @@ from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Check, Liveness, Refinement, is_lemma
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Outcome, declared
+from modelcheck.running.search import search
 
 
 def audit(
@@ -151,7 +152,7 @@ class _Stages:
         self.monitor.so_far = AuditProgress("checks", done, total)
         options = SearchOptions(threads=self.settings.processes, unexpected_only=True)
         check = recording(self.file[name], self.bounds[name])
-        outcome = api.check_with(check, options, lambda _: self.monitor.is_over())
+        outcome = search(check, options, lambda _: self.monitor.is_over())
         return self.monitor.with_cause(outcome)
 
     def _target(self, outcome: Outcome) -> Target:

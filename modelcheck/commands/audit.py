@@ -16,12 +16,12 @@ from modelcheck.auditing.result import Audit, Section
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import NOT_AS_EXPECTED, stages
+from modelcheck.running.options import CheckOptions
 
 
 def audit_file(
-    options: Options, out: Console, file: api.File, checks: Sequence[str], **settings: Any
+    options: CheckOptions, out: Console, file: api.File, checks: Sequence[str], **settings: Any
 ) -> None:
     """Audit the named checks of a file, or all, and print each section of the result once known.
 

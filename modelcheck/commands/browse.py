@@ -19,11 +19,11 @@ from modelcheck.browse.site import Site
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.model import Check
 from modelcheck.results.outcome import Outcome
+from modelcheck.running.options import CheckOptions
 
 _SECONDS = 30.0
 """The default time limit of a search. The server answers no request while a search runs."""
@@ -33,7 +33,7 @@ _SECONDS = 30.0
 class Browsing:
     """The `browse` command: a local web server for the user's files and shipped protocols."""
 
-    options: Options
+    options: CheckOptions
     out: Console
 
     def browse(

@@ -11,7 +11,6 @@ from attrs import evolve
 from modelcheck import api
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import stages
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
@@ -21,6 +20,7 @@ from modelcheck.conformance.logs.report import log_report
 from modelcheck.conformance.logs.result import LogResult
 from modelcheck.conformance.records.mapping import MappingFunction, load_function
 from modelcheck.lazy_attrs import frozen
+from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
 
@@ -32,7 +32,7 @@ class Conforming:
     map     the mapping function, as `FILE:FUNCTION`
     """
 
-    options: Options
+    options: CheckOptions
     out: Console
     fields: Mapping[str, str]
     map: str | None

@@ -8,18 +8,18 @@ from pathlib import Path
 from modelcheck import api
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import terminal_width
 from modelcheck.conformance.drive import report
 from modelcheck.conformance.drive.adapters.json_lines import child_adapter
 from modelcheck.conformance.drive.driver import drive_adapter
 from modelcheck.conformance.drive.options import DriveOptions
 from modelcheck.conformance.drive.subject import Subject
+from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
 
 def drive_command(
-    options: Options,
+    options: CheckOptions,
     out: Console,
     file: api.File,
     check: str,

@@ -65,9 +65,11 @@ class Interruption:
 
     def item_is_over(self) -> bool:
         """Return true if the current piece of work must stop. Unlike `came`, keeps the alarm."""
-        if self._first is not None or self._other_reason():
-            return True
-        return self.deadline.has_expired or self._item_deadline.has_expired
+        return self.is_requested() or self._item_deadline.has_expired
+
+    def is_requested(self) -> bool:
+        """Return true if all work must stop. Unlike `came`, keeps the alarm."""
+        return self._first is not None or self._other_reason() or self.deadline.has_expired
 
     @property
     def name(self) -> str:

@@ -10,11 +10,11 @@ from attrs import Factory
 
 from modelcheck import api, shipped
 from modelcheck.commands.console import Console
-from modelcheck.commands.settings import Options
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.effort import charged_to
 from modelcheck.model.model import Check
 from modelcheck.report.usage_errors import ambiguous_argument, unknown_proof
+from modelcheck.running.options import CheckOptions
 from modelcheck.source import real_path
 
 _CHECK, _PROOF = re.compile(r"[a-z][a-z0-9_]*"), re.compile(r"[A-Z][A-Za-z0-9_]*")
@@ -136,7 +136,7 @@ class Loader:
                 self.inside = [each for each in self.inside if real_path(each.path) != named]
 
 
-def instance(options: Options, out: Console, file: api.File, name: str) -> Check | None:
+def instance(options: CheckOptions, out: Console, file: api.File, name: str) -> Check | None:
     """Instantiate a check with the command line's overrides; None after reporting an error."""
     out.start_item()
     with out.guarded(f"instance {name} of {file.path}"):

@@ -15,7 +15,6 @@ from modelcheck.browse.page import page
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.repairs import find_repairs
 from modelcheck.lazy_attrs import define
@@ -31,6 +30,7 @@ from modelcheck.report.status import Columns, result_line
 from modelcheck.report.trace import violation
 from modelcheck.results.matrix import Cell, Matrix
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
+from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
 
@@ -43,7 +43,7 @@ class MatrixSearch:
     waivers  the names of the gaps that the user accepts
     """
 
-    options: Options
+    options: CheckOptions
     out: Console
     traces: bool
     html: Path | None

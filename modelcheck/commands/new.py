@@ -16,8 +16,8 @@ import click
 from modelcheck import api, shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console, write_file
-from modelcheck.commands.settings import Options
 from modelcheck.diagnostics import Diagnostic, SpecError, did_you_mean
+from modelcheck.running.options import CheckOptions
 from modelcheck.text import command_line, visible
 from modelcheck.writing import has_content
 
@@ -37,7 +37,7 @@ STARTERS = {
 """Five classic protocols and six designs from daily work, each with a rule to try leaving out."""
 
 
-def new(options: Options, out: Console, starter: str | None, file: str | None) -> None:
+def new(options: CheckOptions, out: Console, starter: str | None, file: str | None) -> None:
     """Write a starter model to a new file, and run its checks. Raises click.UsageError."""
     if file is None and starter is not None and starter.endswith(shipped.SUFFIX):
         starter, file = None, starter

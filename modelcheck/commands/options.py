@@ -294,11 +294,17 @@ def _reject_same_files(given: dict[str, Any]) -> None:
             raise click.UsageError(f"{other} and {option} name the same file")
 
 
+def take_fields(kind: type[Any], given: dict[str, Any]) -> dict[str, Any]:
+    """Pop and return the entries of `given` whose keys are fields of the attrs class `kind`."""
+    from attrs import fields_dict
+
+    return {name: given.pop(name) for name in fields_dict(kind) if name in given}
+
+
 def _take_search_options(given: dict[str, Any]) -> SearchOptions:
     """Remove the options of a search from a command's arguments. Raises click.UsageError."""
-    from modelcheck.api import processors
-    from modelcheck.commands.settings import take_fields
     from modelcheck.model.limits import Limits
+    from modelcheck.native.control_groups import processors
     from modelcheck.native.options import HAND_OVER, Hunting, SearchOptions
 
     if given.get("hand_over") and not given.get("cluster"):
@@ -344,8 +350,8 @@ def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Comman
     """Give a command the shared options of these names, or all except those in `but`.
 
     `-D` brings `--without` and `--faults`, and `--seconds` brings `--total-seconds`. The command is
-    called with `Options` and a `Console` first. An option of its own goes into `SearchOptions` or
-    `Options` if one of them has a field of its name.
+    called with `CheckOptions` and a `Console` first. An option of its own goes into
+    `SearchOptions` or `CheckOptions` if one of them has a field of its name.
     """
     if "-D" in names:
         names += ("--without", "--faults")
@@ -356,13 +362,13 @@ def shared(*names: str, but: tuple[str, ...] = ()) -> Callable[[Command], Comman
         @wraps(command)
         def run(**given: Any) -> int:
             from modelcheck.commands.console import HTML_REPORT, Console
-            from modelcheck.commands.settings import Options, take_fields
+            from modelcheck.running.options import CheckOptions
 
             removed = ((rule, "without") for rule in given.pop("without", ()))
             definitions = (*given.pop("definitions", ()), *removed)
             faults = given.pop("faults", None)
             search = _take_search_options(given)
-            options = Options(search, **take_fields(Options, given))
+            options = CheckOptions(search, **take_fields(CheckOptions, given))
             format_, color = given.pop("format_", "text"), given.pop("color", "auto")
             _reject_same_files(given)
             files = {

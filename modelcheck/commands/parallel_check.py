@@ -15,29 +15,26 @@ from concurrent.futures.process import BrokenProcessPool
 from contextlib import ExitStack, closing, nullcontext, suppress
 from typing import Any, TypeAlias
 
-from attrs import evolve
+from attrs import Factory, evolve
 
 from modelcheck import api
 from modelcheck.checking.faults.causes import violations_with_faults
-from modelcheck.commands.check import (
-    CheckedFile,
-    Checking,
-    chosen_checks,
-    may_grow,
-    report_of,
-    vacuity_of,
-)
+from modelcheck.commands.check import Checking, chosen_checks
+from modelcheck.commands.check_reporter import FileSummary, report_of
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
-from modelcheck.diagnose.blocked import with_continuations
-from modelcheck.lazy_attrs import frozen
+from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import StopReason
 from modelcheck.model.stopping import stopping_when
 from modelcheck.native.memory import available_memory
-from modelcheck.report.caveats import file_notes
-from modelcheck.report.reports import ReportOptions
+from modelcheck.report.reports import Report, ReportOptions
+from modelcheck.report.status import Columns
+from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Status
+from modelcheck.running.file import LoadedFile
+from modelcheck.running.options import CheckOptions
+from modelcheck.running.reporter import Reporter
+from modelcheck.running.runner import Runner
 from modelcheck.worker_pool import WorkerPool, can_fork
 
 Files: TypeAlias = Sequence[tuple[api.File, Sequence[str]]]
@@ -49,10 +46,22 @@ _SHARE_OF_MEMORY = 0.1
 
 
 @frozen
+class _FileReports:
+    """What a worker returns. Outcomes cannot be sent, because their checks hold functions."""
+
+    checks: tuple[Report, ...]
+    summary: FileSummary
+
+
+class _LeftToMainProcess(Exception):
+    """Raised in a worker when a file needs more time or memory than it has."""
+
+
+@frozen
 class _Job:
     """What the workers inherit. `begun` is shared memory, with a flag for each file."""
 
-    options: Options
+    options: CheckOptions
     report_options: ReportOptions
     files: Files
     begun: Any
@@ -72,7 +81,7 @@ def check_files(checking: Checking, files: Files) -> None:
     """Check files, in parallel if workers can be started, and print the results in order."""
     affordable = int(_SHARE_OF_MEMORY * available_memory()) // _BYTES_A_WORKER
     count = min(min(checking.options.search.threads, len(files)) - 1, affordable)
-    futures: dict[int, Future[CheckedFile | None]] = {}
+    futures: dict[int, Future[_FileReports | None]] = {}
     with ExitStack() as stack:
         if count > 0 and can_fork():
             with suppress(OSError, BrokenProcessPool):
@@ -94,17 +103,20 @@ def check_files(checking: Checking, files: Files) -> None:
         except KeyboardInterrupt:
             for index, future in sorted(futures.items()):
                 file, _ = files[index]
-                if file.path not in checking.outcomes:
+                if file.path not in checking.out.files:
                     _show(checking, file, future)
             raise
 
 
-def _show(checking: Checking, file: api.File, future: Future[CheckedFile | None]) -> bool:
+def _show(checking: Checking, file: api.File, future: Future[_FileReports | None]) -> bool:
     """Print a worker's reports; return false if it has none, or has raised or died."""
     if not future.done() or future.exception() is not None or (checked := future.result()) is None:
         return False
     with interruption.held():
-        checking.show_file(file, checked)
+        checking.reporter.begin_file(file, [report.name for report in checked.checks])
+        for report in checked.checks:
+            checking.out.add(report)
+        checking.reporter.show_summary(file, checked.summary)
     return True
 
 
@@ -113,32 +125,43 @@ def _silence(_: _Job) -> None:
         os.dup2(os.open(os.devnull, os.O_WRONLY), stream)
 
 
-def _check_file(job: _Job, index: int) -> CheckedFile | None:
-    """Check a file in a worker; None if it is left to the main process."""
+def _check_file(job: _Job, index: int) -> _FileReports | None:
+    """Check a file in a worker; after None or an exception, the main process checks it."""
     file, names = job.files[index]
     if not job.claim(index) or not file.checks:
         return None
-    options = job.options
-    limits = evolve(options.limits, seconds=_SECONDS_A_CHECK, memory=_BYTES_A_WORKER)
-    limited = evolve(options.search, limits=limits, disk=False)
-    chosen, columns = chosen_checks(file, names)
-    outcomes, reports = [], []
-    for name in chosen:
-        deadline = Deadline(_SECONDS_A_CHECK)
-        with stopping_when(deadline.is_over):
-            check = file.instance(name, options.settings)
-            search = limited if job.report_options.needs_all_traces else limited.for_text(check)
-            outcome = with_continuations(api.check_with(check, search))
-            out_of_resources = outcome.stop_reasons & {StopReason.SECONDS, StopReason.MEMORY}
-            if outcome.status is Status.UNDECIDED or out_of_resources:
-                return None
-            if violations_with_faults(outcome):  # their causes need further searches
-                return None
-            outcomes.append(outcome)
-            reports.append(report_of(options, job.report_options, file, outcome, columns))
-        if deadline.has_expired:  # the report may lack an explanation for which no time was left
-            return None
-    vacuity = vacuity_of(options, file, outcomes)
-    return CheckedFile(
-        tuple(reports), file_notes(outcomes), tuple(vacuity), any(map(may_grow, outcomes))
-    )
+    limits = evolve(job.options.limits, seconds=_SECONDS_A_CHECK, memory=_BYTES_A_WORKER)
+    options = job.options.with_search(limits=limits, disk=False)
+    options = evolve(options, all_traces=job.report_options.needs_all_traces)
+    _, columns = chosen_checks(file, names)
+    reporter = _WorkerReporter(job, columns)
+    result = Runner(options, reporter).run_file(file, names)
+    return _FileReports(tuple(reporter.reports), FileSummary.of(result))
+
+
+@define
+class _WorkerReporter(Reporter):
+    """Collects the reports of a file, and gives up if the worker's limits could show in one."""
+
+    job: _Job
+    columns: Columns
+    reports: list[Report] = Factory(list)
+    _deadline: Deadline = Factory(Deadline)
+
+    def check_started(self) -> None:
+        self._deadline = Deadline(_SECONDS_A_CHECK)
+
+    def searched(self, outcome: Outcome) -> None:
+        out_of_resources = outcome.stop_reasons & {StopReason.SECONDS, StopReason.MEMORY}
+        if outcome.status is Status.UNDECIDED or out_of_resources:
+            raise _LeftToMainProcess
+        if violations_with_faults(outcome):  # their causes need further searches
+            raise _LeftToMainProcess
+
+    def verdict(self, file: LoadedFile, outcome: Outcome) -> None:
+        job = self.job
+        with stopping_when(self._deadline.is_over):
+            report = report_of(file, outcome, job.options, job.report_options, self.columns)
+        if self._deadline.has_expired:  # the report may lack an explanation
+            raise _LeftToMainProcess
+        self.reports.append(report)

@@ -13,7 +13,6 @@ from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, Selection, instance
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     INVALID_INPUT,
     complain,
@@ -29,6 +28,7 @@ from modelcheck.report.proofs import text as proof_text
 from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.usage_errors import no_checks, no_proof_blocks
 from modelcheck.results.proof import Interrupted, ProofResult
+from modelcheck.running.options import CheckOptions
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.text import command_line
@@ -42,7 +42,7 @@ class Proving:
     verdicts  in a round of `--watch`, those so far by file path and proof name; else None
     """
 
-    options: Options
+    options: CheckOptions
     out: Console
     proof_options: ProofOptions
     waivers: tuple[str, ...] = ()

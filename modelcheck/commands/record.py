@@ -10,7 +10,6 @@ from modelcheck import api, shipped
 from modelcheck.commands.check import Checking, chosen_checks
 from modelcheck.commands.console import Console, rejecting_unwritable
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
@@ -20,6 +19,7 @@ from modelcheck.report.checks import markdown, recorded, summary
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult
 from modelcheck.results.recorded import Recorded
+from modelcheck.running.options import CheckOptions
 from modelcheck.sealed import is_replaceable, remove_if_sealed, require_replaceable, write_sealed
 from modelcheck.text import plural
 from modelcheck.writing import require_inside
@@ -34,7 +34,7 @@ class Recording:
     into  the directory, in which a file's records lie under the file's name
     """
 
-    options: Options
+    options: CheckOptions
     out: Console
     into: Path
 

@@ -16,7 +16,6 @@ from modelcheck.api.records import file_of, read_record, record_paths
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.diagnose.replay import (
     Departure,
     ReplayResult,
@@ -27,13 +26,14 @@ from modelcheck.model.model import Check
 from modelcheck.report.checks.replay import replay_report
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.recorded import Recorded
+from modelcheck.running.options import CheckOptions
 
 
 @define
 class Replay:
     """The `replay` command: replays recorded traces, and prints a result line for each file."""
 
-    options: Options
+    options: CheckOptions
     out: Console
     _load: Callable[[str], api.File] = field(factory=lambda: cache(api.load), init=False)
 

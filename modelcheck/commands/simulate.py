@@ -9,17 +9,17 @@ from attrs import evolve
 from modelcheck import api, shipped
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import instance
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import stages
 from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report.checks.report import simulation_report
 from modelcheck.results.sample import SimulationResult
+from modelcheck.running.options import CheckOptions
 
 
 def simulate(
-    options: Options, out: Console, file: api.File, name: str, simulation: SimulationOptions
+    options: CheckOptions, out: Console, file: api.File, name: str, simulation: SimulationOptions
 ) -> None:
     """Simulate a check and print the result. Raises KeyboardInterrupt after an interruption."""
     if (check := instance(options, out, file, name)) is None:
@@ -39,7 +39,7 @@ def simulate(
             raise KeyboardInterrupt
 
 
-def _command(options: Options, path: str, result: SimulationResult, name: str) -> str:
+def _command(options: CheckOptions, path: str, result: SimulationResult, name: str) -> str:
     """Return the shell command that reproduces a violation found by simulation."""
     met = result.outcome[name].origin
     if met is None:

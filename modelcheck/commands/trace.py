@@ -11,7 +11,6 @@ from modelcheck.browse.documents import finding_document
 from modelcheck.browse.page import page
 from modelcheck.commands.check import Checking, remarks
 from modelcheck.commands.console import Console, write_file
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.why_not import unknown_property
 from modelcheck.diagnostics import SpecError
@@ -28,6 +27,7 @@ from modelcheck.report.trace.picture.mermaid import mermaid
 from modelcheck.report.trace.picture.svg import Theme, svg
 from modelcheck.report.usage_errors import unknown_lanes
 from modelcheck.results.outcome import Outcome, PropertyResult
+from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
 
@@ -40,7 +40,7 @@ class Tracing:
     svg, html   where the first trace is written as a picture, and as a page
     """
 
-    options: Options
+    options: CheckOptions
     out: Console
     full: bool = False
     only: Sequence[str] = ()

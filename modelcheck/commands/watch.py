@@ -19,12 +19,12 @@ from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.loader import Loader, Selection
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import write
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.effort import effort_so_far
 from modelcheck.report.checks.summary import result
+from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
 _POLL_SECONDS, _LONGEST_SAVE_SECONDS = 0.01, 0.5
@@ -34,21 +34,20 @@ Results: TypeAlias = dict[tuple[str, str], str]
 """The result text of each check or proof, by file path and name."""
 
 
-def watch_checks(options: Options, out: Console, selection: Selection) -> None:
+def watch_checks(options: CheckOptions, out: Console, selection: Selection) -> None:
     """Run the checks after every save, as `watch` does."""
 
     def check(console: Console) -> Results:
         began = effort_so_far()
         checking = Checking(options, console)
+        results = Results()
         for file, names in Loader(console).to_check(selection):
-            checking.check_file(file, names)
+            if (checked := checking.check_file(file, names)) is not None:
+                for name, outcome in checked.outcomes.items():
+                    results[file.path, name] = result(outcome)
         interruption.leave()
         checking.show_effort(began)
-        return {
-            (path, outcome.check.name): result(outcome)
-            for path, outcomes in checking.outcomes.items()
-            for outcome in outcomes
-        }
+        return results
 
     with TemporaryDirectory(ignore_cleanup_errors=True) as scratch:
         options = options.with_search(cache=options.search.cache or Path(scratch))

@@ -12,7 +12,6 @@ from modelcheck.checking.nearest_enabled import Enabling, first_taken, nearest_f
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
-from modelcheck.commands.settings import Options
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
     NOT_DECIDED,
@@ -46,6 +45,7 @@ from modelcheck.report.trace.disabled import OUTSIDE_CONSTRAINT, described
 from modelcheck.report.trace.table import table
 from modelcheck.results.itf import encode_state
 from modelcheck.results.trace import Trace
+from modelcheck.running.options import CheckOptions
 from modelcheck.text import plural
 
 _MOST_EXAMINED = 20_000
@@ -79,7 +79,7 @@ class WhyNot:
     trace  the property whose trace is used; None for the first violation
     """
 
-    options: Options
+    options: CheckOptions
     out: Console
     at: int | None
     trace: str | None
@@ -115,7 +115,7 @@ class WhyNot:
             states = Semantics(check.model).initial_states()
             first = next((state for state, failure in states if failure is None), None)
             if first is None:
-                api.check(check, self.options.limits)  # raises if `init` is false everywhere
+                search(self.options, check, check.name)  # raises if `init` is false everywhere
                 raise SpecError([no_state_to_ask_about(check)])
             more = next((True for _, failure in states if failure is None), False)
             heading = "in the first of the initial states" if more else "in the initial state"

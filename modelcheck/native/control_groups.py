@@ -5,11 +5,19 @@ Both versions of the interface are supported. Where the files are missing, there
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator
 from pathlib import Path
 
 _GROUPS = Path("/sys/fs/cgroup")
 _OWN_GROUPS = Path("/proc/self/cgroup")
+
+
+def processors() -> int:
+    """Return the number of processors that this process may use, within a container's quota."""
+    has_affinity = hasattr(os, "sched_getaffinity")
+    count = len(os.sched_getaffinity(0)) if has_affinity else os.cpu_count() or 1
+    return min(count, processor_quota() or count)
 
 
 def memory_left() -> int | None:

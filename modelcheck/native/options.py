@@ -15,6 +15,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import NOT_IN_CACHE_KEY, Limits
 from modelcheck.model.model import Check, Reachable
 from modelcheck.model.settings import as_names
+from modelcheck.native.control_groups import processors
 
 if TYPE_CHECKING:
     from modelcheck.native.cluster.exchange import Exchange
@@ -73,7 +74,7 @@ class SearchOptions:
                      true for a temporary folder, false to stop instead
     cluster          the address of a Ray cluster, or an exchange, that takes over a large search
     hand_over        the number of states in a level at which the cluster takes over
-    hunt             if given, `api.check_with` makes random runs beside a long native search
+    hunt             if given, `running/search.py` makes random runs beside a long native search
     met              returns the names of the violations of those runs that the search need not find
 
     `checkpoint` and `cluster` need a model whose histories have no numbers yet: see
@@ -116,6 +117,11 @@ class SearchOptions:
     def cache_key(self) -> str:
         """Return the options that can affect a result, as a key for the verdict cache."""
         return repr(_key(self))
+
+
+def default_search_options() -> SearchOptions:
+    """Return the options of a user who has given none: all processors, the disk and random runs."""
+    return SearchOptions(threads=processors(), disk=True, hunt=Hunting())
 
 
 def _key(value: Any) -> object:

@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.diagnostics import Diagnostic
+from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.effort import Effort
@@ -437,6 +437,9 @@ class Outcome(Result):
     returns such an outcome, and nothing in it is decided."""
     causes: tuple[Causes, ...] | None = None
     """The causes of each unexpected violation whose trace has a fault; None if not searched."""
+    file_warnings: tuple[Diagnostic, ...] = ()
+    """The warnings about the file, if `modelcheck.check` has run this check alone. A vacuity error
+    among them makes the outcome fail."""
 
     @property
     def verdict(self) -> Literal["holds", "violated", "unfinished"]:
@@ -522,6 +525,8 @@ class Outcome(Result):
 
     def _status_of_verdict(self) -> Status:
         if self.larger_instances is not None and self.larger_instances.failed is not None:
+            return Status.FAIL
+        if any(each.severity is Severity.ERROR for each in self.file_warnings):
             return Status.FAIL
         if self.as_expected is None:
             return Status.UNDECIDED

@@ -8,7 +8,6 @@ from itertools import chain
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits, StopReason
 from modelcheck.model.model import Check, ExpectHolds
@@ -16,6 +15,7 @@ from modelcheck.native.options import SearchOptions
 from modelcheck.native.shape import Tuning
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.reasons import NeedsAllInMemory, Stopped
+from modelcheck.running.search import search
 from tests.fuzz.generate.drawn import draft
 from tests.markers import nightly_after, release_after
 from tests.outcomes import written_once
@@ -32,7 +32,7 @@ def agrees(seed: int) -> bool:
     tuning = Tuning(buffer=2, block=2, segment=16, lines=2, wide=chance.choice([2, 5]))
     how = SearchOptions(limits=Limits(states=3000), keep_going=True, tuning=tuning)
     try:
-        right = api.check_with(check, how)
+        right = search(check, how)
     except SpecError:
         return False
     assert right.stats.measured is not None
@@ -40,7 +40,7 @@ def agrees(seed: int) -> bool:
     capacity = 4 + right.stats.measured.stored // chance.choice([2, 4, 10])
     while True:
         cramped = evolve(tuning, capacity=capacity)
-        found = api.check_with(check, evolve(how, tuning=cramped, threads=threads, disk=True))
+        found = search(check, evolve(how, tuning=cramped, threads=threads, disk=True))
         stopped = (each.reason.stops for each in found.results if isinstance(each.reason, Stopped))
         if all(stop.reason is not StopReason.MEMORY for stop in chain(found.limits, *stopped)):
             break

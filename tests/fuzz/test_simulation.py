@@ -16,6 +16,7 @@ from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.reference.replay import replay
 from modelcheck.results.outcome import VIOLATED, Verdict
 from modelcheck.results.reasons import Undecided
+from modelcheck.running.search import search
 from tests.differential.liveness.check_lasso import complaint
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.population import FEW_STATES, model
@@ -65,7 +66,7 @@ def compare_hunt(seed: int) -> int:
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=50))
     try:
         right = plain_search(check, FEW_STATES, "reference", keep_going=True)
-        hunted = [each for each in api.check_with(check, options).results if each.origin]
+        hunted = [each for each in search(check, options).results if each.origin]
     except SpecError:
         return 0
     for ours in hunted:

@@ -10,7 +10,6 @@ from xml.etree.ElementTree import fromstring
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.commands.record import INDEX, worth_keeping
 from modelcheck.diagnose.replay import follow, open_run
@@ -57,7 +56,9 @@ def test_a_record_opens_without_a_search_and_its_page_is_current(
     file: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.chdir(ROOT)  # pages name the file as it is called from here
-    monkeypatch.setattr(api, "check", lambda *_, **__: pytest.fail("a search was started"))
+    monkeypatch.setattr(
+        "modelcheck.checking.engines.search", lambda *_, **__: pytest.fail("a search was started")
+    )
     for each in exhibits_of(file):
         made = pages(each)
         assert fromstring(made[f"{each.check}.svg"]).tag.endswith("svg")

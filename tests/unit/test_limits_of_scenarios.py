@@ -75,7 +75,7 @@ def test_the_search_continues_with_the_time_that_the_scenarios_have_left(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     deadline = Deadline(1000)
-    monkeypatch.setattr(api, "Deadline", lambda _: deadline)
+    monkeypatch.setattr("modelcheck.running.search.Deadline", lambda _: deadline)
     monkeypatch.setattr(engines, "Deadline", lambda _: pytest.fail("the time started again"))
     assert plain_search(digits(1, expect="expect holds"), Limits(seconds=1000), "reference")
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
-from modelcheck import api
 from modelcheck.conformance.drive.campaign import Campaign
 from modelcheck.conformance.drive.following.observed_parts import ObservedParts
 from modelcheck.conformance.drive.planning.own_decisions import untestable_conditions
@@ -17,9 +16,11 @@ from modelcheck.conformance.tracking.properties import expected_to_hold, unliste
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant, Model, Reachable, StepProperty
+from modelcheck.native.options import SearchOptions
 from modelcheck.results.caveats import Gap
 from modelcheck.results.expectations import is_listed
 from modelcheck.results.outcome import Verdict
+from modelcheck.running.search import search
 from modelcheck.text import plural
 
 NOTHING_OBSERVED = "nothing was tested: `observe` reported no variable"
@@ -101,7 +102,9 @@ def model_property_gaps(check: Check) -> Iterator[Gap]:
     if not (names := _model_properties(check)):
         return
     try:
-        outcome = api.check(check, Limits(states=SEARCH_STATES), keep_going=True, threads=1)
+        outcome = search(
+            check, SearchOptions(limits=Limits(states=SEARCH_STATES), keep_going=True, disk=True)
+        )
         unproven = [name for name in names if outcome[name].verdict is not Verdict.HOLDS]
     except SpecError:
         unproven = names

@@ -8,7 +8,6 @@ from contextlib import contextmanager, nullcontext, suppress
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.conformance.drive.adapters.adapter import Adapter, AdapterFailure
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.campaign import Campaign
@@ -41,8 +40,10 @@ from modelcheck.conformance.tracking.steps import false_conditions
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
+from modelcheck.native.options import SearchOptions
 from modelcheck.report.reports import ReportOptions
 from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.running.search import search
 
 MOST_EDGES = 60_000
 """The inputs that planning explores: about five seconds of work, or minutes with large modules."""
@@ -180,7 +181,10 @@ def _with_enough_capacity(check: Check) -> Check:
     """Return the check with the bounds that a search infers for `int` and for collections."""
     if check.model.inferred:
         with suppress(SpecError):  # steps that exceed the first guess are reported as left out
-            return api.check(check, Limits(states=SEARCH_STATES), keep_going=True, threads=1).check
+            return search(
+                check,
+                SearchOptions(limits=Limits(states=SEARCH_STATES), keep_going=True, disk=True),
+            ).check
     return check
 
 

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.conformance.drive.diagnosis import diagnose
 from modelcheck.conformance.drive.following.requests import RequestFollower
 from modelcheck.conformance.drive.options import DriveOptions
@@ -26,9 +25,11 @@ from modelcheck.model.model import Check, Invariant, Property, StepProperty
 from modelcheck.model.terms import Read
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import walk
+from modelcheck.native.options import SearchOptions
 from modelcheck.results.caveats import Gap
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.trace import Trace
+from modelcheck.running.search import search
 
 
 def reproduce(subject: Subject, system: System, options: DriveOptions, width: int) -> DriveResult:
@@ -81,9 +82,10 @@ def _counterexample(check: Check, name: str, seconds: float | None) -> tuple[Che
         headline = f"`{name}` is not an invariant or a step property of the model"
         raise _invalid(headline, hint(name, names))
     limits = Limits(states=SEARCH_STATES, seconds=seconds)
-    outcome = api.check(check, limits, threads=1)
+    outcome = search(check, SearchOptions(limits=limits, disk=True))
     if outcome[name].trace is None and outcome[name].verdict is not Verdict.HOLDS:
-        outcome = api.check(check, limits, keep_going=True, threads=1)  # another property ended it
+        # Another property has ended the search.
+        outcome = search(check, SearchOptions(limits=limits, keep_going=True, disk=True))
     if outcome[name].verdict is Verdict.HOLDS:
         headline = f"`{name}` holds in the check `{check.name}`, so there is nothing to reproduce"
         raise _invalid(headline, f"name a check that has `expect {name} fails`")

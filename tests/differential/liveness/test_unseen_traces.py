@@ -16,6 +16,7 @@ from modelcheck.native.options import SearchOptions
 from modelcheck.report.checks import matrix, summary, words
 from modelcheck.results.matrix import Cell
 from modelcheck.results.outcome import Outcome
+from modelcheck.running.search import search
 from tests import command
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
@@ -32,7 +33,7 @@ def brief_and_same(check: Check) -> Outcome:
     assert summary.remarks(brief) == summary.remarks(full)
     assert words.unexpected_violations(brief) == words.unexpected_violations(full)
     assert [each.verdict for each in brief.results] == [each.verdict for each in full.results]
-    bare = api.check_with(check, SearchOptions(traced=()))  # as `matrix --no-traces` searches
+    bare = search(check, SearchOptions(traced=()))  # as `matrix --no-traces` searches
     assert [each.verdict for each in bare.results] == [each.verdict for each in full.results]
     cell = Cell((), check, named=True)
     assert matrix.result_text(cell, bare) == matrix.result_text(cell, full)
@@ -153,6 +154,6 @@ def test_the_command_builds_one_loop_for_an_expected_livelock_of_many_claims(
 
 def test_only_the_named_properties_get_a_trace(tmp_path: Path) -> None:
     check = check_of(WALK.format(expect="Returns blocks, Home fails", limit=""), tmp_path)
-    outcome, full = api.check_with(check, SearchOptions(traced=("Home",))), plain_search(check)
+    outcome, full = search(check, SearchOptions(traced=("Home",))), plain_search(check)
     assert traced(outcome) == {"Home"}
     assert (outcome["Home"], outcome["Returns"].steps) == (full["Home"], full["Returns"].steps)

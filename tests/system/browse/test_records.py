@@ -9,7 +9,6 @@ from urllib.parse import urlencode
 
 import pytest
 
-from modelcheck import api
 from modelcheck.browse.site import Site
 from tests.command import run
 
@@ -77,7 +76,7 @@ def stock(recorded: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Pa
     """The model, in a current directory that has its record. Any search fails."""
     shutil.copytree(recorded, tmp_path, dirs_exist_ok=True)
     monkeypatch.chdir(tmp_path)
-    monkeypatch.delattr(api, "check_with")
+    monkeypatch.delattr("modelcheck.checking.engines.search")
     return tmp_path / "stock.model"
 
 

@@ -108,12 +108,12 @@ def test_a_second_run_neither_parses_nor_compiles(folder: Path) -> None:
 @pytest.mark.parametrize(
     "trouble",
     nightly_if(
-        lambda trouble: trouble.startswith(("_SECONDS", "vacuity")),
+        lambda trouble: trouble.startswith(("_SECONDS", "Runner")),
         [
             "",
             "_SECONDS_A_CHECK = 0",
-            "vacuity_of = None",
-            "may_grow = lambda _: workers.os._exit(9)",
+            "Runner = None",
+            "report_of = lambda *_: workers.os._exit(9)",
         ],
     ),
     ids=["none", "no time", "an exception", "a crash"],

@@ -405,9 +405,9 @@ POSIX = pytest.mark.skipif(os.name == "nt", reason="signals and closed pipes as 
 
 def test_a_bug_of_ours_is_called_one(here: Path) -> None:
     script = (
-        "import modelcheck.api as api, modelcheck.cli as cli\n"
+        "import modelcheck.running.search as search, modelcheck.cli as cli\n"
         "def check(*_, **__): raise KeyError('oops')\n"
-        "api.check_with = check\n"
+        "search.search = check\n"
         "cli.main(['check', 'counter.model', 'small'])"
     )
     environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)}

@@ -147,7 +147,7 @@ CASES: list[tuple[str, Status, Callable[[], Result] | None]] = [
     ("check right", PASS, lambda: modelcheck.check(small("right"))),
     ("check known", PASS, lambda: modelcheck.check(small("known"))),
     ("check wrong", FAIL, lambda: modelcheck.check(small("wrong"))),
-    ("check right --states 1", UNDECIDED, lambda: modelcheck.check(small("right"), Limits(1))),
+    ("check right --states 1", UNDECIDED, lambda: modelcheck.check(small("right"), states=1)),
     # The check holds as it is written, and fails with MAX = 3.
     ("check growing --grow 600s", FAIL, None),
     ("prove known --bounded 3", PASS, lambda: api.bounded(small("known"), 3)),

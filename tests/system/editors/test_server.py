@@ -122,7 +122,7 @@ def test_a_diagnostic_of_the_command_line_is_at_the_same_place(
 ) -> None:
     text = bad_example(id, tmp_path)
     path = saved(editor, tmp_path / MAIN, text)
-    monkeypatch.setattr("modelcheck.commands.check.search", _no_search)
+    monkeypatch.setattr("modelcheck.running.search.search", _no_search)
     wanted = {each for each in told(path) if each[1] != "no-checks"}
     if "\nproof " in text and id not in {each[1] for each in wanted}:
         wanted |= told(path, "prove")  # only `prove` rejects what is wrong with a proof's model

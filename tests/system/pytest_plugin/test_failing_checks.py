@@ -198,12 +198,11 @@ def test_a_link_that_leads_nowhere_is_no_traceback(project: pytest.Pytester) -> 
 def test_a_bug_of_ours_is_called_one(
     lamp: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from modelcheck import api
 
     def broken(*_: object, **__: object) -> None:
         raise IndexError("planted")
 
-    monkeypatch.setattr(api, "check_with", broken)
+    monkeypatch.setattr("modelcheck.running.search.search", broken)
     run = lamp.runpytest()
     run.assert_outcomes(failed=2)
     run.stdout.fnmatch_lines(
@@ -218,12 +217,11 @@ def test_a_bug_of_ours_is_called_one(
 def test_running_out_of_memory_is_not_a_success(
     lamp: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    from modelcheck import api
 
     def hungry(*_: object, **__: object) -> None:
         raise MemoryError
 
-    monkeypatch.setattr(api, "check_with", hungry)
+    monkeypatch.setattr("modelcheck.running.search.search", hungry)
     run = lamp.runpytest("lamp.model::dark")
     run.assert_outcomes(failed=1)
     run.stdout.fnmatch_lines(["undecided: out of memory in lamp.model::dark"])

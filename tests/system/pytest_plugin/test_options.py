@@ -118,6 +118,7 @@ def test_the_command_line_wins_over_the_configuration(lamp: pytest.Pytester) -> 
         "--modelcheck-seconds=nan",
         "--modelcheck-seconds=soon",
         "--modelcheck-disk=nowhere",
+        "--modelcheck-vacuity=loud",
     ],
 )
 def test_a_wrong_option_is_a_wrong_call(lamp: pytest.Pytester, option: str) -> None:

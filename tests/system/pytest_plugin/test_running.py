@@ -131,13 +131,13 @@ def test_an_interruption_between_two_lines_ends_the_run(lamp: pytest.Pytester) -
     # Some instructions are on no line, and pytest cannot print a traceback through them.
     lamp.makeconftest(
         """
-        from modelcheck import api
+        from modelcheck.running import search
 
         def interrupted(*arguments, **options):
             raise KeyboardInterrupt
 
         interrupted.__code__ = interrupted.__code__.replace(co_linetable=b"")
-        api.check_with = interrupted
+        search.search = interrupted
         """
     )
     run = lamp.runpytest_subprocess()
@@ -159,7 +159,7 @@ def test_an_interruption_in_a_destructor_or_a_native_call_ends_the_run(
     lamp.makeconftest(
         f"""
         import ctypes, time
-        from modelcheck import api
+        from modelcheck.running import search
 
         def interrupt(_):
             raise KeyboardInterrupt
@@ -172,7 +172,7 @@ def test_an_interruption_in_a_destructor_or_a_native_call_ends_the_run(
             for _ in range(1000):
                 time.sleep(0.01)
 
-        api.check_with = check
+        search.search = check
         """
     )
     run = lamp.runpytest_subprocess("lamp.model::bright")

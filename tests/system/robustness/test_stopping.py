@@ -37,6 +37,7 @@ from modelcheck.report.trace import violation
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from modelcheck.results.progress import Progress
 from modelcheck.results.reasons import NoTimeForTrace
+from modelcheck.running import runner
 from tests.in_process import InProcess
 from tests.searching import plain_search
 from tests.system.robustness.endless import (
@@ -69,7 +70,7 @@ def _guarded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 @pytest.fixture
 def no_grace(monkeypatch: pytest.MonkeyPatch) -> None:
     """There is no point in waiting for what cannot finish."""
-    for module in (console, native_engine, reference_engine):
+    for module in (console, runner, native_engine, reference_engine):
         monkeypatch.setattr(module, "TRACE_GRACE_SECONDS", 0.01)
     monkeypatch.setattr(driver, "GRACE_SECONDS", 0.01)
 

@@ -30,7 +30,7 @@ def test_settings_and_faults_may_be_replaced() -> None:
 
 def test_a_limit_leaves_the_verdict_open() -> None:
     check = modelcheck.load(corpus.FENCED_LEADER)["fenced"]
-    outcome = modelcheck.check(check, modelcheck.Limits(states=10))
+    outcome = modelcheck.check(check, states=10)
     assert outcome.as_expected is None
     assert outcome.verdict == "unfinished"
 
@@ -46,6 +46,23 @@ def test_an_unknown_engine_is_the_callers_mistake() -> None:
     check = modelcheck.load(corpus.FENCED_LEADER)["fenced"]
     with pytest.raises(ValueError, match="no engine 'psychic'"):
         modelcheck.check(check, engine="psychic")
+
+
+def test_an_argument_that_would_have_no_effect_is_rejected() -> None:
+    check = modelcheck.load(corpus.FENCED_LEADER)["fenced"]
+    with pytest.raises(TypeError, match="unexpected keyword argument 'second'"):
+        modelcheck.check(check, second=5)
+    with pytest.raises(TypeError, match="has its name and settings"):
+        modelcheck.check(check, settings={"Node": 3})
+    with pytest.raises(ValueError, match="`vacuity` must be one of"):
+        modelcheck.check(check, vacuity="errors")
+
+
+def test_a_file_without_checks_does_not_pass(tmp_path: Path) -> None:
+    path = tmp_path / "nothing.model"
+    path.write_text(NOTHING.partition("check small")[0], encoding="utf-8")
+    with pytest.raises(modelcheck.SpecError, match="has no checks"):
+        modelcheck.check(path)
 
 
 def test_imports_are_read_beside_the_file_and_then_from_the_specs(tmp_path: Path) -> None:

@@ -27,8 +27,6 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import Value
-from modelcheck.report.checks.report import check_report
-from modelcheck.report.reports import ReportOptions
 from tests import corpus
 
 NODE = Sort("Node", 2, "n")
@@ -195,12 +193,7 @@ def test_what_is_not_expected_is_described_with_its_trace(tmp_path: Path) -> Non
     text = modelcheck.describe(outcome)
     assert " 1  switch  true" in text
     assert "violated[invariant]: Dark, after step 1" in text
-    # Only the command line and the pytest plugin know a command that shows the trace again.
-    assert "reproduce" not in text
-    report = check_report(
-        outcome, ReportOptions(100), "", lambda name: f"modelcheck trace lamp small {name}"
-    )
-    assert report.text().endswith("= reproduce: modelcheck trace lamp small Dark")
+    assert "= reproduce: modelcheck trace" in text and text.endswith("small Dark")
 
 
 def test_a_trace_is_described_as_a_table(outcome: modelcheck.Outcome) -> None:

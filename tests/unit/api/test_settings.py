@@ -9,9 +9,11 @@ import pytest
 import modelcheck
 from modelcheck.api.settings import as_overrides, read_line, read_options
 from modelcheck.model.settings import Settings
+from modelcheck.native.options import SearchOptions
 from modelcheck.parse import tree
 from modelcheck.parse.fragments import parse_budgets, parse_settings
 from tests import corpus
+from tests.searching import plain_search
 
 FENCED = corpus.FENCED_LEADER
 
@@ -127,5 +129,5 @@ def test_a_string_is_one_name_or_expression(tmp_path: Path) -> None:
     file = modelcheck.load(path)
     assert [text for text, _ in file.instance("small", shown="not s.x").model.shown] == ["not s.x"]
     assert file.cells("small", "true")[0].check.name == "small"
-    assert modelcheck.SearchOptions(until="Off").until == ("Off",)
-    assert modelcheck.check(file["small"], engine="reference", until="Off")["Off"].trace
+    assert SearchOptions(until="Off").until == ("Off",)
+    assert plain_search(file["small"], engine="reference", until="Off")["Off"].trace

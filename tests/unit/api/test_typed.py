@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import modelcheck
-from modelcheck import PropertyResult, Limits, Outcome, Plain, Record, SpecError, Trace, Verdict
+from modelcheck import PropertyResult, Outcome, Plain, Record, SpecError, Trace, Verdict
 
 
 def outcomes(path: Path) -> Iterator[Outcome]:
@@ -26,7 +26,7 @@ def outcomes(path: Path) -> Iterator[Outcome]:
         return
     for name in file:
         check = file.instance(name, modelcheck.Settings({"Node": 2}, other_faults=False))
-        yield modelcheck.check(check, Limits(states=1_000, seconds=1.5), keep_going=True)
+        yield modelcheck.check(check, states=1_000, seconds=1.5, keep_going=True)
 
 
 def tokens(outcome: Outcome, trace: Trace) -> list[Plain]:

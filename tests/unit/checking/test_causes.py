@@ -18,6 +18,8 @@ from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.progress import STATES_OF_A_FAILED_CHECK
 from modelcheck.results.reasons import Undecided
+from modelcheck.running.causes import cause_search
+from modelcheck.running.options import CheckOptions
 from tests import command
 from tests.searching import plain_search
 
@@ -200,7 +202,7 @@ def test_the_causes_are_the_minimal_sets_that_brute_force_finds(top: int) -> Non
     failing = [set(e) for size in range(5) for e in combinations(budgets, size) if fails(e)]
     minimal = [each for each in failing if not any(other < each for other in failing)]
     outcome = plain_search(file.instance("weak", settings), engine="reference")
-    search = api.cause_search(file, outcome, SearchOptions(engine="reference"), settings)
+    search = cause_search(file, outcome, CheckOptions(SearchOptions(engine="reference"), settings))
     assert search is not None
     (found,) = search.with_all(bool).causes or ()
     assert found.is_complete and all(each.is_minimal for each in found.found)

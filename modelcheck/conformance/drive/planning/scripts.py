@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
-from modelcheck import api
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck, broken_checks
 from modelcheck.diagnose.scenarios import run_scenarios
@@ -14,9 +13,11 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectScenario
 from modelcheck.model.scenario import Cannot, Take
 from modelcheck.model.values import State, Value
+from modelcheck.native.options import SearchOptions
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.caveats import Gap
 from modelcheck.results.outcome import PropertyResult, Verdict
+from modelcheck.running.search import search
 
 SEARCH_STATES = 1_000_000
 """The limit of the native searches for counterexamples, capacities and properties."""
@@ -104,7 +105,7 @@ class Scripts:
         limits = Limits(states=SEARCH_STATES, seconds=self._seconds)
         try:
             check = self._subject.file.instance(broken.name, self._subject.settings)
-            outcome = api.check(check, limits, threads=1)
+            outcome = search(check, SearchOptions(limits=limits, disk=True))
             results = [outcome[name] for name in broken.properties]
         except SpecError:
             results = []

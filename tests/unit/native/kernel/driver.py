@@ -27,6 +27,7 @@ from modelcheck import api
 from modelcheck.model.limits import Limits
 from modelcheck.native import jit, memory
 from modelcheck.native.kernel.abi import FOLDER
+from modelcheck.running.search import search
 from tests.searching import plain_search
 
 _LIBC = ctypes.CDLL(None)
@@ -104,7 +105,7 @@ def run(name: str, checks: int) -> None:
             assert other.stats == one.stats, check.name
     tuning = Tuning(buffer=8, block=16, segment=256, lines=4, capacity=400)
     on_disk = SearchOptions(limits=Limits(states=_STATES), threads=2, tuning=tuning, disk=True)
-    other = api.check_with(check, on_disk)
+    other = search(check, on_disk)
     assert other.stats == one.stats, check.name
     api.simulate(check, SimulationOptions(runs=200, threads=2))
 

@@ -34,6 +34,7 @@ from modelcheck.report.reasons import reason_text, stop_texts
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.progress import Snapshot
 from modelcheck.results.reasons import NeedsAllInMemory, TraceLost
+from modelcheck.running.search import search
 from tests import command
 from tests.fuzz.generate.loading import load
 from tests.markers import nightly_after
@@ -80,7 +81,7 @@ def grid(claims: str = "invariant Inside\n  s.x <= 30") -> Check:
 
 def cramped(check: Check, progress: Any = None, **how: Any) -> Outcome:
     options = evolve(SearchOptions(tuning=TINY, disk=True), **how)
-    return api.check_with(check, options, progress)
+    return search(check, options, progress)
 
 
 def went_to_disk(outcome: Outcome) -> bool:
@@ -91,7 +92,7 @@ def assert_as_in_memory(check: Check, **how: Any) -> None:
     found = cramped(check, **how)
     assert went_to_disk(found)
     shared = {name: how[name] for name in ("limits", "symmetry", "keep_going") if name in how}
-    right = api.check_with(check, SearchOptions(**shared))
+    right = search(check, SearchOptions(**shared))
     pairs = zip(found.results, right.results, strict=True)
     decided = (
         other if isinstance(each.reason, NeedsAllInMemory) else each for each, other in pairs

@@ -90,7 +90,7 @@ def test_a_control_group_limits_the_default_number_of_threads(
 ) -> None:
     groups(tmp_path, monkeypatch, own, files)
     monkeypatch.setattr("os.sched_getaffinity", lambda _: range(16), raising=False)
-    assert api.processors() == processors
+    assert control_groups.processors() == processors
 
 
 @pytest.mark.parametrize("own", ["", "nonsense", "0::/gone\n", "0::/\n"])

@@ -30,6 +30,7 @@ from modelcheck.results.estimate import Estimate
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import NOTHING, Progress, Snapshot
 from modelcheck.results.reasons import Undecided
+from modelcheck.running.search import search
 from tests import command
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.in_process import InProcess
@@ -94,9 +95,7 @@ def hunted(
     hunting: Hunting = AT_ONCE,
     progress: Progress | None = None,
 ) -> Outcome:
-    return api.check_with(
-        texts.check_of(text), SearchOptions(limits=limits, hunt=hunting), progress
-    )
+    return search(texts.check_of(text), SearchOptions(limits=limits, hunt=hunting), progress)
 
 
 @pytest.mark.slow
@@ -212,11 +211,11 @@ def test_a_violation_is_reported_although_a_value_keeps_growing() -> None:
 def test_a_search_on_a_cluster_has_the_violations_of_the_runs() -> None:
     on_cluster = SearchOptions(cluster=InProcess(2), hand_over=1, hunt=AT_ONCE)
     check = texts.check_of(deep())
-    stopped = api.check_with(check, evolve(on_cluster, limits=Limits(states=10)))
+    stopped = search(check, evolve(on_cluster, limits=Limits(states=10)))
     assert stopped.stats.measured is not None and stopped.stats.measured.machines is not None
     assert (stopped.verdict, stopped["Low"].shortest) == ("violated", False)
-    assert api.check_with(check, on_cluster)["Low"].shortest
-    ended = api.check_with(texts.check_of(deep("Low fails")), on_cluster)
+    assert search(check, on_cluster)["Low"].shortest
+    ended = search(texts.check_of(deep("Low fails")), on_cluster)
     assert (ended.as_expected, ended.limits) == (True, ())
 
 
@@ -265,15 +264,15 @@ def test_the_search_goes_on_for_what_runs_cannot_decide(
     expect: str, settings: dict[str, object]
 ) -> None:
     check = texts.check_of(deep(expect))
-    outcome = api.check_with(check, SearchOptions(hunt=AT_ONCE, **settings))
+    outcome = search(check, SearchOptions(hunt=AT_ONCE, **settings))
     assert outcome.results == plain_search(check, **settings).results
 
 
 @pytest.mark.slow
 def test_a_large_search_ends_soon_after_a_run_has_made_the_check_fail() -> None:
     check = texts.check_of(deep("holds", more=STIR))
-    search = SearchOptions(limits=Limits(memory=1 << 28), hunt=evolve(AT_ONCE, grace=0))
-    outcome = api.check_with(check, search)
+    how = SearchOptions(limits=Limits(memory=1 << 28), hunt=evolve(AT_ONCE, grace=0))
+    outcome = search(check, how)
     assert (outcome.as_expected, outcome.limits, outcome["Low"].steps) == (False, (), 20)
     assert outcome["Steady"].reason is Undecided.DECIDED_BY_RUNS
     assert "these are undecided: Steady" in "".join(summary.remarks(outcome))
@@ -295,8 +294,8 @@ def test_a_violation_of_a_run_does_not_end_these_searches(
 ) -> None:
     monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1)
     hunting, limits = evolve(AT_ONCE, grace=0), Limits(states=200_000)
-    search = SearchOptions(limits=limits, hunt=hunting, **settings)
-    outcome = api.check_with(texts.check_of(deep(expect, more)), search)
+    how = SearchOptions(limits=limits, hunt=hunting, **settings)
+    outcome = search(texts.check_of(deep(expect, more)), how)
     assert outcome.complete or outcome.limits
 
 
@@ -338,13 +337,13 @@ def test_only_an_undecided_search_offers_to_resume_from_its_checkpoint(
     plain_search(check, Limits(depth=2), checkpoint=tmp_path)
     with caplog.at_level("INFO"):
         caplog.clear()
-        api.check_with(check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path))
+        search(check, SearchOptions(limits=limits, hunt=AT_ONCE, checkpoint=tmp_path))
     assert ("again to resume" in caplog.text) == resumes
 
 
 def test_a_search_that_runs_have_ended_is_not_cached(tmp_path: Path) -> None:
     check = texts.check_of(deep("Low fails"))
-    assert not api.check_with(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))["Low"].shortest
+    assert not search(check, SearchOptions(hunt=AT_ONCE, cache=tmp_path))["Low"].shortest
     assert plain_search(check, cache=tmp_path)["Low"].trace is not None
 
 

@@ -15,11 +15,12 @@ import cmarkgfm
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck import api, cli
+from modelcheck import cli
 from modelcheck.diagnostics import Label
 from modelcheck.report.ci import github, junit, sarif
 from modelcheck.report.reports import Report, with_own_problem
 from modelcheck.results.result import Status
+from modelcheck.running.search import search
 from modelcheck.source import Source, Span
 from tests.command import run
 from tests.system.cli.test_cli import BROKEN, COUNTER, TOO_FAR
@@ -133,8 +134,6 @@ def test_the_schemas_refuse_what_is_wrong(junit_schema, sarif_schema):
 @pytest.mark.usefixtures("interruptible")
 @pytest.mark.parametrize(("trouble", "code"), [(ValueError, 70), (MemoryError, 3), (None, 130)])
 def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
-    real = api.check_with
-
     def check(asked, *rest, **how):
         if asked.name == "large":
             assert Path("r.xml").read_text() == "", "a kill would leave the older report"
@@ -142,10 +141,10 @@ def test_a_search_that_breaks_off_is_an_error(trouble, code, monkeypatch):
                 raise trouble
             signal.raise_signal(signal.SIGINT)
             raise KeyboardInterrupt
-        return real(asked, *rest, **how)
+        return search(asked, *rest, **how)
 
     Path("r.xml").write_text("older")
-    monkeypatch.setattr(api, "check_with", check)
+    monkeypatch.setattr("modelcheck.running.search.search", check)
     made = reports(COUNTER)
     assert (made.code, made.tests[:2]) == (code, ["small passed", "large error"])
     assert made.run["invocations"][0]["executionSuccessful"] == (code == 3)
@@ -155,7 +154,7 @@ def test_a_check_has_not_passed_if_its_larger_instances_hit_a_bug(monkeypatch):
     def grow(*_):
         raise ValueError("planted")
 
-    monkeypatch.setattr("modelcheck.commands.check.grow", grow)
+    monkeypatch.setattr("modelcheck.running.other_sizes.grow", grow)
     made = reports(COUNTER, "small", "--grow", "1")
     assert (made.code, made.tests[0]) == (70, "small error")
 

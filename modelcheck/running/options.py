@@ -1,19 +1,16 @@
-"""The parsed command-line options that apply to every check.
-
-This is separate from `options.py`, which `--help` loads and which must import quickly.
-"""
+"""`CheckOptions`: the options that apply to every check of a run."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from typing import Any, Literal, TypeAlias
 
-from attrs import evolve, fields_dict
+from attrs import Factory, evolve
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.model.settings import Settings
-from modelcheck.native.options import SearchOptions
+from modelcheck.native.options import SearchOptions, default_search_options
 from modelcheck.results.outcome import Origin, Outcome
 from modelcheck.text import command_line
 
@@ -21,8 +18,8 @@ Vacuity: TypeAlias = Literal["error", "warn", "off"]
 
 
 @frozen
-class Options:
-    """The parsed command-line options that apply to every check of a command.
+class CheckOptions:
+    """The options that apply to every check. The defaults are those of `modelcheck check`.
 
     search    the options of every search
     settings  what `-D`, `--without` and `--faults` override
@@ -31,15 +28,18 @@ class Options:
     shown     expressions that traces show beside the state
     private   whether reports show the private variables of modules
     grow      seconds for larger instances of each check that holds
+    stats     whether reports show the time and memory of each search
+    all_traces  false to leave out the traces that the text of a report does not show
     """
 
-    search: SearchOptions
+    search: SearchOptions = Factory(default_search_options)
     settings: Settings = Settings()
     stats: bool = False
     vacuity: Vacuity | None = None
     grow: float | None = None
     shown: tuple[str, ...] = ()
     private: bool = False
+    all_traces: bool = True
 
     @property
     def limits(self) -> Limits:
@@ -59,11 +59,11 @@ class Options:
         """The overridden settings and fault budgets, as command-line arguments."""
         return self.settings.arguments()
 
-    def with_search(self, **changes: Any) -> Options:
+    def with_search(self, **changes: Any) -> CheckOptions:
         """Return a copy with other values for some fields of `search`."""
         return evolve(self, search=evolve(self.search, **changes))
 
-    def with_settings(self, settings: Settings) -> Options:
+    def with_settings(self, settings: Settings) -> CheckOptions:
         """Return a copy that also overrides the given settings."""
         return evolve(self, settings=self.settings | settings)
 
@@ -98,8 +98,3 @@ class Options:
             words += ["--weight", f"{action}={weight:g}"]
         words += self.words
         return command_line([*words, "--keep-going"] if self.search.keep_going else words)
-
-
-def take_fields(kind: type[Any], given: dict[str, Any]) -> dict[str, Any]:
-    """Pop and return the entries of `given` whose keys are fields of the attrs class `kind`."""
-    return {name: given.pop(name) for name in fields_dict(kind) if name in given}

@@ -1,0 +1,207 @@
+"""Prints the events of the runner, and enters its results into the JSON and CI files."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck import api, shipped
+from modelcheck.commands.console import Console
+from modelcheck.commands.interruption import interruption
+from modelcheck.commands.terminal import (
+    BUG,
+    NOT_AS_EXPECTED,
+    line_width,
+    progress,
+    stages,
+)
+from modelcheck.diagnostics import Diagnostic, Severity
+from modelcheck.lazy_attrs import define, frozen
+from modelcheck.report.caveats import file_notes
+from modelcheck.report.checks.causes import cause_paragraphs
+from modelcheck.report.reports import Report, ReportOptions, as_error
+from modelcheck.report.status import UNALIGNED, Columns
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.progress import Progress
+from modelcheck.results.result import Status
+from modelcheck.running.file import LoadedFile, selected_checks
+from modelcheck.running.options import CheckOptions
+from modelcheck.running.other_sizes import may_grow
+from modelcheck.running.reporter import Reporter
+from modelcheck.running.reports import (
+    columns_of,
+    failed_larger_instance,
+    other_sizes_lines,
+    vacuity_line,
+    verdict_report,
+)
+from modelcheck.running.result import FileResult
+
+
+@frozen
+class FileSummary:
+    """What is printed below the checks of a file, as data that a worker process can return.
+
+    assumed   the notes that name the declared assumptions of all its checks
+    vacuity   the warnings and errors about all its checks together
+    may_grow  true if `--grow` would have larger instances to try
+    """
+
+    assumed: tuple[str, ...]
+    vacuity: tuple[Diagnostic, ...]
+    may_grow: bool
+
+    @classmethod
+    def of(cls, result: FileResult) -> FileSummary:
+        """Summarize the result of a file."""
+        outcomes = list(result.outcomes.values())
+        return cls(file_notes(outcomes), result.vacuity, any(map(may_grow, outcomes)))
+
+
+@define
+class TerminalReporter(Reporter):
+    """The reporter of the command line. It prints an error, and lets the other checks run."""
+
+    options: CheckOptions
+    out: Console
+    _columns: Columns = UNALIGNED
+    # The current check: its verdict as it was printed, and the number of internal errors before it.
+    _shown: Outcome | None = None
+    _report: Report | None = None
+    _earlier_bugs: int = 0
+
+    def begin_file(self, file: LoadedFile, names: Sequence[str]) -> None:
+        """Print the heading of a file, of which the named checks or all will be shown."""
+        self._columns = columns_of(file, selected_checks(file, names))
+        self.out.files.setdefault(file.path, {"checks": []})
+        self.out.heading(shipped.called(file.path))
+
+    def check_started(self) -> None:
+        interruption.leave()
+        self._report = None
+        self._earlier_bugs = self.out.codes.count(BUG)
+
+    def warning(self, warning: Diagnostic) -> None:
+        self.out.report([warning])
+
+    def searching(self, label: str, seconds: float | None) -> AbstractContextManager[Progress]:
+        interruption.start_item(seconds)  # the report shares the time limit of its search
+        return progress(label)
+
+    def searched(self, outcome: Outcome) -> None:
+        self.out.count(outcome)
+
+    def verdict(self, file: LoadedFile, outcome: Outcome) -> None:
+        self._shown = outcome
+        layout = self.out.report_options
+        with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
+            self._report = report_of(file, outcome, self.options, layout, self._columns)
+            self.out.add(self._report)
+        if self.options.grow is not None and outcome.verdict != "holds" and outcome:
+            self.out.remark("`--grow` skipped the checks that do not expect `holds`")
+
+    @contextmanager
+    def finding_causes(self, name: str) -> Iterator[Callable[[], bool]]:
+        with stages(name) as bar:
+            yield partial(bar.show, "looking for other causes")
+
+    def check_finished(self, file: LoadedFile, outcome: Outcome) -> None:
+        stage = f"report of {outcome.check.name} of {file.path}"
+        has_news = outcome is not self._shown
+        self.out.count(outcome)
+        try:
+            if has_news:
+                with self.guard_optional(stage):
+                    self._show_new_causes(outcome)
+                    self._show_other_sizes(file, outcome)
+        finally:
+            has_bug = self.out.codes.count(BUG) > self._earlier_bugs
+            has_documents = self.out.as_json or self.out.wants_ci
+            if self._report is not None and has_documents and (has_news or has_bug):
+                with self.out.guarded(stage):
+                    final = self._final_report(file, outcome, has_bug=has_bug)
+                    self.out.revise(self._report, final)
+
+    def file_finished(self, result: FileResult) -> None:
+        self.show_summary(result.file, FileSummary.of(result))
+
+    def show_summary(self, file: LoadedFile, summary: FileSummary) -> None:
+        """Print the assumptions and warnings that concern a file as a whole."""
+        self.out.say_notes(summary.assumed)
+        self.out.report(file.warnings)
+        errors_last = sorted(summary.vacuity, key=lambda each: each.severity is Severity.ERROR)
+        self.out.report(errors_last, NOT_AS_EXPECTED)  # a verdict, not a file that cannot be read
+        if line := vacuity_line(file.path, summary.vacuity, "--vacuity error", line_width()):
+            self.out.tally(Status.FAIL, selected=False)
+            self.out.say(line)
+        if summary.may_grow and self.options.grow is None and sys.stdout.isatty():
+            self.out.remark("`--grow 30s` tries larger instances")
+
+    def should_stop(self) -> bool:
+        return interruption.is_requested()
+
+    def guard(self, stage: str) -> AbstractContextManager[object]:
+        return self.out.guarded(stage)
+
+    def guard_optional(self, stage: str) -> AbstractContextManager[object]:
+        return self.out.report_options.guard(stage)
+
+    def _show_new_causes(self, outcome: Outcome) -> None:
+        assert self._shown is not None
+        known = {each.name for each in self._shown.causes or ()}
+        new = [each for each in outcome.causes or () if each.name not in known]
+        for paragraph in cause_paragraphs(outcome, new, self.out.report_options.width):
+            self.out.say_apart(paragraph)
+
+    def _show_other_sizes(self, file: LoadedFile, outcome: Outcome) -> None:
+        if lines := other_sizes_lines(outcome):
+            self.out.say("\n".join(lines))
+        if (failed := failed_larger_instance(outcome, self.options)) is not None:
+            layout = evolve(self.out.report_options, problems=False, data=False, pages=False)
+            report = report_of(file, *failed, layout)
+            self.out.tally(report.status, selected=False)
+            self.out.show(report)
+
+    def _final_report(self, file: LoadedFile, outcome: Outcome, *, has_bug: bool) -> Report:
+        """Build the report for the JSON document and the CI files, with all causes and sizes."""
+        from modelcheck.commands.ci_files import BUG_SUMMARY
+
+        layout = self.out.report_options
+        report = report_of(file, outcome, self.options, layout)
+        if outcome.larger_instances is not None:
+            phrases = [report.summary, *map(str.strip, other_sizes_lines(outcome))]
+            if (failed := failed_larger_instance(outcome, self.options)) is not None:
+                # CI has one test for each check, and a larger instance that fails makes it fail.
+                larger = report_of(file, *failed, evolve(layout, data=False))
+                report = evolve(larger, data=report.data, seconds=report.seconds)
+            report = evolve(report, summary="; ".join(phrases))
+        if has_bug:
+            report = as_error(report, f"{BUG_SUMMARY}; {report.summary}")
+        return report
+
+
+def report_of(
+    file: LoadedFile,
+    outcome: Outcome,
+    options: CheckOptions,
+    layout: ReportOptions,
+    columns: Columns = UNALIGNED,
+) -> Report:
+    """Build the report of a check, with its HTML pages if `layout` asks for them.
+
+    Its line lacks the declared assumptions, which are printed once for the file.
+    """
+    report = verdict_report(file.path, outcome, options, evolve(layout, declared=False), columns)
+    if layout.pages:
+        from modelcheck.browse.static_report import with_pages
+
+        assert isinstance(file, api.File)
+        name = outcome.check.name
+        with layout.guard(f"pages of {name} of {file.path}"):
+            command = partial(options.command, shipped.called(file.path), name, verb="browse")
+            report = with_pages(report, file, outcome, command)
+    return report

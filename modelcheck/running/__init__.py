@@ -1,0 +1,1 @@
+"""What it means to check a file. The command line, pytest and the API all call `runner.py`."""

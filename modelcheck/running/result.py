@@ -1,0 +1,58 @@
+"""`FileResult`: the outcomes of a file's checks, and the warnings about all of them together."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from modelcheck.diagnostics import Diagnostic, Severity
+from modelcheck.lazy_attrs import frozen
+from modelcheck.results.caveats import Caveats, Gap
+from modelcheck.results.outcome import Outcome
+from modelcheck.results.result import Result, Status
+from modelcheck.running.file import LoadedFile
+from modelcheck.running.options import CheckOptions
+
+
+@frozen(eq=False, repr=False, kw_only=True)
+class FileResult(Result):
+    """The result of checking a file. It passes if every check does and vacuity is no error.
+
+    outcomes  by the name of the check, in file order; `result[name]` is one of them
+    vacuity   the vacuous properties and unused actions, as warnings or as errors
+    gaps      the work that an error or an interruption has prevented
+    """
+
+    file: LoadedFile
+    options: CheckOptions
+    outcomes: Mapping[str, Outcome]
+    vacuity: tuple[Diagnostic, ...]
+    gaps: tuple[Gap, ...]
+
+    @property
+    def warnings(self) -> tuple[Diagnostic, ...]:
+        """All that the command warns of: missing fairness, the file's text, and vacuity."""
+        from modelcheck.lint.lint import no_fairness
+
+        unfair = (no_fairness(outcome.check) for outcome in self.outcomes.values())
+        distinct = {each.headline: each for each in unfair if each is not None}
+        return (*distinct.values(), *self.file.warnings, *self.vacuity)
+
+    @property
+    def caveats(self) -> Caveats:
+        """What was not examined, and every assumption of some check."""
+        outcomes = self.outcomes.values()
+        assumptions = (each for outcome in outcomes for each in outcome.caveats.assumptions)
+        return Caveats(gaps=self.gaps, assumptions=tuple(dict.fromkeys(assumptions)))
+
+    def _status_of_verdict(self) -> Status:
+        if any(each.severity is Severity.ERROR for each in self.vacuity):
+            return Status.FAIL
+        return Status.worst(outcome.status for outcome in self.outcomes.values())
+
+    def __getitem__(self, name: str) -> Outcome:
+        """Return the outcome of the check `name`. Raises KeyError."""
+        return self.outcomes[name]
+
+    def __repr__(self) -> str:
+        checks = ", ".join(f"{name} {each.status.name}" for name, each in self.outcomes.items())
+        return f"<{self.status.name} {self.file.path}: {checks}>"

@@ -1,0 +1,86 @@
+"""One search of one check. Code that needs only verdicts calls `search` instead of the runner.
+
+The engines are imported on first use, because commands that only load a file import this module.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+
+from attrs import evolve
+
+from modelcheck.diagnostics import SpecError
+from modelcheck.model.deadline import Deadline
+from modelcheck.model.limits import Limits
+from modelcheck.model.model import Check, has_only_scenarios
+from modelcheck.native.options import SearchOptions
+from modelcheck.results.outcome import Outcome, PropertyResult
+from modelcheck.results.progress import Progress
+from modelcheck.running.recursion import rejecting_long_chains
+
+ENGINES = ("native", "reference")
+"""The names of the search engines; the first is the default."""
+
+
+@rejecting_long_chains()
+def search(check: Check, options: SearchOptions, progress: Progress | None = None) -> Outcome:
+    """Run a check's scenarios and search its states, beside random runs if the options say so.
+
+    Raises SpecError if there is nothing to check, and ValueError for an unknown engine or an option
+    that the engine does not support.
+    """
+    if options.engine not in ENGINES:
+        raise ValueError(f"no engine {options.engine!r}; the engines are {', '.join(ENGINES)}")
+    if options.engine == "reference" and (options.checkpoint or options.cluster):
+        raise ValueError("checkpoints and clusters require the native engine")
+    from modelcheck.checking import engines
+    from modelcheck.checking.hunt import Hunt
+    from modelcheck.diagnose.after_error import with_possible_causes
+    from modelcheck.diagnose.empty_check import nothing_to_check
+    from modelcheck.diagnose.fair_loop import with_loop_fairness
+    from modelcheck.diagnose.limit_notes import with_edge, with_edge_of_runs
+    from modelcheck.diagnose.removed_rules import with_removed_rules
+    from modelcheck.diagnose.scenarios import with_scenarios
+
+    def annotate(outcome: Outcome) -> Outcome:
+        return with_edge(with_loop_fairness(outcome))
+
+    deadline = Deadline(options.limits.seconds)
+    scenarios = scenario_results(check, options.limits, deadline)
+    started = deadline if scenarios else None  # the scenarios and the search share the time
+    if has_only_scenarios(check.expectations) and not (options.keep_going or options.until):
+        # The search ends at the initial states, so there is no point in compiling the model.
+        options = evolve(options, engine="reference", checkpoint=None, cluster=None)
+    if options.hunt is None or options.engine != "native":
+        outcome = engines.search(check, options, progress, annotate, started)
+    else:
+        hunt = Hunt(check, options, options.hunt, progress)
+        options = evolve(options, met=hunt.met)
+        exhaustive = partial(engines.search, check, options, annotate=annotate, started=started)
+        outcome = with_edge_of_runs(hunt.beside(exhaustive))
+    nothing = nothing_to_check(outcome)
+    if nothing is not None:
+        raise SpecError([nothing])
+    outcome = with_possible_causes(outcome)
+    outcome = with_removed_rules(outcome)
+    return with_scenarios(outcome, scenarios)
+
+
+def search_and_explain(check: Check, options: SearchOptions, progress: Progress | None) -> Outcome:
+    """Search a check whose traces a user will read: a blocked trace is continued to its end."""
+    from modelcheck.diagnose.blocked import with_continuations
+
+    return with_continuations(search(check, options, progress))
+
+
+def scenario_results(
+    check: Check, limits: Limits, deadline: Deadline
+) -> tuple[PropertyResult, ...]:
+    """Run a check's scenarios. Without a memory limit they get that of the native engine."""
+    if not check.model.scenarios:
+        return ()
+    from modelcheck.diagnose.scenarios import run_scenarios
+    from modelcheck.native.memory import SHARE, available_memory
+
+    memory = limits.memory or int(SHARE * available_memory())
+    return run_scenarios(check, evolve(limits, memory=memory), deadline)

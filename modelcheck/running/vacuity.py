@@ -1,0 +1,82 @@
+"""Finds the vacuous properties and unused actions of a file, from the outcomes of its checks.
+
+The checks may have run in other processes. An outcome cannot be sent, because its check holds
+functions, so `coverage_data` extracts the part that these warnings depend on.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from attrs import astuple, evolve
+
+from modelcheck.diagnostics import Diagnostic, Severity
+from modelcheck.lint.accepted import acceptance_of
+from modelcheck.lint.hollow import hollow_warnings
+from modelcheck.lint.vacuity import file_warnings
+from modelcheck.model.limits import Stop, StopReason
+from modelcheck.model.model import Check
+from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
+from modelcheck.running.file import LoadedFile
+from modelcheck.running.options import CheckOptions
+
+
+def vacuity_of(
+    file: LoadedFile, outcomes: Sequence[Outcome], options: CheckOptions
+) -> list[Diagnostic]:
+    """Return the findings as warnings or as errors, as `options.vacuity` says."""
+    is_whole_file = len(outcomes) == len(file.checks) and not options.settings
+    if options.vacuity == "off" or (options.vacuity is None and not is_whole_file):
+        return []
+    as_errors = options.vacuity == "error"
+    found = file_warnings(outcomes, error=as_errors)
+    return found + [
+        evolve(warning, severity=Severity.ERROR) if as_errors else warning
+        for warning in hollow_warnings(outcomes, file.rule_guards, found)
+        if warning.primary is None or acceptance_of(warning.id, warning.primary.span) is None
+    ]
+
+
+def coverage_data(outcome: Outcome) -> dict[str, Any]:
+    """Return all that `vacuity_of` reads of an outcome, apart from its check, as JSON data."""
+    return {
+        "complete": outcome.complete,
+        "limits": [stop.reason.name for stop in outcome.limits],
+        "as_expected": outcome.as_expected,
+        "outside": outcome.outside,
+        "enabled": dict(outcome.stats.enabled),
+        "results": [
+            {
+                "name": result.name,
+                "kind": result.kind,
+                "verdict": result.verdict.value,
+                "steps": result.steps,
+                "coverage": [astuple(line) for line in result.coverage],
+            }
+            for result in outcome.results
+        ],
+    }
+
+
+def from_coverage_data(check: Check, data: dict[str, Any]) -> Outcome:
+    """Rebuild an outcome for `vacuity_of`. It has no traces and no counts of states."""
+    results = (
+        PropertyResult(
+            each["name"],
+            each["kind"],
+            Verdict(each["verdict"]),
+            steps=each["steps"],
+            coverage=tuple(Coverage(*line) for line in each["coverage"]),
+        )
+        for each in data["results"]
+    )
+    return Outcome(
+        check=check,
+        stats=Stats(distinct=0, generated=0, depth=0, enabled=tuple(data["enabled"].items())),
+        complete=data["complete"],
+        limits=tuple(Stop(StopReason[name]) for name in data["limits"]),
+        results=tuple(results),
+        as_expected=data["as_expected"],
+        outside=data["outside"],
+    )

@@ -1,0 +1,210 @@
+"""Every way to check a file gives the same status, traces, causes and warnings."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from collections.abc import Iterable
+from pathlib import Path
+
+import pytest
+from attrs import asdict
+
+import modelcheck
+from modelcheck import Status, cli
+from modelcheck.api.check_keywords import CheckKeywords
+from modelcheck.commands import parallel_check
+from modelcheck.native.options import Hunting
+from modelcheck.running.runner import Runner
+from tests import corpus
+from tests.command import run
+
+MODELS = Path(__file__).parent / "models"
+CASES = [path for path in sorted(MODELS.glob("*.model")) if path.stem != "deep_failure"]
+
+WIDTH = 400
+"""So wide that no result line is wrapped."""
+
+RECORDER = """
+import os
+
+def keep(text):
+    if "PYTEST_XDIST_WORKER" not in os.environ:
+        with open("said.txt", "a", encoding="utf-8") as file:
+            print(text, file=file)
+
+def pytest_runtest_logreport(report):
+    if report.when == "call":
+        keep(report.longrepr or dict(report.sections)["Captured modelcheck call"])
+
+def pytest_warning_recorded(warning_message):
+    if warning_message.category.__name__ == "SpecificationWarning":
+        keep(warning_message.message)
+
+def pytest_collection_modifyitems(items):
+    items[:] = [item for item in items if type(item).__name__ == "CheckItem"]
+"""
+
+FRAME = re.compile(r"|\w+\.model:|\d.* in 0\.0 s|the search ended without a verdict.*")
+"""The lines around the reports: headings, the summary line, and pytest's hint."""
+
+
+@pytest.fixture
+def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytest.Pytester:
+    for name in ("PYTEST_ADDOPTS", "PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setenv("COLUMNS", str(WIDTH))
+    pytester.makeconftest(RECORDER)
+    return pytester
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _imported() -> None:
+    """pytester forgets the modules that a test imports, so import the engine before it starts."""
+    modelcheck.describe(modelcheck.check(MODELS / "needless_crash.model"))
+
+
+def copied(paths: Iterable[Path | str]) -> list[str]:
+    return [Path(shutil.copy(path, ".")).name for path in paths]
+
+
+def lines(text: str) -> set[str]:
+    """The lines of the reports in a text, without their alignment."""
+    unaligned = (" ".join(line.split()) for line in text.splitlines())
+    return {line for line in unaligned if not FRAME.fullmatch(line)}
+
+
+def of_api(*arguments: object, **keywords: object) -> set[str]:
+    return lines(modelcheck.describe(modelcheck.check(*arguments, **keywords), width=WIDTH))
+
+
+def of_pytest(project: pytest.Pytester, *options: str, fails: bool) -> set[str]:
+    said = project.path / "said.txt"
+    said.unlink(missing_ok=True)
+    assert project.runpytest(*options).ret == int(fails)
+    return lines(said.read_text("utf-8"))
+
+
+@pytest.mark.parametrize(
+    "paths",
+    [
+        pytest.param(CASES, id="cases"),
+        pytest.param(
+            [*CASES, corpus.FENCED_LEADER, corpus.TWO_PHASE, corpus.ALTERNATING_BIT],
+            id="corpus",
+            marks=pytest.mark.release,
+        ),
+    ],
+)
+def test_all_entry_points_report_the_same(
+    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch, paths: list[Path]
+) -> None:
+    files = copied(paths)
+    command = run("check", *files, "-j1")
+    assert command.code == 1
+    for phrase in (
+        "With no fault at all, Once fails after 4 steps",
+        "the trace goes on after step 1",
+        "`take_office` is not enabled",
+        "`OneLeader` holds only because it is never triggered",
+        "warning[redundant-control]",
+        "warning[tautology]",
+        "warning[no-fairness]",
+    ):
+        assert phrase in command.out
+    assert "`ring` is not enabled" not in command.out
+    expected = lines(command.out)
+
+    # Leave every file to the worker, however late it starts.
+    main = os.getpid()
+    monkeypatch.setattr(parallel_check._Job, "claim", lambda *_: os.getpid() != main)
+    assert run("check", *files, "-j2") == command
+    assert set().union(*map(of_api, files)) == expected
+    assert of_pytest(project, fails=True) == expected
+    assert of_pytest(project, "-n2", fails=True) == expected
+
+
+def test_random_runs_decide_a_check_everywhere(
+    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("modelcheck.native.options.Hunting", lambda: Hunting(after=0, runs=5))
+    (file,) = copied([MODELS / "deep_failure.model"])
+    assert run("check", file, "--states", "1000").code == 0
+    assert modelcheck.check(file, states=1000)
+    project.runpytest("--modelcheck-states=1000").assert_outcomes(passed=1)
+    assert modelcheck.check(file, states=1000, hunt=False).status is Status.UNDECIDED
+
+
+SWITCHES = """\
+protocol Switches
+sort Node
+state
+  each Node
+    on: bool = false
+action switch_on(n in Node)
+  n.on := true
+stops when true
+invariant Few
+  (sum n in Node: if n.on then 1 else 0) <= 4
+check four
+  Node = 4
+  expect holds
+"""
+
+
+def test_a_smaller_instance_is_proposed_everywhere(project: pytest.Pytester) -> None:
+    project.makefile(".model", switches=SWITCHES)
+    command = run("check", "switches.model", "--states", "10")
+    assert "a smaller instance holds" in command.out
+    assert of_api("switches.model", states=10) == lines(command.out)
+    assert of_pytest(project, "--modelcheck-states=10", fails=True) == lines(command.out)
+
+
+def test_a_larger_instance_fails_in_the_api_too(project: pytest.Pytester) -> None:
+    project.makefile(".model", switches=SWITCHES)
+    command = run("check", "switches.model", "--grow", "500")
+    result = modelcheck.check("switches.model", grow=500)
+    assert (command.code, result.status) == (1, Status.FAIL)
+    assert lines(modelcheck.describe(result, width=WIDTH)) == lines(command.out)
+
+
+@pytest.mark.parametrize("stem", ["needless_crash", "vacuous_election"])
+def test_a_single_check_gets_the_report_of_the_command(stem: str) -> None:
+    file = modelcheck.load(MODELS / f"{stem}.model")
+    (name,) = file
+    expected = lines(run("check", file.path, name, COLUMNS=str(WIDTH)).out)
+    assert of_api(file, name) == of_api(file[name]) == expected
+
+
+@pytest.mark.parametrize("name", [None, "three_nodes"])
+def test_a_vacuity_error_fails_the_result(name: str | None) -> None:
+    result = modelcheck.check(MODELS / "vacuous_election.model", name, vacuity="error")
+    assert result.status is Status.FAIL
+    assert "2 vacuity errors" in modelcheck.describe(result)
+
+
+def test_the_api_has_a_keyword_for_each_option_of_the_command() -> None:
+    selection = {"arguments", "names", "paths_only"}
+    output = {"format_", "color", "stats", "emit", "junit", "sarif", "markdown", "html_report"}
+    settings = {"definitions", "without", "faults"}
+    of_command_only = {"watch", "total_seconds", "hand_over"}
+    options = {each.name for each in cli.program.get_command(None, "check").params}
+    keywords = set(CheckKeywords.__annotations__) - {"settings", "progress"}
+    assert options - selection - output - settings - of_command_only == keywords
+
+
+def test_all_entry_points_have_the_same_defaults(
+    project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    seen = []
+
+    def instantiate(runner: Runner, *_: object) -> None:
+        seen.append(asdict(runner.options) | {"all_traces": None})
+
+    monkeypatch.setattr(Runner, "instantiate", instantiate)
+    (file,) = copied([MODELS / "blocked.model"])
+    run("check", file)
+    assert modelcheck.check(file).status is Status.UNDECIDED, "no check has run"
+    project.runpytest()
+    assert seen == [seen[0]] * 3
