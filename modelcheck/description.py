@@ -8,6 +8,9 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Check
+from modelcheck.recursion import (
+    deep_recursion,
+)
 from modelcheck.report import snippet
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.report import check_report, simulation_report
@@ -24,6 +27,7 @@ from modelcheck.running.result import FileResult
 from modelcheck.text import WIDTH, wrap
 
 
+@deep_recursion()
 def describe(what: Result | SpecError | Diagnostic, *, width: int = WIDTH) -> str:
     """Format a result or an error as the command line does, without a final newline.
 

@@ -187,10 +187,15 @@ def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ModelFile 
     """Return a collector for a `.model` file that is to be tested (a pytest hook)."""
     if file_path.suffix != SUFFIX:
         return None
-    if parent.config.stash[_OPTIONS].collect or parent.session.isinitpath(file_path):
-        collected: ModelFile = ModelFile.from_parent(parent, path=file_path)
-        return collected
-    return None
+    if not parent.session.isinitpath(file_path):
+        if not parent.config.stash[_OPTIONS].collect:
+            return None
+        from modelcheck.parse.foreign_files import is_foreign
+
+        if is_foreign(file_path):
+            return None
+    collected: ModelFile = ModelFile.from_parent(parent, path=file_path)
+    return collected
 
 
 class ModelFile(pytest.File):
@@ -227,12 +232,15 @@ class ModelFile(pytest.File):
 
         from modelcheck.description import describe
         from modelcheck.diagnostics import Severity, SpecError
+        from modelcheck.recursion import deep_recursion
         from modelcheck.running.vacuity import from_coverage_data
 
         outcomes = [from_coverage_data(self.file[name], coverage[name]) for name in self.file]
+        with deep_recursion():
+            result = _runner(self.config).finish_file(self.file, outcomes)
         errors = []
         with catch_warnings_for_item(self.config, self.ihook, when="runtest", item=None):
-            for found in _runner(self.config).finish_file(self.file, outcomes).vacuity:
+            for found in result.vacuity:
                 if found.severity is Severity.ERROR:
                     errors.append(found)
                     continue
@@ -299,11 +307,12 @@ class CheckItem(_Item):
         """Run the check, and raise NotPassed unless its outcome is as expected."""
         from modelcheck import shipped
         from modelcheck.description import describe
+        from modelcheck.recursion import deep_recursion
         from modelcheck.running.reports import whole_report
         from modelcheck.running.vacuity import coverage_data
 
         runner = _runner(self.config)
-        with _interrupted_here():
+        with deep_recursion(), _interrupted_here():
             outcome = runner.run_check(self.file, self.name)
             assert outcome is not None  # the default reporter swallows no error
             with _within_time_limit(self.config, "the report"):
@@ -340,11 +349,16 @@ class ProofItem(_Item):
     def runtest(self) -> None:
         """Run the proof, and raise NotPassed unless everything is proved."""
         from modelcheck import api
+        from modelcheck.recursion import deep_recursion
         from modelcheck.report.proofs.report import proof_report
         from modelcheck.solver.queries import ProofOptions
 
         options = ProofOptions().with_time_limit(self.config.stash[_OPTIONS].seconds)
-        with _interrupted_here(), _within_time_limit(self.config, "the evaluation of constants"):
+        with (
+            deep_recursion(),
+            _interrupted_here(),
+            _within_time_limit(self.config, "the evaluation of constants"),
+        ):
             (result,) = api.prove(self.file, self.name, options)
             report = proof_report(
                 result, self.report_options, self.file.path, self.info.span, self.command

@@ -28,10 +28,10 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds, ExpectProperty, has_only_scenarios
 from modelcheck.model.settings import Settings, SettingsLike, as_names
+from modelcheck.recursion import deep_recursion, under_users_limit
 from modelcheck.results.outcome import Outcome
 from modelcheck.running.file import CheckOrigin, LoadedFile
-from modelcheck.running.recursion import allow_deep_recursion as allow_deep_recursion
-from modelcheck.running.recursion import rejecting_long_chains
+from modelcheck.running.long_chains import rejecting_long_chains
 from modelcheck.running.search import ENGINES as ENGINES
 from modelcheck.running.search import scenario_results
 from modelcheck.source import Source, Span
@@ -213,6 +213,7 @@ class File:
         return tuple(self.resolved.table.rules)
 
     @property
+    @deep_recursion()
     def rule_guards(self) -> dict[str, list[Span]]:
         """The lines of each of the file's own named rules that consists only of `when` lines.
 
@@ -234,6 +235,7 @@ class File:
         lines = (line for each in parts for line in each.template.declaration.presentation)
         return bool(self.checks) and any(isinstance(each, tree.SettingList) for each in lines)
 
+    @deep_recursion()
     def axes(self, settings: SettingsLike = None) -> tuple[Axis, ...]:
         """Return the axes of the file's matrix that `settings` does not fix. Raises SpecError.
 
@@ -260,6 +262,7 @@ class File:
             raise SpecError([too_many_cells(total)])
         return axes
 
+    @deep_recursion()
     def cells(
         self,
         name: str,
@@ -298,6 +301,7 @@ class File:
         check = evolve(self.instance(name, replaced), expectations=(ExpectHolds(),))
         return (Cell(place, check, False),)
 
+    @deep_recursion()
     def unchanged_checks(self, settings: SettingsLike = None) -> tuple[str, ...]:
         """The names of the checks that already have these settings; none if they set faults.
 
@@ -382,11 +386,11 @@ def load_file(path: Path) -> File:
     return load_source(read_source(path))
 
 
+@deep_recursion()
 def load_source(source: Source) -> File:
     """Load a model file from text in memory, reading its imports from disk. Raises SpecError."""
     from modelcheck.parse.stored import parse
 
-    allow_deep_recursion()
     return load_parsed(source, parse(source))
 
 
@@ -426,17 +430,18 @@ def decode(path: str, data: bytes) -> Source:
     return decode(path, data)
 
 
+@deep_recursion()
 def declared_names(source: Source, kind: str) -> list[str]:
     """Return the names of each "check" or "proof" that parses, whatever errors the file has."""
     from modelcheck.parse import tree
     from modelcheck.parse.parser import parse_partly
 
-    allow_deep_recursion()
     wanted: type[tree.Check | tree.Proof] = tree.Check if kind == "check" else tree.Proof
     declarations = parse_partly(source, Collector()).declarations
     return [each.name.name for each in declarations if isinstance(each, wanted)]
 
 
+@deep_recursion()
 def format_source(source: Source) -> str:
     """Return a source text in canonical layout. Raises SpecError if it does not parse.
 
@@ -444,7 +449,6 @@ def format_source(source: Source) -> str:
     """
     from modelcheck.parse.formatter import format_text
 
-    allow_deep_recursion()
     first_line, line_feed, _ = source.text.partition("\n")
     ending = "\r\n" if line_feed and first_line.endswith("\r") else "\n"
     return format_text(source).replace("\n", ending)
@@ -539,6 +543,7 @@ def simulate(
     from modelcheck.diagnose.why_not import unknown_action
     from modelcheck.native.simulation.simulate import SimulationOptions
 
+    progress = under_users_limit(progress)
     options = options or SimulationOptions()
     actions = check.model.actions
     if unknown := dict(options.weights).keys() - {each.name for each in actions}:
@@ -587,6 +592,8 @@ def prove(
     from modelcheck.results.proof import ProofResults
     from modelcheck.solver.queries import ProofOptions
 
+    progress = under_users_limit(progress)
+    early = under_users_limit(early)
     file = file if isinstance(file, File) else load(file)
     overrides = as_overrides(Settings.of(settings))
     if overrides.faults is not None:

@@ -13,6 +13,9 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.native.options import SearchOptions, default_search_options
+from modelcheck.recursion import (
+    under_users_limit,
+)
 from modelcheck.results.progress import Progress
 from modelcheck.running.options import CheckOptions, Vacuity
 from modelcheck.running.reporter import Reporter
@@ -108,4 +111,4 @@ class _ProgressReporter(Reporter):
     def searching(
         self, label: str, seconds: float | None
     ) -> AbstractContextManager[Progress | None]:
-        return nullcontext(self.progress)
+        return nullcontext(under_users_limit(self.progress))

@@ -38,6 +38,9 @@ from modelcheck.model.types import (
     Union,
 )
 from modelcheck.model.values import State, Value, show, values_of
+from modelcheck.recursion import (
+    deep_recursion,
+)
 from modelcheck.report.trace.cells import named_slots, step_name
 from modelcheck.report.trace.violation import report
 from modelcheck.results.outcome import Outcome
@@ -212,6 +215,7 @@ def arguments_as_dict(step: Step) -> dict[str, Plain]:
 # --- text ----------------------------------------------------------------------------
 
 
+@deep_recursion()
 def violation_message(outcome: Outcome, name: str) -> str | None:
     """Return what went wrong in the words of the violated property `name`: its `otherwise` line.
 
@@ -221,6 +225,7 @@ def violation_message(outcome: Outcome, name: str) -> str | None:
     return message_of(outcome.check.model, outcome[name])
 
 
+@deep_recursion()
 def describe_trace(outcome: Outcome, name: str, *, full: bool = False, width: int = WIDTH) -> str:
     """Format the trace of a property or runtime error as a table, without a final newline.
 

@@ -46,10 +46,16 @@ from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.model import Check, Liveness, Refinement, is_lemma
 from modelcheck.native.options import SearchOptions
+from modelcheck.recursion import (
+    deep_recursion,
+    under_users_limit,
+    users_recursion_limit,
+)
 from modelcheck.results.outcome import Outcome, declared
 from modelcheck.running.search import search
 
 
+@deep_recursion()
 def audit(
     file: api.File | str | os.PathLike[str],
     *checks: str,
@@ -76,6 +82,8 @@ def audit(
     with `strict`: up to one search per check for each of about two mutants per line of an action,
     and about 10 times `states` more in the larger instances.
     """
+    progress = under_users_limit(progress)
+    on_section = users_recursion_limit()(on_section)
     settings = AuditSettings(**options)
     file = file if isinstance(file, api.File) else api.load(file)
     started = time.monotonic()

@@ -28,6 +28,9 @@ from modelcheck.model.deadline import Deadline
 from modelcheck.model.model import Check
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.options import Hunting, SearchOptions
+from modelcheck.recursion import (
+    deep_recursion,
+)
 from modelcheck.results.expectations import (
     all_decided,
     foresees,
@@ -175,6 +178,7 @@ class Hunt:
 
     # --- in the thread of the hunt ---
 
+    @deep_recursion()
     def _hunt(self) -> None:
         from modelcheck.native.budget import OutOfMemory
         from modelcheck.native.layout import Unsupported

@@ -8,6 +8,9 @@ import click
 
 from modelcheck.commands.help import GroupedCommand
 from modelcheck.commands.terminal import INVALID_INPUT, complain
+from modelcheck.recursion import (
+    deep_recursion,
+)
 
 _START = """\
 modelcheck explores every state that a protocol can reach, and shows the
@@ -39,6 +42,11 @@ class Program(click.Group):
             complain(_START)
             ctx.exit(INVALID_INPUT)  # `modelcheck $FILES` without files has checked nothing
         return super().parse_args(ctx, args)
+
+    def invoke(self, ctx: click.Context) -> object:
+        """Run the command, under a recursion limit that suffices for deeply nested expressions."""
+        with deep_recursion():
+            return super().invoke(ctx)
 
     def resolve_command(
         self, ctx: click.Context, args: list[str]

@@ -32,6 +32,9 @@ from modelcheck.lsp.index import BOUND, Symbol, declared_by
 from modelcheck.lsp.runs import ALL, Runs
 from modelcheck.lsp.workspace import Analysis, Workspace, imported
 from modelcheck.parse import tree
+from modelcheck.recursion import (
+    deep_recursion,
+)
 from modelcheck.source import Source, Span, one_line
 
 RUN, STOP, SHOW = "modelcheck.run", "modelcheck.stop", "modelcheck.show"
@@ -452,9 +455,9 @@ _FEATURES: Final[dict[str, Any]] = {
 }
 
 
+@deep_recursion()
 def serve(version: str) -> None:
     """Run the language server on standard input and output until the client exits."""
-    api.allow_deep_recursion()
     threading.stack_size(64 << 20)  # as deep as the main thread, on any system
     with TemporaryDirectory(prefix="modelcheck-", ignore_cleanup_errors=True) as folder:
         server = Server(version, folder)

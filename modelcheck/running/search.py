@@ -16,7 +16,7 @@ from modelcheck.model.model import Check, has_only_scenarios
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.progress import Progress
-from modelcheck.running.recursion import rejecting_long_chains
+from modelcheck.running.long_chains import rejecting_long_chains
 
 ENGINES = ("native", "reference")
 """The names of the search engines; the first is the default."""

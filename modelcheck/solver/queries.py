@@ -27,6 +27,9 @@ from attrs import evolve, field
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import OutOfTime, stopping_when
+from modelcheck.recursion import (
+    deep_recursion,
+)
 from modelcheck.results.query_subject import Consequence, Subject
 from modelcheck.solver import interruptible
 from modelcheck.solver.formulas.algebra import Expr, term_of
@@ -597,7 +600,7 @@ def ask_all(
                     copy = _Copy(
                         each.about, each.name, each.line, (*_copied(each.assertions),), each
                     )
-                    future = pool.submit(ask, copy, settings, dropped)
+                    future = pool.submit(deep_recursion()(ask), copy, settings, dropped)
                 ahead.append((each, future))
                 while ahead and (ahead[0][1].done() or len(ahead) > 4 * settings.threads):
                     query, answer = ahead.popleft()

@@ -23,6 +23,9 @@ from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.settings import SettingsLike
+from modelcheck.recursion import (
+    deep_recursion,
+)
 from modelcheck.report import snippet
 from modelcheck.results.result import Status
 from modelcheck.writing import write_named
@@ -119,7 +122,8 @@ def drive(
         error.add_note(snippet.diagnostics(error.diagnostics, _WIDTH))
         raise error.with_traceback(None) from error.__cause__
     if result.failure is not None and svg is not None:
-        write_named(Path(svg), picture(result))
+        with deep_recursion():
+            write_named(Path(svg), picture(result))
     if result.status is Status.FAIL:
         raise Mismatch(result) from (None if result.failure is None else result.failure.cause)
     if not result:
@@ -194,6 +198,7 @@ def _run(
             return drive_without_model(name, adapter, options, _WIDTH, on_step)
     if len(arguments) < 2 or not isinstance(check := arguments[0], str):
         raise TypeError("the path of a model must be followed by a check's name and an adapter")
-    tested = Subject(api.load(subject), check, settings)
-    with PythonAdapter(arguments[1], arguments[2:], options.timeout, loop) as adapter:
-        return drive_adapter(tested, adapter, options, width=_WIDTH, on_step=on_step)
+    with deep_recursion():
+        tested = Subject(api.load(subject), check, settings)
+        with PythonAdapter(arguments[1], arguments[2:], options.timeout, loop) as adapter:
+            return drive_adapter(tested, adapter, options, width=_WIDTH, on_step=on_step)

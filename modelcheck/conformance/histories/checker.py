@@ -31,6 +31,9 @@ from modelcheck.model.memory_watch import MemoryWatch
 from modelcheck.model.model import Linearizable
 from modelcheck.model.settings import as_names
 from modelcheck.model.stopping import OutOfTime, stopping_when
+from modelcheck.recursion import (
+    deep_recursion,
+)
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.text import plural
 
@@ -40,6 +43,7 @@ MAX_STATES = 2_000_000
 Progress = Callable[[tuple[str, int, int | None]], object]
 
 
+@deep_recursion()
 def check_history(
     object: str,
     logs: str | os.PathLike[str] | Iterable[str | os.PathLike[str]],

@@ -61,6 +61,10 @@ from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.terms import Truth, Universe
 from modelcheck.model.types import Range
 from modelcheck.model.visit import conjuncts, walk
+from modelcheck.recursion import (
+    deep_recursion,
+    under_users_limit,
+)
 from modelcheck.results.caveats import Caveats, Gap
 
 MOST_STATES = 100_000
@@ -94,6 +98,7 @@ class LogProgress(NamedTuple):
     total: int | None
 
 
+@deep_recursion()
 def conform(
     file: api.File | LogPath,
     check: str,
@@ -140,6 +145,8 @@ def conform(
     >>> conform("fencing/fenced_leader", "fenced", "docs/examples/logs/store.jsonl").verdict
     'explained'
     """
+    progress = under_users_limit(progress)
+    on_verdict = under_users_limit(on_verdict)
     loaded = file if isinstance(file, api.File) else api.load(file)
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
     request = Request(loaded, check, Settings.of(settings), require_stop=require_stop)

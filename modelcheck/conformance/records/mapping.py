@@ -17,6 +17,9 @@ from typing import Any, TypeAlias
 from modelcheck.conformance.records.json_lines import Line
 from modelcheck.diagnostics import Diagnostic, Label, SpecError, hint
 from modelcheck.model.stopping import OutOfTime, polling
+from modelcheck.recursion import (
+    users_recursion_limit,
+)
 
 MappingFunction: TypeAlias = Callable[..., Any]
 """Takes a record, and returns None, an event, or several events. It may also be a generator."""
@@ -90,7 +93,7 @@ def _json_value(value: object) -> object:
 def _reporting(subject: str, line: Line | None) -> Iterator[None]:
     """Open a block of the user's code. What that prints must not get into a JSON report."""
     try:
-        with redirect_stdout(sys.stderr):
+        with redirect_stdout(sys.stderr), users_recursion_limit():
             yield
     except (OutOfTime, SpecError):
         raise

@@ -7,7 +7,6 @@ from collections.abc import Mapping
 
 from attrs import evolve, frozen
 
-from modelcheck.api import allow_deep_recursion
 from modelcheck.model.capacities import SIZES
 from modelcheck.model.model import Check
 from modelcheck.parse import tree
@@ -37,7 +36,6 @@ class Loaded:
 
 def load(files: Mapping[str, str]) -> Loaded:
     """The model among the files. Raises SpecError."""
-    allow_deep_recursion()
     trees: dict[str, tree.File] = {}
 
     def read(importing: str, path: str) -> tuple[Source, tree.File] | None:

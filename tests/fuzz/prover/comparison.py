@@ -85,7 +85,6 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
 def load(text: str) -> api.File:
     """As `api.load_source`, but without filling the user's cache of syntax trees."""
     source = Source("drawn.model", text)
-    api.allow_deep_recursion()
     return api.load_tree(source, parse(source), api._read_import)
 
 

@@ -9,7 +9,6 @@ from typing import Any
 import attrs
 import pytest
 
-from modelcheck import api
 from modelcheck.lsp.index import WORD
 from modelcheck.lsp.rename import NotRenamed, rename
 from modelcheck.lsp.workspace import Workspace
@@ -47,7 +46,6 @@ def assert_alike(old: Any, new: Any, seen: set[tuple[int, int]]) -> None:
 
 @pytest.mark.parametrize("path", [*corpus.sweep(), *WITH_PROCESSES])
 def test_a_file_means_the_same_with_all_its_names_renamed(path: Path) -> None:
-    api.allow_deep_recursion()
     old = Workspace().analysis(str(path))
     source, named = old.source, (tree.Identifier, tree.Name, tree.Upper, tree.NamedType)
     # Types of two protocols agree by the names of their forms and fields; `rename` refuses those.

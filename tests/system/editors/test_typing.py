@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from modelcheck import api, shipped
+from modelcheck import shipped
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.hover import hover
 from modelcheck.lsp.workspace import Workspace
@@ -15,7 +15,6 @@ from tests import corpus
 
 @pytest.mark.parametrize("rounds", [30, pytest.param(300, marks=pytest.mark.nightly)])
 def test_a_line_may_end_anywhere(rounds: int) -> None:
-    api.allow_deep_recursion()
     chance = random.Random(rounds)
     paths = sorted([*shipped.specs_directory().glob("*.model"), *corpus.MODELS])
     for path in chance.choices(paths, k=rounds):

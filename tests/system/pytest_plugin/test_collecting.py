@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from textwrap import indent
+
 import pytest
+
+from .conftest import LAMP
 
 
 def collected(run: pytest.RunResult) -> list[str]:
@@ -74,6 +78,39 @@ def test_other_suffixes_and_directories_are_left_alone(project: pytest.Pytester)
     (project.path / "weights.model").mkdir()
     run = project.runpytest()
     assert run.ret == pytest.ExitCode.NO_TESTS_COLLECTED
+
+
+FOREIGN = {
+    "tokenizer": b"\n\x0e\n\x05<unk>\x15\0\0\0\0\x18\x02\xff\xfe\nstate\n",
+    "ranks": b"IQ== 0\nIg== 1\n",
+    "vectors": b"2 2\nstate 0.1 0.2\ncheck -0.3 0.4\n",
+    "svm": b"svm_type c_svc\nkernel_type rbf\n",
+    "mesh": b'<?xml version="1.0"?>\n<model unit="millimeter"/>\n',
+}
+
+BROKEN = {
+    "heading": LAMP.replace("protocol", "module").encode(),
+    "only_heading": b"protocl Lamp\n",
+    "conflict": f"<<<<<<< HEAD\n{LAMP}".encode(),
+    "indented": indent(LAMP, "  ").encode(),
+    "utf16": LAMP.encode("utf-16"),
+    "latin1": f"# caf\xe9\n{LAMP}".encode("latin-1"),
+    "zero": f"{LAMP}\0".encode(),
+    "library": b"type Colour = = Red\n",
+}
+
+
+def test_a_file_of_another_program_is_ignored_unless_it_is_named(lamp: pytest.Pytester) -> None:
+    for name, data in FOREIGN.items():
+        (lamp.path / f"{name}.model").write_bytes(data)
+    lamp.runpytest().assert_outcomes(passed=2)
+    lamp.runpytest("tokenizer.model", "svm.model").assert_outcomes(errors=2)
+
+
+def test_a_broken_model_is_never_ignored(project: pytest.Pytester) -> None:
+    for name, data in BROKEN.items():
+        (project.path / f"{name}.model").write_bytes(data)
+    project.runpytest().assert_outcomes(errors=len(BROKEN))
 
 
 def test_collecting_can_be_switched_off(typo: pytest.Pytester) -> None:

@@ -29,6 +29,10 @@ from modelcheck.conformance.drive.pausing.activity import CURRENT, Activity
 from modelcheck.conformance.drive.pausing.bypasses import Bypasses
 from modelcheck.conformance.drive.pausing.pauses import Killed
 from modelcheck.conformance.drive.pausing.stacks import awaiting_frames, thread_frames
+from modelcheck.recursion import (
+    suspend_deep_recursion,
+    users_recursion_limit,
+)
 
 _GRACE_SECONDS = 1.0
 """How long a function that was told to end is waited for."""
@@ -176,6 +180,7 @@ class Threads:
         if (worker := next((each for each in workers if each.is_free), None)) is None:
             workers.append(worker := _Worker(self._run))
         worker.work = work
+        suspend_deep_recursion()  # the function may begin before `wait` does
         worker.queue.put(work)
 
     def start_in_loop(self, work: Work) -> None:
@@ -191,12 +196,14 @@ class Threads:
         def create() -> None:
             work.task = asyncio.Task(self._run_task(work), loop=loop, context=context)
 
+        suspend_deep_recursion()  # the function may begin before `wait` does
         loop.call_soon_threadsafe(create)
 
     def retire(self, caller: str | None) -> None:
         """Give a caller new threads, without the thread-local data of a process that has died."""
         self._end(self._workers.pop(caller, []))
 
+    @users_recursion_limit()
     def wait(self, seconds: float, until: Callable[[], object]) -> bool:
         """Return true when a condition holds after a function has ended, or after `wake`."""
         end = time.monotonic() + seconds

@@ -1,21 +1,14 @@
-"""Handles models whose expressions nest more deeply than Python's recursion limit allows."""
+"""Rejects a model that is too deep even for the raised recursion limit."""
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
 from modelcheck.diagnostics import SpecError
-
-_DEEPEST_RECURSION = 20_000
-"""The recursion limit. Expressions can nest more deeply than Python's default limit allows."""
-
-
-def allow_deep_recursion() -> None:
-    """Raise Python's recursion limit; never lower what a caller has set."""
-    if sys.getrecursionlimit() < _DEEPEST_RECURSION:
-        sys.setrecursionlimit(_DEEPEST_RECURSION)
+from modelcheck.recursion import (
+    deep_recursion,
+)
 
 
 @contextmanager
@@ -24,9 +17,9 @@ def rejecting_long_chains() -> Iterator[None]:
 
     Each definition is shallow by itself, so the parser cannot detect such a chain.
     """
-    allow_deep_recursion()
     try:
-        yield
+        with deep_recursion():
+            yield
     except RecursionError:
         from modelcheck.report.usage_errors import long_chain
 

@@ -1,0 +1,240 @@
+"""A public function leaves the process as it was, and runs callbacks under the user's limit."""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import inspect
+import json
+import os
+import signal
+import sys
+import threading
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from functools import cache
+from pathlib import Path
+
+import pytest
+
+import modelcheck
+from modelcheck.recursion import DEEPEST_RECURSION, deep_recursion, users_recursion_limit
+from tests.command import run
+
+USERS_LIMIT = 400
+DEPTH = 150
+"""The length of a chain of definitions. Each takes several frames, so it exceeds `USERS_LIMIT`."""
+
+CHAIN = "\n".join(f"let flip{n + 1} = not flip{n}" for n in range(DEPTH))
+MODEL = f"""\
+protocol Counter
+param MAX: int = 2
+state
+  counter
+    value: 0..3 = 0
+let flip0 = counter.value < 3
+{CHAIN}
+action up
+  when counter.value < MAX
+  counter.value += 1
+stops when true
+invariant Low
+  flip{DEPTH}
+  otherwise "it is {{flip{DEPTH}}}"
+check small
+  expect holds
+check large
+  MAX = 3
+  expect Low fails
+proof Always
+  with MAX = 2
+  Low by induction
+"""
+FILE = "counter.model"
+
+HISTORY = [
+    {"call": "write", "args": [1], "by": "ann"},
+    {"return": None, "by": "ann"},
+    {"call": "read", "by": "bob"},
+    {"return": 1, "by": "bob"},
+]
+
+limits_seen: set[int] = set()
+
+
+def callback(*_: object) -> None:
+    limits_seen.add(sys.getrecursionlimit())
+
+
+def mapping(record: object) -> object:
+    callback()
+    return record
+
+
+class Counter:
+    atomic = True
+
+    def __init__(self) -> None:
+        callback()
+        self.value = 0
+
+    def up(self) -> None:
+        callback()
+        self.value = min(self.value + 1, 2)
+
+    def observe(self) -> dict[str, int]:
+        callback()
+        return {"counter.value": self.value}
+
+
+class CounterWithProxy(Counter):
+    def setup(self) -> None:
+        modelcheck.through(5432)  # inside `drive`, which closes the proxy
+
+
+@pytest.fixture(autouse=True)
+def _users_process(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    monkeypatch.chdir(tmp_path)
+    Path(FILE).write_text(MODEL, "utf-8")
+    Path("log.jsonl").write_text('{"step": "up"}\n' * 2, "utf-8")
+    Path("history.jsonl").write_text("\n".join(map(json.dumps, HISTORY)), "utf-8")
+    limits_seen.clear()
+    before = sys.getrecursionlimit()
+    sys.setrecursionlimit(USERS_LIMIT)
+    yield
+    sys.setrecursionlimit(before)
+
+
+def process_settings() -> dict[str, object]:
+    return {
+        "recursion limit": sys.getrecursionlimit(),
+        "signal handlers": {each: signal.getsignal(each) for each in signal.valid_signals()},
+        "garbage collector": (gc.isenabled(), gc.get_threshold(), gc.get_debug(), [*gc.callbacks]),
+        "environment": dict(os.environ),
+        "directory": os.getcwd(),
+        "import path": list(sys.path),
+        "hooks": (sys.unraisablehook, sys.excepthook, threading.excepthook),
+    }
+
+
+@cache
+def violated() -> modelcheck.Outcome:
+    return modelcheck.check(FILE, "small", settings={"MAX": 3}, engine="reference")
+
+
+def trace() -> modelcheck.Trace:
+    return violated()["Low"].trace
+
+
+WITH_USERS_CODE: dict[str, Callable[[], object]] = {
+    "check": lambda: modelcheck.check(FILE, progress=callback).warnings,
+    "simulate": lambda: modelcheck.simulate(modelcheck.load(FILE)["large"], progress=callback),
+    "prove": lambda: modelcheck.prove(FILE, progress=callback),
+    "audit": lambda: modelcheck.audit(
+        FILE, lines=[DEPTH + 8], larger=0, processes=1, progress=callback, on_section=callback
+    ),
+    "conform": lambda: modelcheck.conform(
+        FILE, "small", "log.jsonl", map=mapping, progress=callback, on_verdict=callback
+    ),
+    "check_history": lambda: modelcheck.check_history(
+        "Register(Value = int, first = 0)", "history.jsonl", map=mapping
+    ),
+    "drive": lambda: modelcheck.drive(FILE, "small", Counter, steps=20),
+    "drive_async": lambda: asyncio.run(modelcheck.drive_async(FILE, "small", Counter, steps=20)),
+    "through": lambda: modelcheck.drive(FILE, "small", CounterWithProxy, steps=20),
+}
+
+CALLS: dict[str, Callable[[], object]] = {
+    **WITH_USERS_CODE,
+    "load": lambda: modelcheck.load(FILE).instance("small"),
+    "describe": lambda: modelcheck.describe(violated()),
+    "describe_trace": lambda: modelcheck.describe_trace(violated(), "Low"),
+    "violation_message": lambda: modelcheck.violation_message(violated(), "Low"),
+    "walk": lambda: [callback() for _ in modelcheck.walk(violated().check.model, trace())],
+    "state_as_dict": lambda: modelcheck.state_as_dict(violated().check.model, trace().states[0]),
+    "arguments_as_dict": lambda: modelcheck.arguments_as_dict(trace().steps[0]),
+    "reason_text": lambda: modelcheck.reason_text(violated()["Low"].reason),
+    "pause": lambda: modelcheck.pause(),
+    "must_take": lambda: modelcheck.must_take("up"),
+    "may_take": lambda: modelcheck.may_take("up"),
+    "take_if_enabled": lambda: modelcheck.take_if_enabled("up"),
+}
+
+
+def test_every_public_function_has_a_case() -> None:
+    public = {name for name in modelcheck.__all__ if inspect.isfunction(getattr(modelcheck, name))}
+    assert public == set(CALLS)
+
+
+@pytest.mark.parametrize("name", CALLS)
+def test_a_call_leaves_the_process_as_it_was(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    # Otherwise timing decides whether `progress` is also called from deep inside the chain.
+    monkeypatch.setattr("modelcheck.model.stopping._BETWEEN_CHECKS_SECONDS", 1e9)
+    before = process_settings()
+    CALLS[name]()
+    assert process_settings() == before
+    assert limits_seen <= {USERS_LIMIT}
+    if name in WITH_USERS_CODE and name != "simulate":  # which reports only after some time
+        assert limits_seen
+
+
+def test_the_model_needs_more_than_the_users_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("modelcheck.recursion.DEEPEST_RECURSION", USERS_LIMIT)
+    with pytest.raises(modelcheck.SpecError) as raised:
+        modelcheck.check(FILE)
+    assert raised.value.diagnostics[0].id == "too-deep"
+
+
+def test_a_call_that_raises_leaves_the_process_as_it_was() -> None:
+    before = process_settings()
+    with pytest.raises(modelcheck.SpecError):
+        modelcheck.check(FILE, "unknown")
+    with pytest.raises(ZeroDivisionError):
+        modelcheck.check(FILE, engine="reference", progress=lambda _: 1 / 0)
+    with pytest.raises(modelcheck.Mismatch):
+        modelcheck.drive(FILE, "small", Counter, settings={"MAX": 1}, svg="failure.svg")
+    assert process_settings() == before
+
+
+def test_the_command_raises_the_limit_for_its_reports_too() -> None:
+    ran = run("check", FILE, "small", "-D", "MAX=3", "--engine", "reference")
+    assert (ran.code, ran.err) == (1, "")
+
+
+def test_other_tests_keep_their_limit_beside_a_model(pytester: pytest.Pytester) -> None:
+    pytester.makefile(".model", counter=MODEL)
+    pytester.makeconftest(f"import sys\nsys.setrecursionlimit({USERS_LIMIT})")
+    pytester.makepyfile(
+        f"import sys\ndef test_limit():\n    assert sys.getrecursionlimit() == {USERS_LIMIT}"
+    )
+    pytester.runpytest_subprocess().assert_outcomes(passed=4)
+
+
+def test_the_limit_stays_raised_while_another_thread_needs_it() -> None:
+    other = deep_recursion()
+    with ThreadPoolExecutor(1) as pool:
+        with deep_recursion():
+            pool.submit(other.__enter__).result()
+        assert sys.getrecursionlimit() == DEEPEST_RECURSION
+        pool.submit(other.__exit__, None, None, None).result()
+    assert sys.getrecursionlimit() == USERS_LIMIT
+
+
+def test_a_limit_that_the_users_code_sets_is_kept() -> None:
+    with deep_recursion():
+        with users_recursion_limit():
+            sys.setrecursionlimit(3000)
+        assert sys.getrecursionlimit() == DEEPEST_RECURSION
+    assert sys.getrecursionlimit() == 3000
+
+
+def test_a_callback_does_not_fail_for_the_depth_of_our_own_stack() -> None:
+    def descend(levels: int) -> None:
+        if levels:
+            descend(levels - 1)
+        else:
+            users_recursion_limit()(callback)()
+
+    with deep_recursion():
+        descend(2 * USERS_LIMIT)
+    assert limits_seen == {DEEPEST_RECURSION}
