@@ -1,1 +1,1 @@
-"""The implementations of the commands that `cli.py` declares. Only `terminal.py` prints."""
+"""The implementations of the commands in `declarations/`. Only `terminal.py` prints."""

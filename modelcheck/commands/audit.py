@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
-from typing import Any
 
-from attrs import evolve
+from attrs import asdict, evolve
 
 from modelcheck import api, shipped
 from modelcheck.auditing.audit import audit
@@ -21,14 +20,13 @@ from modelcheck.running.options import CheckOptions
 
 
 def audit_file(
-    options: CheckOptions, out: Console, file: api.File, checks: Sequence[str], **settings: Any
+    options: CheckOptions,
+    out: Console,
+    file: api.File,
+    checks: Sequence[str],
+    settings: AuditSettings,
 ) -> None:
-    """Audit the named checks of a file, or all, and print each section of the result once known.
-
-    settings  the fields of `AuditSettings` that are not among the shared options
-    """
-    settings["states"] = options.limits.states or AuditSettings().states
-    settings |= {"seconds": options.limits.seconds, "processes": options.search.threads}
+    """Audit the named checks of a file, or all, and print each section once it is known."""
     called = shipped.called(file.path)
     command = partial(options.command, called)
     interruption.start_item(None)  # the audit watches `--seconds` by itself
@@ -46,7 +44,8 @@ def audit_file(
                     for paragraph in paragraphs_of(so_far, section, out.report_options, command):
                         out.say_apart(paragraph)
 
-            result = audit(file, *checks, progress=advance, on_section=show, **settings)
+            keywords = asdict(settings, recurse=False)
+            result = audit(file, *checks, progress=advance, on_section=show, **keywords)
         with interruption.held():
             report = audit_report(result, out.report_options, command)
             out.record(report)

@@ -168,7 +168,7 @@ class TerminalReporter(Reporter):
 
     def _final_report(self, file: LoadedFile, outcome: Outcome, *, has_bug: bool) -> Report:
         """Build the report for the JSON document and the CI files, with all causes and sizes."""
-        from modelcheck.commands.ci_files import BUG_SUMMARY
+        from modelcheck.commands.ci_files import BUG_SUMMARY  # slow to load
 
         layout = self.out.report_options
         report = report_of(file, outcome, self.options, layout)
@@ -197,7 +197,7 @@ def report_of(
     """
     report = verdict_report(file.path, outcome, options, evolve(layout, declared=False), columns)
     if layout.pages:
-        from modelcheck.browse.static_report import with_pages
+        from modelcheck.browse.static_report import with_pages  # slow to load
 
         assert isinstance(file, api.File)
         name = outcome.check.name

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any
 
 from attrs import evolve
 
@@ -44,14 +43,15 @@ class Conforming:
         file: api.File,
         check: str,
         logs: Sequence[str],
+        *,
         unlogged: Sequence[str],
         opaque: Sequence[str],
-        **flags: Any,
+        unordered: bool,
+        require_stop: bool,
     ) -> None:
         """Check logs against a check of a model, and print the result.
 
         unlogged, opaque  the values of the options, each a list of names separated by commas
-        flags             further arguments of `conform`
         """
         with self.out.guarded(f"logs against {check} of {file.path}"):
             with stages(check, "events") as bar:
@@ -73,12 +73,13 @@ class Conforming:
                     skew=self.skew,
                     unlogged=_names(unlogged),
                     opaque=_names(opaque),
+                    unordered=unordered,
+                    require_stop=require_stop,
                     waive=self.waivers,
                     settings=self.options.settings,
                     limits=self.options.limits,
                     progress=lambda so_far: bar.show(*so_far),
                     on_verdict=show_verdict,
-                    **flags,
                 )
             # The report gets its own time, even if the search has used up its own.
             self.out.start_item()

@@ -33,7 +33,7 @@ from modelcheck.commands.terminal import (
 from modelcheck.diagnostics import Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, OutOfTime, stopping_when
-from modelcheck.report import snippet
+from modelcheck.report import json_output, snippet
 from modelcheck.report.reports import Report, ReportOptions, diagnostic_report, with_own_problem
 from modelcheck.report.status import summary_line
 from modelcheck.results.result import Result, Status
@@ -222,7 +222,7 @@ class Console:
         return not self.codes
 
     def _write_ci_files(self) -> None:
-        from modelcheck.commands.ci_files import completed, written
+        from modelcheck.commands.ci_files import completed, written  # slow to load
 
         files = dict(self.ci_files)
         if self.format == "github" and (summary := os.environ.get("GITHUB_STEP_SUMMARY")):
@@ -257,8 +257,6 @@ class Console:
                 self._write_ci_files()
         if not (self.as_json and self._begun):
             return
-        from modelcheck.report import json_output
-
         with interruption.held():
             document = json_output.document(self._diagnostics.values(), self._json_results())
             self.printer.show(json.dumps(document, indent=2))
@@ -358,7 +356,7 @@ def _report_of_diagnostic(diagnostic: Diagnostic, code: int) -> Report:
 
 
 def _write_html(folder: Path, reports: Iterable[Report]) -> None:
-    from modelcheck.browse.static_report import report_entry, write_report
+    from modelcheck.browse.static_report import report_entry, write_report  # slow to load
 
     with rejecting_unwritable(folder):
         write_report(folder, "modelcheck report", map(report_entry, reports))

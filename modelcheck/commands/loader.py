@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
+import click
 from attrs import Factory
 
 from modelcheck import api, shipped
@@ -134,6 +135,27 @@ class Loader:
             else:  # an earlier directory may have brought the same file
                 named = real_path(found)
                 self.inside = [each for each in self.inside if real_path(each.path) != named]
+
+
+def load_single(out: Console, argument: str, otherwise: str) -> list[api.File]:
+    """Load the one file that an argument names; a list that is empty if loading failed.
+
+    Raises click.UsageError with the message `otherwise` if the argument names several files.
+    """
+    loader = Loader(out)
+    loader.load_path(argument)
+    files = loader.files
+    if len(files) > 1:
+        raise click.UsageError(otherwise)
+    return files
+
+
+def only_check(checks: Iterable[str]) -> str:
+    """Return the name of a file's only check. Raises click.UsageError unless there is one."""
+    names = list(checks)
+    if len(names) != 1:
+        raise click.UsageError(f"say which check: {', '.join(names) or 'there is none'}")
+    return names[0]
 
 
 def instance(options: CheckOptions, out: Console, file: api.File, name: str) -> Check | None:

@@ -1,12 +1,13 @@
-"""The top-level `modelcheck` command group: its help text and its default command."""
+"""The top-level `modelcheck` command group: its commands, help text and default command."""
 
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator, Mapping
+from importlib import import_module
 
 import click
 
-from modelcheck.commands.help import GroupedCommand
 from modelcheck.commands.terminal import INVALID_INPUT, complain
 from modelcheck.recursion import (
     deep_recursion,
@@ -28,13 +29,32 @@ _SECTIONS = {
     "Go further": ("audit", "simulate", "prove", "matrix"),
     "Test a real system": ("drive", "conform"),
     "Keep counterexamples as tests": ("record", "replay"),
+    "Other commands": ("format", "list", "lsp"),
 }
+"""All commands, under their headings in `--help`."""
+
+_NAMES = tuple(name for names in _SECTIONS.values() for name in names)
+
+
+class Commands(Mapping[str, click.Command]):
+    """The commands by name. Each is `run` in its module of `declarations`, imported on demand."""
+
+    def __getitem__(self, name: str) -> click.Command:
+        if name not in _NAMES:
+            raise KeyError(name)
+        module = import_module(f"modelcheck.commands.declarations.{name.replace('-', '_')}")
+        command: click.Command = module.run
+        return command
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(_NAMES)
+
+    def __len__(self) -> int:
+        return len(_NAMES)
 
 
 class Program(click.Group):
     """The click group of all commands, which treats `modelcheck FILE` as `check FILE`."""
-
-    command_class = GroupedCommand
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments; if there are none, print an introduction and exit with 2."""
@@ -65,9 +85,8 @@ class Program(click.Group):
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write the list of commands for `--help`, grouped into sections."""
-        others = sorted(set(self.commands).difference(*_SECTIONS.values()))
         width = max(map(len, self.commands))
-        for title, names in {**_SECTIONS, "Other commands": others}.items():
+        for title, names in _SECTIONS.items():
             with formatter.section(title):
                 formatter.write_dl(
                     [(n.ljust(width), self.commands[n].get_short_help_str(60)) for n in names]

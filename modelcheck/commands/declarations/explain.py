@@ -1,0 +1,33 @@
+"""The arguments and options of `modelcheck explain`."""
+
+from __future__ import annotations
+
+import click
+
+from modelcheck.commands.help import GroupedCommand
+from modelcheck.commands.terminal import Printer
+
+
+@click.command("explain", cls=GroupedCommand)
+@click.argument("words", nargs=-1, metavar="[TOPIC | ID | PAGE]")
+@click.option("--list", "list_", is_flag=True, help="List the ids of all diagnostics too.")
+def run(words: tuple[str, ...], list_: bool) -> int:
+    """Explain a term, an error or a modelling pattern.
+
+    A TOPIC is a word such as timeout, crash or quorum; without one, all are listed. An ID appears
+    in brackets in the first line of a diagnostic: two-writes. Any term of the glossary works too,
+    such as blocks or zombie.
+
+    The name of a shipped module, such as Topic, or of a model file explains its assumptions.
+
+    A PAGE is `sheet` (the syntax sheet), `skill` (a SKILL.md for coding agents), or one of the
+    references `language`, `modules` and `templates`, followed by the heading of a section.
+    """
+    from modelcheck.commands.explain import contents, explanation, no_page
+
+    phrase = " ".join(words)
+    text = explanation(phrase) if words and not list_ else contents(with_ids=list_)
+    if text is None:
+        raise click.UsageError(no_page(phrase))
+    Printer("never").show(text)
+    return 0
