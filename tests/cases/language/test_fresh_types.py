@@ -179,7 +179,8 @@ action switch
         ("use Meter(MAX = 2) as m", 2),
         ("use Meter(MAX = 2) as m\ninvariant I\n  m.total <= 2", 6),
         ("use Meter(MAX = 2) as m\ninvariant I\n  m.ticks <= 2", 6),
-        ("use Wrapper(MAX = 2) as w", 6),
+        ("use Wrapper(MAX = 2) as w", 2),
+        ("use Wrapper(MAX = 2) as w\ninvariant I\n  w.is_full or not w.is_full", 6),
         (
             "use Meter(MAX = 2) as m\ntemplate Low(N: int)\n  invariant I\n    m.total <= N\n"
             "use Low(N = 2)",
@@ -188,7 +189,7 @@ action switch
         ("use Meter(MAX = 2) as m\nstep S on m.tick\n  box.is_on' == box.is_on", 6),
     ],
 )
-def test_used_is_true_if_a_user_of_the_module_mentions_a_name(text: str, distinct: int) -> None:
+def test_used_is_true_if_a_user_of_the_module_depends_on_a_name(text: str, distinct: int) -> None:
     check = loaded(f"{METER}{text}\n")["only"]
     assert plain_search(check, engine="reference").stats.distinct == distinct
 

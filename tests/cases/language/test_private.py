@@ -32,11 +32,11 @@ def test_private_state_can_be_read_and_is_lost_in_a_crash() -> None:
 action connect(c in Client)
   db.open(c)
 action crash(c in Client)
-  when c.is_open
+  when c.db.is_open
   lose c
 stops when true
 invariant Counted
-  forall c in Client: c.is_open implies db.opened == 1
+  forall c in Client: c.db.is_open implies db.opened == 1
 check one
   Client = 1
   expect holds, distinct 3
@@ -50,8 +50,8 @@ check one
         "action a\n  db.opened -= 1",
         "action a(c in Client)\n  c.is_open := false",
         "action a(c in Client)\n  c.db.is_open := false",
-        "effect e(c: Client)\n  c.is_open := false",
-        "process p(c in Client)\n  action a\n    c.is_open := false",
+        "effect e(c: Client)\n  c.db.is_open := false",
+        "process p(c in Client)\n  action a\n    c.db.is_open := false",
         "action a(c in Client)\n  db.note(c)",
         "action a\n  db.wait()",
         "template Outer\n  use Sessions(Client = Client) as i\n  action a\n    i.opened := 0",

@@ -30,8 +30,8 @@ state
 
 action up
   when box.level < 5
-  box.level += 1
   {update}
+  box.level += 1
 
 stops when true
 
