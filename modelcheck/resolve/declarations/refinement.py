@@ -19,7 +19,7 @@ from modelcheck.model import terms as core
 from modelcheck.model.model import Liveness, Property, Refinement
 from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Place
-from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union
+from modelcheck.model.types import NOTHING, Int, Nothing, Range, Sort, Type, Union, origin_of
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import hygienic, walk
 from modelcheck.parse import tree
@@ -41,6 +41,7 @@ from modelcheck.resolve.symbols.names import (
     ProtocolEntity,
     SortEntity,
     TemplateEntity,
+    TypeEntity,
 )
 from modelcheck.resolve.symbols.scope import Scope, Site
 from modelcheck.resolve.symbols.types import describe, fits
@@ -422,6 +423,22 @@ def _as_mapped(instance: str, variable: Variable, member: str | None = None) -> 
     return variable.full_name.removeprefix(f"{instance}." if is_nested else "")
 
 
+def _counterpart(key: Type, concrete: Protocol) -> Type:
+    """Return the concrete protocol's type for the members of an abstract group.
+
+    As with sorts and parameters, that is its type of the same name, if it has the same values.
+    """
+    origin = origin_of(key)
+    if origin is None or origin.instance:
+        return key
+    entity = concrete.module.find_upper(origin.name)
+    has_group = any(each.key and origin_of(each.key) == origin for each in concrete.module.owners)
+    if has_group or not isinstance(entity, TypeEntity):
+        return key
+    own = concrete.terms.types.declared(entity, entity.span)
+    return own if own == key else key
+
+
 def _mapped(
     mapping: tree.Mapping, variable: Variable, name: str, concrete: Protocol
 ) -> tuple[str | None, core.Term]:
@@ -430,7 +447,9 @@ def _mapped(
     if variable.owner.kind == "each":
         assert variable.owner.key is not None
         member = mapping.name.name
-        scope = concrete.terms.declare(mapping.name, variable.owner.key, scope)
+        scope = concrete.terms.declare(
+            mapping.name, _counterpart(variable.owner.key, concrete), scope
+        )
         concrete.terms.uses.add(mapping.name.span, scope.names[member])
     term = concrete.terms.term(mapping.value, scope, variable.type)
     if not fits(term.type, variable.type):
