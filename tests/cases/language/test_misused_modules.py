@@ -20,7 +20,7 @@ template Table(Client: type, Key: type, MAX: int, initial(k: Key): 0..MAX)
     table
       rows: map Key to 0..MAX = each k in Key: initial(k)
     each Client
-      private volatile seen: map Key to bool = false
+      volatile seen: map Key to bool = false
   let has_seen(c: Client, k: Key) = c.seen[k]
   operation read(c: Client, k: Key): int
     c.seen[k] := true

@@ -223,10 +223,11 @@ def test_safety_alone_is_refined_without_the_liveness(tmp_path: Path) -> None:
 
 
 def placed(directory: Path, text: str) -> Path:
-    """The text as a file beside the Voting that it may import, under either path."""
+    """The text as a file beside the protocols that it may import, under either path."""
     for place in ("cases/here", "differential/calibration"):
         (directory / place).mkdir(parents=True)
-        (directory / place / VOTING.name).write_bytes(VOTING.read_bytes())
+        for imported in (VOTING, VOTING.with_name("consensus.model")):
+            (directory / place / imported.name).write_bytes(imported.read_bytes())
     path = directory / "cases/here/seeded.model"
     path.write_text(text, encoding="utf-8")
     return path
