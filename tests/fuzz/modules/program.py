@@ -14,7 +14,7 @@ GROUP, VOLATILE, DURABLE = "n", "v", "d"
 """The variables of each template: one in its named group, and two in `each Client`."""
 
 OWN = "janitor"
-"""The named group of each template. In the protocol, the client `Janitor` crashes with it."""
+"""The named group of each template."""
 
 
 @frozen
@@ -144,7 +144,7 @@ class Program:
 
 CRASHES = {
     "w": ("fault stop(w in Worker) at most 1", "Of(w)"),
-    "janitor": ("fault stop at most 1", "Janitor"),
+    "Janitor": ("fault stop at most 1", "Janitor"),
 }
 """For each target of a `lose`, the first line of its fault, and the client that crashes with it."""
 
