@@ -471,12 +471,12 @@ def _add_failed_test(collector: ModelFile, error: pytest.ExceptionInfo[BaseExcep
     nodeid = collector.nodeid
     location = (nodeid, 0, "vacuity")
     hook = collector.config.hook
-    report = partial(pytest.TestReport, nodeid, location, {})
+    phase = partial(pytest.TestReport, nodeid, location, {})
     collector.session.testscollected += 1
     hook.pytest_runtest_logstart(nodeid=nodeid, location=location)
-    hook.pytest_runtest_logreport(report=report("passed", None, "setup"))
-    hook.pytest_runtest_logreport(report=report("failed", collector.repr_failure(error), "call"))
-    hook.pytest_runtest_logreport(report=report("passed", None, "teardown"))
+    hook.pytest_runtest_logreport(report=phase("passed", None, "setup"))
+    hook.pytest_runtest_logreport(report=phase("failed", collector.repr_failure(error), "call"))
+    hook.pytest_runtest_logreport(report=phase("passed", None, "teardown"))
     hook.pytest_runtest_logfinish(nodeid=nodeid, location=location)
 
 
