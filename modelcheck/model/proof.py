@@ -105,6 +105,7 @@ class Proof(Documented):
     lets      the `let` definitions that a lemma could call: those that the model uses, and
               the other ones of the file itself
     names     the names that the file defines: a lemma can use them, but cannot declare them again
+    process_locals  each local of a process: the position of the process's variable, and its name
     capacities  of a finite instance: the bounds that it gives to the types that have none. They
               make it smaller than the real instance, and exceeding one is no runtime error
     resized   gives the same instance with other capacities, or None if the file rejects those
@@ -128,6 +129,7 @@ class Proof(Documented):
     sampled: bool = False
     lets: tuple[Function, ...] = field(default=(), repr=False)
     names: frozenset[str] = field(default=frozenset(), repr=False)
+    process_locals: frozenset[tuple[int, str]] = field(default=frozenset(), repr=False)
     capacities: tuple[tuple[Inferred, int], ...] = ()
     resized: Callable[[dict[Inferred, int]], Proof | None] | None = field(
         default=None, eq=False, repr=False

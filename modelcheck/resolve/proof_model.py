@@ -148,6 +148,7 @@ class _Proving:
             numbers,
             lets=tuple(self._functions(lambda _, let: let.span in called)),
             names=self._names(),
+            process_locals=frozenset(self._process_locals()),
             defaults=self._defaults(),
             size_conditions=(
                 *implied_conditions(model, numbers),
@@ -215,6 +216,11 @@ class _Proving:
             e.name.name for e in module.declarations if isinstance(e, tree.Property | tree.Axiom)
         )
         return frozenset((*module.lower_names(), *module.upper_names(), *claims))
+
+    def _process_locals(self) -> Iterator[tuple[int, str]]:
+        for process in self.module.processes:
+            if process.variable is not None:
+                yield from ((process.variable.position, name) for name in process.locals)
 
     def _model(self, protocol: Protocol) -> Model:
         written = settings_of(self.closing.settings.values())

@@ -143,7 +143,26 @@ def declaration(lemma: Invariant, proof: Proof) -> str:
             lines[-1] += f" {piece}" if lines[-1].strip() else piece
     if lacking := ", ".join(f"`{name}`" for name in sorted(printer.declared - proof.names)):
         lines[0] += f"  # needs names from a module or another file: {lacking}"
+    for name in _ambiguous_names(lemma, proof):
+        lines[0] += f"  # first rename the local `{name}`: here it means the variable"
     return "\n".join(lines)
+
+
+def _ambiguous_names(lemma: Invariant, proof: Proof) -> list[str]:
+    """List the variables that the lemma reads together with a process that has such a local.
+
+    After `n at write`, no expression tells the variable `n.tries` from the local `n.tries`. The
+    search uses the variable all the same, so that the name of a local does not hide it.
+    """
+    read = {each.variable for each in walk(lemma.parts, called=False) if isinstance(each, Read)}
+    names = {
+        variable.written_name
+        for variable in read
+        for process in read
+        if variable.owner == process.owner
+        and (process.position, variable.written_name) in proof.process_locals
+    }
+    return sorted(names)
 
 
 class _Printer:

@@ -62,7 +62,12 @@ def test_a_clause_that_is_pasted_into_the_file_says_what_its_rows_say(name: str)
     clauses = some_clauses(vocabulary, 150)
     lemma = Invariant("Pasted", tuple(term_of(each, vocabulary, proof.names) for each in clauses))
     again = f"proof Again\n  for any {', '.join(proof.general)}\n  Pasted by induction\n"
-    pasted = small(f"{TEXTS[name]}\n{declaration(lemma, proof)}\n\n{again}", False)[1]
+    text = TEXTS[name]
+    printed = declaration(lemma, proof)
+    assert ("first rename" in printed) == (name == "processes")
+    if "first rename the local `tries`" in printed:
+        text = text.replace("let tries", "let before").replace("1 - tries", "1 - before")
+    pasted = small(f"{text}\n{printed}\n\n{again}", False)[1]
     read = pasted.proof.model.property("Pasted")
     assert isinstance(read, Invariant)
     rows = [Rows(vocabulary, instance, state) for state in states]
