@@ -25,7 +25,15 @@ from modelcheck.resolve.expressions.context import shortened
 from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.processes import ProcessEntity
-from modelcheck.resolve.symbols.shapes import Connection, Known, Unknown, overlap, parts, shown
+from modelcheck.resolve.symbols.shapes import (
+    Connection,
+    Known,
+    Shape,
+    Unknown,
+    overlap,
+    parts,
+    shown,
+)
 from modelcheck.resolve.symbols.types import spelled
 from modelcheck.resolve.symbols.variables import is_member
 from modelcheck.source import one_line
@@ -80,6 +88,9 @@ class Ownership:
             elif self._is_sometimes_named(use, crash):
                 self._reject(crash, use, None)
                 return []
+            elif other := self._overlapping_lose(use, crash):
+                self._reject_overlap(crash, use, other)
+                return []
             else:
                 owned.append(Connection(origin, use.shape))
         if crash.member is None:
@@ -111,6 +122,25 @@ class Ownership:
             ):
                 return True
         return False
+
+    def _overlapping_lose(self, use: ClientUse, crash: Crash) -> Crash | None:
+        """Return a `lose` beside a crash that may or may not name an owned connection.
+
+        To crash the connection as well could run its `on lose` block twice, and not to crash it
+        could let its state survive.
+        """
+        for other, shape in self._loses_beside(crash, use.type):
+            if overlap(shape, use.shape):
+                is_same_value = shape == use.shape and not _has_part(use, Unknown.ANY)
+                if not is_same_value:
+                    return other
+        return None
+
+    def _loses_beside(self, crash: Crash, type_: Type) -> Iterator[tuple[Crash, Shape]]:
+        """Yield each `lose` of a value of a type beside a crash, with the shape of that value."""
+        for other in self.crashes:
+            if other.member and other.is_beside(crash) and is_member(other.member.type, type_):
+                yield other, self._finder.shape(other.member, {})
 
     @cached_property
     def _of_processes(self) -> dict[ProcessEntity, list[ClientUse]]:
@@ -203,6 +233,17 @@ class Ownership:
             help=advice,
             # The user of a module cannot change its `lose`.
             severity=Severity.WARNING if crash.place.instance else Severity.ERROR,
+        )
+
+    def _reject_overlap(self, crash: Crash, use: ClientUse, other: Crash) -> None:
+        target = shortened(crash.statement.owner.span)
+        value = shown(use.shape, use.type)
+        self.collector.error(
+            "ambiguous-connection",
+            f"`lose {target}` crashes `{value}`, which another `lose` may crash too",
+            one_line(crash.statement.span),
+            labels=[Label(one_line(other.statement.span), "this may be the same connection")],
+            help=(f"write `lose only {target}`, and one `lose` for each connection that crashes",),
         )
 
     def _warn_of_spared_state(

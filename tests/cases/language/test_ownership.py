@@ -98,8 +98,7 @@ def test_a_group_without_a_process_gets_a_warning_whatever_its_connection_is_cal
     assert any(each.id == "survives-lose" and "`First`" in each.headline for each in warnings)
 
 
-def test_on_lose_runs_once_for_a_connection_that_is_also_named() -> None:
-    text = """
+COUNTS_CRASHES = """
 template Server(Client: type)
   state
     server
@@ -122,6 +121,28 @@ step Once on crash
 check c
   expect holds
 """
+
+
+def test_a_lose_of_any_connection_does_not_crash_an_owned_one_twice() -> None:
+    text = COUNTS_CRASHES.replace("fault crash", "fault crash(k in Conn)")
+    text = text.replace("lose First", "lose k")
+    # This property is false for `k == First`, unless its `on lose` block runs twice.
+    assert refusal(text.replace("' == 1", "' == 2")).startswith("ambiguous-connection")
+    explicit = text.replace("lose relay", "lose only relay")
+    assert is_as_expected(load(explicit))
+
+
+@pytest.mark.parametrize("index", ["1", "if buf.has(First) then 1 else 2", "pool.next"])
+def test_a_lose_of_one_connection_of_an_owned_pool_is_rejected(index: str) -> None:
+    state = "state\n  pool\n    next: 1..2 = 1\n"
+    process = "process relay\n  action a(i in 1..2)\n    buf.write(Pooled(i))"
+    crash = f"lose relay\n  lose Pooled({index})"
+    text = crashing(state + process, "{Pooled(1), Pooled(2)}", crash)
+    assert refusal(text).startswith("ambiguous-connection")
+
+
+def test_on_lose_runs_once_for_a_connection_that_is_also_named() -> None:
+    text = COUNTS_CRASHES
     assert is_as_expected(load(text))
     assert is_as_expected(load(text.replace("  lose First\n", "")))
     # The derived crash is a call of the module like any other.
