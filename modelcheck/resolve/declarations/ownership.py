@@ -75,10 +75,7 @@ class Ownership:
         for use in (use for each in processes for use in self._of_processes[each]):
             if self._is_foreign(use) or not _may_be_own(use, crash):
                 continue
-            others = (
-                e for p in self._of_processes if p not in processes for e in self._of_processes[p]
-            )
-            rivals = [each for each in others if _contests(each, use)]
+            rivals = [each for each in self._of_other_processes(processes) if _contests(each, use)]
             if not use.writes and any(e.writes and isinstance(e.shape, Known) for e in rivals):
                 continue  # it only looks at the connection of another process
             rivals += (each for _, each in self._of_actions if _contests(each, use))
@@ -98,7 +95,7 @@ class Ownership:
 
         named = [e.member for e in self.crashes if e.member and e.is_beside(crash)]
         for use, rival in undecided:
-            shapes = (self._finder.shape(e, {}) for e in named if is_member(e.type, use.type))
+            shapes = (shape for _, shape in self._loses_beside(crash, use.type))
             if not any(overlap(each, use.shape) for each in shapes):
                 self._reject(crash, use, rival)
                 return []
@@ -110,16 +107,9 @@ class Ownership:
 
     def _is_sometimes_named(self, use: ClientUse, crash: Crash) -> bool:
         """Return true if a value has its own `lose` beside a crash, which may not be executed."""
-        for other in self.crashes:
-            if other.member is None or not other.is_beside(crash):
-                continue
+        for other, shape in self._loses_beside(crash, use.type):
             is_certain = other.block.contains(crash.block) and other.statement.rule is None
-            is_same_type = is_member(other.member.type, use.type)
-            if (
-                is_same_type
-                and not is_certain
-                and self._finder.shape(other.member, {}) == use.shape
-            ):
+            if shape == use.shape and not is_certain:
                 return True
         return False
 
@@ -149,6 +139,11 @@ class Ownership:
             steps = [each for each in self.actions if each.name in lowered.steps]
             found[process] = self._finder.of_process(process, steps)
         return found
+
+    def _of_other_processes(self, processes: Sequence[ProcessEntity]) -> Iterator[ClientUse]:
+        for process, uses in self._of_processes.items():
+            if process not in processes:
+                yield from uses
 
     @cached_property
     def _of_actions(self) -> list[tuple[Action, ClientUse]]:
