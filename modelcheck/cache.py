@@ -140,7 +140,8 @@ def _read(path: Path, is_trusted: Callable[[os.stat_result], bool]) -> bytes | N
         if not path.is_file():  # a pipe would block
             return None
         with path.open("rb") as file:
-            digest, content = file.read(_DIGEST_BYTES), file.read()
+            digest = file.read(_DIGEST_BYTES)
+            content = file.read()
             if is_trusted(os.fstat(file.fileno())) and digest == _digest(path, content):
                 with suppress(OSError):
                     os.utime(path)

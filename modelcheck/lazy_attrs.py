@@ -22,7 +22,9 @@ class _Missing:
     """A placeholder for a method that attrs generates; the first access generates them all."""
 
     def __init__(self, owner: type[Any], name: str, options: dict[str, Any]) -> None:
-        self.owner, self.name, self.options = owner, name, options
+        self.owner = owner
+        self.name = name
+        self.options = options
 
     def __get__(self, instance: object, kind: type) -> Any:
         owner = self.owner
@@ -58,4 +60,5 @@ def _lazily(owner: type | None = None, **options: Any) -> Any:
 if TYPE_CHECKING:
     from attrs import define, frozen
 else:
-    define, frozen = _lazily, partial(_lazily, frozen=True)
+    define = _lazily
+    frozen = partial(_lazily, frozen=True)

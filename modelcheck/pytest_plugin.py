@@ -596,7 +596,8 @@ def _failure(
     path = shipped.shown(node.path).as_posix()
     match excinfo.value:
         case NotPassed(report=report):
-            text, message = report.text(width), report.summary
+            text = report.text(width)
+            message = report.summary
             if report.status is Status.UNDECIDED and isinstance(node, CheckItem):
                 text += "\n\n" + UNDECIDED
         case SpecError() as error:
@@ -605,7 +606,8 @@ def _failure(
             message = f"{first.severity.value}[{first.id}]: {first.headline}"
             message += f" (and {len(others)} more)" if others else ""
             if first.primary is not None:
-                path, line = first.primary.span.source.path, first.primary.span.line
+                path = first.primary.span.source.path
+                line = first.primary.span.line
         case SpecificationWarning() as warning:  # warnings are errors in this run
             text = str(warning)
             message = text.partition("\n")[0]

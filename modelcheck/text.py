@@ -188,7 +188,8 @@ def _pieces(text: str, width: int) -> list[str]:
         return _cut(text, blanks)
     if not bracket:
         return [text]
-    head, inside = text[:bracket], text[bracket:]
+    head = text[:bracket]
+    inside = text[bracket:]
     parts = _cut(inside, _pauses(inside)[0])
     first, *rest = [piece for part in parts for piece in _pieces(part, width)]
     if len((head + first).rstrip()) <= width or not first.strip(")]}, "):

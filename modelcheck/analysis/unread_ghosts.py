@@ -51,7 +51,8 @@ class UnreadGhosts:
         """
         if not self.positions:
             return model
-        variables, initial = list(model.variables), list(model.initial)
+        variables = list(model.variables)
+        initial = list(model.initial)
         for position in self.positions:
             variables[position] = evolve(variables[position], type=_ONE_VALUE)
             initial[position] = Initial(Number(0, type=_ONE_VALUE))

@@ -194,7 +194,8 @@ def walk(model: Model, trace: Trace) -> Iterator[Position]:
     state = state_as_dict(model, trace.states[0])
     yield Position(0, None, "init", {}, state, {})
     for number, step in enumerate(trace.steps, start=1):
-        before, taken = state, number < len(trace.states)
+        before = state
+        taken = number < len(trace.states)
         if taken:
             state = state_as_dict(model, trace.states[number])
         changed = {name: value for name, value in state.items() if value != before[name]}

@@ -167,7 +167,8 @@ class _Stages:
         return Target.of(outcome, {} if self.settings.thorough else self.bounds[outcome.check.name])
 
     def _with_tolerances(self, audit: Audit, checks: Collection[str]) -> Audit:
-        settings, tolerances = self.settings, []
+        settings = self.settings
+        tolerances = []
         for outcome in (e for e in audit.outcomes if e.check.name in checks and faults_to_vary(e)):
             name = outcome.check.name
             self.monitor.so_far = AuditProgress(f"faults of {name}", 0, None)
@@ -183,7 +184,8 @@ class _Stages:
         def decide(check: Check) -> Outcome:
             return self.monitor.with_cause(self.searcher.search(check, SearchOptions()))
 
-        outcomes, unexamined = [], []
+        outcomes = []
+        unexamined = []
         for outcome in audit.outcomes:
             name = outcome.check.name
             if name in checks and _can_afford_fairness(outcome, self.settings):
@@ -272,7 +274,8 @@ class _Stages:
 
     def _unmutated(self, audit: Audit, well_typed: Collection[int]) -> tuple[Unmutated, ...]:
         """The code of the selected lines that decides something and has no well-typed mutant."""
-        parts, model = self.searcher.separated, audit.outcomes[0].check.model
+        parts = self.searcher.separated
+        model = audit.outcomes[0].check.model
         # The searcher has only the mutants of the selected lines.
         mutants = mutants_of(parts, model)
         found = unmutated_parts(parts, self.file.resolved.module, mutants, Observers(parts, model))
@@ -308,7 +311,8 @@ def _allowance_for_assumptions(outcome: Outcome, settings: AuditSettings) -> All
 
 def _can_afford_fairness(outcome: Outcome, settings: AuditSettings) -> bool:
     """Return true if the allowance covers a search of a check for each of its `fair` marks."""
-    model, stored = outcome.check.model, stored_states(outcome)
+    model = outcome.check.model
+    stored = stored_states(outcome)
     if not any(isinstance(prop, Liveness | Refinement) for prop in model.properties):
         return True
     work = len(list(promises(model))) * (stored + COMPILING)

@@ -181,7 +181,8 @@ class Queue:
 
         progress  how many searches of the batch are finished, and how many it has
         """
-        method, target = step[0].method, step[0].target
+        method = step[0].method
+        target = step[0].target
         records = {e.mutant: self._evidence.records[e.mutant] for e in step if e.mutant is not None}
         match method:
             case Method.PROTOCOL:

@@ -75,7 +75,8 @@ def record_document(
     file: api.File, opened: Opened, *, only: Collection[str] = (), next_steps: bool = False
 ) -> Document:
     """Build the page data of a recorded run, as far as it fits the model."""
-    check, result = opened.check, opened.result
+    check = opened.check
+    result = opened.result
     if not isinstance(result, Departure):
         document = finding_document(file, check, result, only=only, next_steps=next_steps)
         return document | {"warnings": [NOT_SEARCHED] if result.misses_a_goal else []}
@@ -106,11 +107,13 @@ def run_document(
     next_steps  whether the page lists the enabled steps of each state. That takes all steps from
                 each state in the reference engine, and costs more than the rest of the page
     """
-    model, finding = check.model, picture.finding
+    model = check.model
+    finding = picture.finding
     shown_model, shown = with_proof_variables(model, trace)
     slots = [(lane, slot) for lane in merged_lanes(shown_model) for slot in lane.slots]
     selected = {slot for lane in shown_lanes(shown_model, only=only) for slot in lane.slots}
-    stepper, removed = ManualStepper(model), [rule.span for rule in check.removed]
+    stepper = ManualStepper(model)
+    removed = [rule.span for rule in check.removed]
     steps = list(_steps(trace, picture, [slot for _, slot in slots], shown.states))
     for entry in steps[1:]:
         before = entry["number"] - 1

@@ -82,7 +82,8 @@ class Site:
         """Return the response body for a route and query string; None if there is no such page."""
         every = parse_qs(query, keep_blank_values=True)
         parameters = {key: values[-1] for key, values in every.items()}
-        name, record = parameters.get("file", ""), parameters.get("record", "")
+        name = parameters.get("file", "")
+        record = parameters.get("record", "")
         if route == "":
             return page({**self._index(), "live": {}})
         is_known = name in self._paths or (route == "run" and record in self._records)

@@ -134,7 +134,8 @@ def rendered(
 
     is_free  tells whether a path may be used for a trace
     """
-    used, linked = set[str](), list[Document]()
+    used = set[str]()
+    linked = list[Document]()
     for each in entries:
         links = list(each["links"])
         for document in each["pages"]:

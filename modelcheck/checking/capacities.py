@@ -244,7 +244,8 @@ class _Sizing:
             if isinstance(error.reason, SolverGaveUp):
                 reason = error.reason
         unconfirmed = {each.kind for each in self.sizes} - self.real
-        results, warnings = [], list(outcome.warnings)
+        results = []
+        warnings = list(outcome.warnings)
         for each in outcome.results:
             if not _stands(each, first) or (each.kind in unconfirmed and each.verdict in VIOLATED):
                 each = PropertyResult(each.name, each.kind, Verdict.UNDECIDED, reason=reason)

@@ -83,7 +83,9 @@ class _Rechecker:
     """Checks liveness properties again under weaker fairness assumptions."""
 
     def __init__(self, check: Check, held: Sequence[Property], decide: Decide) -> None:
-        self.check, self.held, self.decide = check, tuple(held), decide
+        self.check = check
+        self.held = tuple(held)
+        self.decide = decide
 
     def without(self, action: Action) -> tuple[Others | None, Others]:
         """Return the results with the action weakly fair (None if it already is), and unfair."""
@@ -97,7 +99,8 @@ class _Rechecker:
 
     def under(self, fair: Sequence[Action], *, weak: bool) -> Others:
         """Check the properties with the given actions only weakly fair, or not fair at all."""
-        model, names = self.check.model, {name for each in fair for name in each.fair_with}
+        model = self.check.model
+        names = {name for each in fair for name in each.fair_with}
         actions = tuple(
             evolve(each, fairness=evolve(each.fairness, strong=False) if weak else None)
             if each.fairness and each.name in names

@@ -46,7 +46,8 @@ def _with_ghosts(ghosts: UnreadGhosts, model: Model, trace: Trace) -> Trace:
     semantics = Semantics(model)
     first = list(trace.states[0])
     for position in ghosts.positions:
-        written, key = model.initial[position].value, model.variables[position].owner.key
+        written = model.initial[position].value
+        key = model.variables[position].owner.key
         assert written is not None
         value = semantics.evaluate(written, ())
         first[position] = value if key is None else (value,) * cardinality(key)

@@ -32,14 +32,17 @@ from modelcheck.results.outcome import Outcome
 _STEPS_OF_A_COMPILATION = 1_500
 """A step and a compilation both grow with the model, and this many steps take about as long."""
 
-_STEPS_TO_FIRST_NEWS, _STEPS_TO_MORE_NEWS = 100, 500
+_STEPS_TO_FIRST_NEWS = 100
+_STEPS_TO_MORE_NEWS = 500
 """A first guess ends after this many steps in which no bound was raised. Most models need only the
 smallest sizes, and must not pay for a long guess."""
 
-_LONGEST_RUN, _BEYOND_A_MISS = 60, 8
+_LONGEST_RUN = 60
+_BEYOND_A_MISS = 8
 """The length of a run. After a miss it may be this multiple of the depth of that search."""
 
-_MOST_SECONDS, _MORE_SECONDS_A_STEP = 0.3, 0.002
+_MOST_SECONDS = 0.3
+_MORE_SECONDS_A_STEP = 0.002
 """A cap on the processor time, for models in which a single interpreted step takes long."""
 
 _MOST_WIDENINGS = 3
@@ -103,7 +106,8 @@ def _copies(model: Model, bound: Inferred) -> set[Inferred]:
         each for each in walk(model.actions, terms=False) if isinstance(each, Assign | Change)
     )
     flows = [(read_in(each.value), inside[each.place.variable.position]) for each in updates]
-    found, more = set[Inferred](), {bound}
+    found = set[Inferred]()
+    more = {bound}
     while not more <= found:
         found |= more
         holders = {position for position, bounds in enumerate(inside) if bounds & found}
@@ -143,7 +147,8 @@ class _Runs:
 
         needed  after a miss, the sizes to start from
         """
-        is_over, end = current_condition(), time.thread_time() + _MOST_SECONDS
+        is_over = current_condition()
+        end = time.thread_time() + _MOST_SECONDS
 
         def is_late() -> bool:
             return is_over() or time.thread_time() > end + self._steps * _MORE_SECONDS_A_STEP

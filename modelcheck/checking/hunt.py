@@ -55,7 +55,9 @@ _NEAR_FACTOR = 1.5
 _NEED_ALL_VALUES = ("always possible", "liveness", "refines")
 """The kinds of property that a search leaves undecided if they are undefined in any state."""
 
-_LEAST_STEPS, _STEPS_PER_LEVEL, _MOST_STEPS = 250, 4, 100_000
+_LEAST_STEPS = 250
+_STEPS_PER_LEVEL = 4
+_MOST_STEPS = 100_000
 _LEAST_FREE_BYTES = 1 << 28
 _MOST_HISTORY_BYTES = 1 << 27
 
@@ -203,7 +205,8 @@ class Hunt:
 
         if available_memory() < _LEAST_FREE_BYTES:
             return
-        depth, model = self._options.limits.depth, self._check.model
+        depth = self._options.limits.depth
+        model = self._check.model
         settings = SimulationOptions(
             runs=self._hunting.runs or ENDLESS,
             steps=run_length(self._so_far.depth, depth),
@@ -244,7 +247,8 @@ class Hunt:
         for name in verdicts.violated:
             if name not in known and matters(self._check, name):
                 # The budget is for searches that hold, and this one does not.
-                was_urgent, self._is_urgent = self._is_urgent, True
+                was_urgent = self._is_urgent
+                self._is_urgent = True
                 result = verdicts.of(name)
                 self._is_urgent = was_urgent
                 if result.verdict is Verdict.FAILS:

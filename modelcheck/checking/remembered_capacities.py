@@ -131,7 +131,8 @@ class RememberedCapacities:
     @cached_property
     def _name_key(self) -> list[str] | None:
         """The key of the check by its name; None if nothing is kept across edits."""
-        check, limits = self.check, self.options.limits
+        check = self.check
+        limits = self.options.limits
         # What a search prints when it reaches one of these limits must not depend on the cache.
         is_limited = limits.states is not None or limits.depth is not None
         if check.span is None or is_limited or self.options.checkpoint or not is_code_current():

@@ -28,7 +28,9 @@ from modelcheck.model.settings import Settings
 from modelcheck.results.expectations import is_listed, matters
 from modelcheck.results.outcome import VIOLATED, Outcome, Proposal, SmallerInstances
 
-_MIN_SECONDS, _SHARE_OF_TIME, _MAX_SECONDS = 10, 0.25, 60
+_MIN_SECONDS = 10
+_SHARE_OF_TIME = 0.25
+_MAX_SECONDS = 60
 """The time for all attempts together: a share of the first search's time, within these bounds."""
 _MAX_TRIES = 5
 """Each instance that is tried has to be compiled anew, so there are only a few."""
@@ -71,7 +73,8 @@ def largest_that_fits(
                 break
             limits = evolve(limits, seconds=round(left * 2 / 3 if row[1:] else left, 2))
         middle = len(row) // 2
-        sizes, smaller = row[middle], row[middle + 1 :]
+        sizes = row[middle]
+        smaller = row[middle + 1 :]
         # Only an instance that does not finish is too large. If it is useless for another reason,
         # such as an error, the smaller ones are likely to be useless as well.
         row = row[:middle]

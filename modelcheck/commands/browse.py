@@ -47,7 +47,9 @@ class Browsing:
     ) -> None:
         """Start the server, and open the given trace step or else the index."""
         with self.out.guarded("browse"):
-            records, own, keys = list[Path](), list[Path](), dict[str, str | None]()
+            records = list[Path]()
+            own = list[Path]()
+            keys = dict[str, str | None]()
             if file is not None and names_records(file):
                 records = list(record_paths(Path(file)))
             elif file is not None:

@@ -10,7 +10,8 @@ from tempfile import mkdtemp
 from modelcheck import api, import_paths, shipped
 from modelcheck.writing import write_inside
 
-COMMAND, FINDINGS = "command.txt", "findings.txt"
+COMMAND = "command.txt"
+FINDINGS = "findings.txt"
 
 
 def save(file: api.File, command: Sequence[str], findings: str, where: Path) -> Path:

@@ -280,7 +280,8 @@ class Console:
             text = re.sub(r"(?m)^\s*:(?=:\w)|##(?=\[)", r"\g<0> ", text)
         if not self.as_json:
             self.printer.show(f"\n{text}" if self._apart else text)
-        self._apart, self._has_printed = blank_after, True
+        self._apart = blank_after
+        self._has_printed = True
 
     def say_notes(self, notes: Iterable[str]) -> None:
         """Print notes about all results of a file. They are wrapped on a terminal."""

@@ -145,7 +145,8 @@ class Interruption:
         except KeyboardInterrupt:
             if self._first != _TIME_UP:
                 raise
-            name, self._first = self.name, None
+            name = self.name
+            self._first = None
             raise TimeUp(name) from None
         finally:
             self.deadline = Deadline()
@@ -154,7 +155,8 @@ class Interruption:
     @contextmanager
     def also(self, reason: Callable[[], bool]) -> Iterator[None]:
         """Within the `with` block, also stop the work as soon as `reason()` returns true."""
-        before, self._other_reason = self._other_reason, reason
+        before = self._other_reason
+        self._other_reason = reason
         try:
             yield
         finally:
@@ -163,14 +165,16 @@ class Interruption:
     @contextmanager
     def held(self) -> Iterator[None]:
         """Defer a first interrupt signal until the `with` block has finished."""
-        before, self._held = self._held, True
+        before = self._held
+        self._held = True
         try:
             yield
         finally:
             self._held = before
 
     def _come(self, number: int, _: FrameType | None) -> None:
-        first, self._first = self._first, self._first or number
+        first = self._first
+        self._first = self._first or number
         if first is not None or not (self._held or _wake_after(_PATIENCE_SECONDS)):
             self._raise()
 

@@ -18,7 +18,8 @@ from modelcheck.report.usage_errors import ambiguous_argument, unknown_proof
 from modelcheck.running.options import CheckOptions
 from modelcheck.source import real_path
 
-_CHECK, _PROOF = re.compile(r"[a-z][a-z0-9_]*"), re.compile(r"[A-Z][A-Za-z0-9_]*")
+_CHECK = re.compile(r"[a-z][a-z0-9_]*")
+_PROOF = re.compile(r"[A-Z][A-Za-z0-9_]*")
 
 
 @frozen

@@ -92,7 +92,8 @@ class MatrixSearch:
 
         Return its model if anything was said to hold, which then rests on the model's assumptions.
         """
-        options, out = self.options, self.out
+        options = self.options
+        out = self.out
         interruption.leave()
         instance = partial(file.instance, name, options.settings)
         outcome = search(options, instance(), name, keep_going=True)
@@ -146,7 +147,8 @@ class MatrixSearch:
         caveats = self._record_caveats(file, matrix)
         if self.out.as_json:
             return
-        called, markdown = shipped.called(file.path), self.out.format == "markdown"
+        called = shipped.called(file.path)
+        markdown = self.out.format == "markdown"
         head = f"{called}: {matrix.common}" if matrix.common else called
         self.out.say(f"# {markup.plain(head)}" if markdown else visible(head))
         width = terminal_width()
@@ -221,9 +223,11 @@ class MatrixSearch:
     ) -> None:
         """The trace of a violated cell, below its name."""
         place = tables.at(matrix, cell)
-        options, check = self.options, cell.check.name
+        options = self.options
+        check = cell.check.name
         if not cell.named:
-            options, check = options.with_settings(place), name
+            options = options.with_settings(place)
+            check = name
         text = violation.report(
             outcome,
             result,

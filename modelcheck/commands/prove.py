@@ -191,7 +191,8 @@ class Proving:
 
     def _command(self, file: api.File, name: str | None, *mode: str) -> str:
         words = ["modelcheck", "prove", *mode]
-        given, default = self.proof_options, ProofOptions()
+        given = self.proof_options
+        default = ProofOptions()
         if given.seconds != default.seconds:
             words += ["--query-seconds", f"{given.seconds:g}"]
         if given.seed != default.seed:

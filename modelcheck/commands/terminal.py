@@ -200,7 +200,8 @@ def _logging_to(show: Callable[[str], None], label: str) -> Iterator[None]:
             word = "warning" if record.levelno >= logging.WARNING else "note"
             show(f"{word:12}{label}  {record.getMessage()}")
 
-    logger, handler = logging.getLogger("modelcheck"), Shown()
+    logger = logging.getLogger("modelcheck")
+    handler = Shown()
     level = logger.level
     logger.setLevel(logging.INFO)
     logger.addHandler(handler)

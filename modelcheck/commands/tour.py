@@ -98,7 +98,8 @@ class Tour:
 
         run  carries out a command, given as words, and returns its exit code
         """
-        printer, codes = Printer("never"), []
+        printer = Printer("never")
+        codes = []
         # A chapter's sources are printed after its last section.
         sources = {each.sections[-1]: each.sources for each in self.chapters if each.sources}
 

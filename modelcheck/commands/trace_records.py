@@ -83,7 +83,8 @@ class TracingRecords(Tracing):
     def _check(self, path: Path, recorded: Recorded) -> tuple[api.File, Check]:
         """Load a record's check with the command line's overrides. Raises Departure, SpecError."""
         self.out.start_item()
-        file, given = file_of(recorded, path, self._load), self.options
+        file = file_of(recorded, path, self._load)
+        given = self.options
         check = file.instance(
             recorded.check, given.settings, shown=given.shown, private=given.private
         )
@@ -96,7 +97,9 @@ class TracingRecords(Tracing):
 
     def _show_run(self, file: api.File, opened: Opened, arguments: Sequence[str]) -> None:
         """Print or write a run; `arguments` select it on a command line."""
-        check, result, width = opened.check, opened.result, terminal_width()
+        check = opened.check
+        result = opened.result
+        width = terminal_width()
         if self.svg or self.out.format == "mermaid":
             if isinstance(result, Departure):
                 picture = picture_of_departure(check.model, result, self.only)
@@ -137,7 +140,8 @@ class TracingRecords(Tracing):
     def _entry(self, path: Path) -> Document:
         """Build a record's entry in a report. One that cannot be opened has the reason."""
         interruption.leave()
-        name, why = path.as_posix(), "see the output of the command"
+        name = path.as_posix()
+        why = "see the output of the command"
         with self.out.guarded(f"record {name}"):
             try:
                 recorded = read_record(path)

@@ -27,7 +27,8 @@ from modelcheck.report.checks.summary import result
 from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
-_POLL_SECONDS, _LONGEST_SAVE_SECONDS = 0.01, 0.5
+_POLL_SECONDS = 0.01
+_LONGEST_SAVE_SECONDS = 0.5
 _CLEAR = "\x1b[H\x1b[2J"
 
 Results: TypeAlias = dict[tuple[str, str], str]
@@ -64,7 +65,8 @@ def watch(out: Console, selection: Selection, run: Callable[[Console], Results])
         shipped.find(first)
     if out.codes:
         return
-    files, known = _Files(selection.arguments), Results()
+    files = _Files(selection.arguments)
+    known = Results()
     while True:
         files.wait_for_save()
         with suppress(KeyboardInterrupt), interruption.also(files.were_saved):

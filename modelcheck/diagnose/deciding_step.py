@@ -272,7 +272,8 @@ class _Comparison:
         The states behind the last one are searched breadth-first, because a trace that blocks may
         end before the missing step is due.
         """
-        trace, ours = self._trace, self._ours
+        trace = self._trace
+        ours = self._ours
         first = len(states) - 1 if trace.loop is None else trace.loop
         queue: list[tuple[int, tuple[Step, ...], State, State]]
         queue = [(n, (), trace.states[n], states[n]) for n in range(first, len(states))]

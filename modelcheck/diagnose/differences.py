@@ -46,7 +46,8 @@ def differences(ours: Semantics, state: State, theirs: Semantics, other: State) 
     What a module with a `summary` shows comes first: a setting may change that, and no variable.
     """
     found: list[Difference] = []
-    shown, its_shown = _shown(ours, state), _shown(theirs, other)
+    shown = _shown(ours, state)
+    its_shown = _shown(theirs, other)
     for place in (each for each in shown if each in its_shown):
         found += _by_key(Difference(place, *shown[place], *its_shown[place]))
     pairs = zip(ours.model.variables, theirs.model.variables, strict=True)
@@ -70,7 +71,8 @@ def _shown(semantics: Semantics, state: State) -> dict[str, tuple[Type, Value]]:
 
 def _members(variable: Variable, state: Any) -> Iterator[tuple[str, Value]]:
     """Yield the name and the value of a variable, for each member if it is in an `each` group."""
-    key, value = variable.owner.key, state[variable.position]
+    key = variable.owner.key
+    value = state[variable.position]
     if key is None:
         yield variable.full_name, value
         return
@@ -82,7 +84,8 @@ def _members(variable: Variable, state: Any) -> Iterator[tuple[str, Value]]:
 
 def _by_key(whole: Difference) -> Iterator[Difference]:
     """Yield nothing if the two values agree, the differing entries of maps, and else the whole."""
-    ours, theirs = whole.type, whole.baseline_type
+    ours = whole.type
+    theirs = whole.baseline_type
     if isinstance(ours, Map) and isinstance(theirs, Map):
         for key, value, other in _common_entries(ours, whole.value, theirs, whole.baseline_value):
             place = f"{whole.place}[{show(ours.key, key)}]"
@@ -107,7 +110,8 @@ def agree(ours: Type, value: Any, theirs: Type, other: Any) -> bool:
             entries = _common_entries(ours, value, theirs, other)
             return all(agree(ours.value, a, theirs.value, b) for _, a, b in entries)
         case Union(), Union():
-            form, its_form = ours.forms[value[0]], theirs.forms[other[0]]
+            form = ours.forms[value[0]]
+            its_form = theirs.forms[other[0]]
             return form.name == its_form.name and all(
                 agree(field.type, own, its_form.fields[at].type, other[at + 1])
                 for field, own in zip(form.fields, value[1:], strict=True)

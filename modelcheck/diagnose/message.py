@@ -34,7 +34,8 @@ def message_of(model: Model, result: PropertyResult) -> str | None:
 
     None if the false line has no message, if the trace is missing, or if the time is up.
     """
-    model, trace = result.model_of_trace(model), result.trace
+    model = result.model_of_trace(model)
+    trace = result.trace
     prop = model.find_property(result.name)
     if result.verdict not in VIOLATED or not isinstance(prop, Formula):
         return None

@@ -58,10 +58,12 @@ def find_repairs(
 
     Cost: one model for each change, and one search for each that no known run rules out.
     """
-    failed, runs = outcome.failed_modules, _counterexamples(outcome)
+    failed = outcome.failed_modules
+    runs = _counterexamples(outcome)
 
     def tried(change: Change) -> Trial:
-        verdicts, found = dict.fromkeys(failed, Verdict.UNDECIDED), None
+        verdicts = dict.fromkeys(failed, Verdict.UNDECIDED)
+        found = None
         try:
             check = changed(change)
             verdicts |= dict.fromkeys(_refuted(check.model, runs, failed), Verdict.FAILS)

@@ -191,7 +191,8 @@ def _replayed(semantics: Semantics, run: Run) -> PropertyResult:
     if failure is not None:
         kind = failure.kind
         return PropertyResult(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
-    states, steps = [first], list[Step]()
+    states = [first]
+    steps = list[Step]()
     last: Instance | None = None
     try:
         for number, entry in enumerate(run.trace[1:], start=1):
@@ -233,7 +234,8 @@ def _with_violated_line(semantics: Semantics, result: PropertyResult) -> Propert
 
     `part` stays None if no line is violated. Raises Departure if the loop is not fair.
     """
-    liveness, trace = semantics.model.property(result.name), result.trace
+    liveness = semantics.model.property(result.name)
+    trace = result.trace
     assert isinstance(liveness, Liveness) and trace is not None
     lasso = evolve(trace, loop=len(trace.states) - 1) if trace.loop is None else trace
     if (violated := lasso_violates(semantics, lasso, liveness)) is None:
@@ -249,7 +251,8 @@ def _with_violated_line(semantics: Semantics, result: PropertyResult) -> Propert
 
 def _with_abstract_states(semantics: Semantics, result: PropertyResult) -> PropertyResult:
     """Fill in the mapped states of a refinement, and why it fails. Raises Departure."""
-    refinement, trace = semantics.model.property(result.name), result.trace
+    refinement = semantics.model.property(result.name)
+    trace = result.trace
     assert isinstance(refinement, Refinement) and trace is not None
     try:
         mapped = with_mapped(semantics, refinement, trace)
@@ -267,7 +270,8 @@ def _begin(semantics: Semantics, run: Run) -> tuple[State, Failure | None]:
 
     If the run consists of a runtime error in `init` that still happens, that is returned too.
     """
-    model, entry = semantics.model, run.trace[0]
+    model = semantics.model
+    entry = run.trace[0]
     state = semantics.candidate(_recorded_choices(semantics, entry))
     if state is not None and encode_state(model, state) == entry.state:
         try:

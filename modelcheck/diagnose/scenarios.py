@@ -111,7 +111,8 @@ class _Runners:
         self, wanted: tuple[tuple[Inferred, int], ...]
     ) -> tuple[_Runner, dict[Inferred, int]]:
         """Also return the sizes of the bounds, which a constant may have raised."""
-        check, sizes = self._check, dict(wanted)
+        check = self._check
+        sizes = dict(wanted)
         model = check.resized(sizes) if sizes and check.resized else check.model
         # The numbers that the search gives to histories must not depend on the scenarios.
         return _Runner(with_new_history(model), self._limits, self._memory), sizes
@@ -161,7 +162,9 @@ class _Runner:
                 self._follow(line)
         except _Fails as fails:
             end = ScenarioEnd(self.model, fails.cause, line, tuple(fails.arguments))
-            verdict, run, failure = Verdict.FAILS, fails.run, fails.failure
+            verdict = Verdict.FAILS
+            run = fails.run
+            failure = fails.failure
         else:
             end = ScenarioEnd(self.model)
             verdict, run, failure = Verdict.HOLDS, self._first_run(), None

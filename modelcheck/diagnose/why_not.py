@@ -43,7 +43,8 @@ def wanted_arguments(action: Action, written: Sequence[str]) -> tuple[Value | No
         return tuple(None for _ in action.binders)
     if len(written) != len(action.binders):
         names = ", ".join(binder.name for binder in action.binders)
-        has, given = plural(len(action.binders), "argument"), len(written)
+        has = plural(len(action.binders), "argument")
+        given = len(written)
         error = Diagnostic(
             "why-not-arguments",
             f"`{action.name}` has {has}, but {given} {'is' if given == 1 else 'are'} given",

@@ -133,7 +133,8 @@ def _only_choice(frame: Frame) -> Iterator[None]:
 
 
 def _choices_of_one(binder: Binder, rest: Choices | None, of: Of, occurrences: bool) -> Choices:
-    name, domain = binder.name, domain_values(binder.domain, of, occurrences=occurrences)
+    name = binder.name
+    domain = domain_values(binder.domain, of, occurrences=occurrences)
     accept = acceptance(binder, of)
 
     def walk(frame: Frame) -> Iterator[None]:
@@ -203,7 +204,8 @@ def decider(binders: Sequence[Binder], body: Evaluator, deciding: bool, of: Of) 
     """
     if not binders:
         return body if deciding else lambda frame: not body(frame)
-    binder, rest = binders[0], decider(binders[1:], body, deciding, of)
+    binder = binders[0]
+    rest = decider(binders[1:], body, deciding, of)
     name = binder.name
     domain = domain_values(binder.domain, of)
     accept = acceptance(binder, of)

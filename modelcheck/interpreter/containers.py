@@ -60,14 +60,16 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
     """Build the evaluator of an expression that constructs, queries or indexes a collection."""
     match term:
         case SetOf() | BagOf() | SeqOf():
-            make, items = _MAKERS[type(term)], [of(each) for each in term.items]
+            make = _MAKERS[type(term)]
+            items = [of(each) for each in term.items]
             return lambda frame: make([each(frame) for each in items])
         case AsBag():
             return of(term.members)
         case MapOf():
             return _map(term, of(term.body))
         case In():
-            element, collection = of(term.element), of(term.collection)
+            element = of(term.element)
+            collection = of(term.collection)
             return lambda frame: element(frame) in collection(frame)
         case Subset():
             left, right = of(term.left), of(term.right)
@@ -85,7 +87,8 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
             why = empty_message(term.which, "collection")
             return unless_empty(of(term.collection), choose, why, term.span)
         case Majority():
-            members, universe = of(term.members), frozenset(values_of(term.of))
+            members = of(term.members)
+            universe = frozenset(values_of(term.of))
             return lambda frame: 2 * len(universe.intersection(members(frame))) > len(universe)
         case At():
             return _at(term, of)
@@ -100,10 +103,12 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
             return lambda frame: left(frame) + right(frame)
         case Lookup():
             assert isinstance(term.map.type, Map)
-            map_, key = of(term.map), slot_evaluator(term.map.type.key, term.key, term.span, of)
+            map_ = of(term.map)
+            key = slot_evaluator(term.map.type.key, term.key, term.span, of)
             return lambda frame: map_(frame)[key(frame)]
         case Multiplicity():
-            bag, item = of(term.bag), of(term.item)
+            bag = of(term.bag)
+            item = of(term.item)
             return lambda frame: bag(frame).count(item(frame))
         case _:
             assert_never(term)
@@ -111,7 +116,8 @@ def container_evaluator(term: Container, of: Of) -> Evaluator:
 
 def _map(term: MapOf, body: Evaluator) -> Evaluator:
     assert isinstance(term.type, Map)
-    name, keys = term.name, values_of(term.type.key)
+    name = term.name
+    keys = values_of(term.type.key)
 
     def each(frame: Frame) -> Any:
         values = []
@@ -142,7 +148,8 @@ def _at(term: At, of: Of) -> Evaluator:
     span = term.span
 
     def at(frame: Frame) -> Any:
-        elements, position = sequence(frame), index(frame)
+        elements = sequence(frame)
+        position = index(frame)
         if not 1 <= position <= len(elements):
             raise Failed(index_failure(position, len(elements), span))
         return elements[position - 1]
@@ -151,7 +158,8 @@ def _at(term: At, of: Of) -> Evaluator:
 
 
 def _slice(term: Slice, of: Of) -> Evaluator:
-    sequence, low = of(term.sequence), of(term.low)
+    sequence = of(term.sequence)
+    low = of(term.low)
     if term.high is None:
         return lambda frame: sequence(frame)[max(1, low(frame)) - 1 :]
     high = of(term.high)

@@ -64,7 +64,8 @@ def slot(key: Type, index: Value, index_type: Type, span: Span | None) -> int:
 
 def slot_evaluator(key: Type, index: Term, span: Span | None, of: Of) -> Evaluator:
     """Build an evaluator of the `slot` of an expression's value."""
-    evaluate, positions = of(index), key_positions(key)
+    evaluate = of(index)
+    positions = key_positions(key)
 
     def position(frame: Frame) -> int:
         value = evaluate(frame)

@@ -70,7 +70,8 @@ def _call(statement: CallOperation, of: Of, tracker: Tracker) -> Execution:
     claim, number = tracker.position(statement.object, statement.operation)
     operation = tracker.claims[claim].object.operations[number]
     bind = argument_binder(operation, statement.arguments, of)
-    who, kind = of(statement.caller), tracker.kind(statement.caller.type)
+    who = of(statement.caller)
+    kind = tracker.kind(statement.caller.type)
 
     def call(frame: Frame, written: Written) -> None:
         event = Called(claim, number, tuple(bind(frame).values()), Caller(kind, who(frame)))
@@ -110,7 +111,8 @@ def _return(
 
 
 def _abandon(statement: AbandonOperation, of: Of, tracker: Tracker) -> Execution:
-    who, kind = of(statement.caller), tracker.kind(statement.caller.type)
+    who = of(statement.caller)
+    kind = tracker.kind(statement.caller.type)
 
     def abandon(frame: Frame, written: Written) -> None:
         event = Abandoned(Caller(kind, who(frame)))

@@ -160,7 +160,8 @@ def _combinable(first: Write, at: _Target, second: Write, where: _Target) -> Non
     else:
         fine = False
     if not fine:
-        name, other = place_name(first), place_name(second)
+        name = place_name(first)
+        other = place_name(second)
         raise Failed(Failure("two-writes", twice_message(name, other), first.span, second.span))
 
 

@@ -75,7 +75,8 @@ class Statements:
             case Assign() | Change():
                 return _write(statement, of)
             case Choice():
-                then, otherwise = self.block(statement.then), self.block(statement.otherwise)
+                then = self.block(statement.then)
+                otherwise = self.block(statement.otherwise)
                 holds = of(statement.condition)
                 return lambda frame, written: (then if holds(frame) else otherwise)(frame, written)
             case Repeat():
@@ -90,7 +91,8 @@ class Statements:
                 assert_never(statement)
 
     def _repeat(self, statement: Repeat) -> Execution:
-        walk, body = choices(statement.binders, self._evaluators.of), self.block(statement.body)
+        walk = choices(statement.binders, self._evaluators.of)
+        body = self.block(statement.body)
 
         def repeat(frame: Frame, written: Written) -> None:
             for _ in walk(frame):
@@ -110,7 +112,8 @@ def guard_evaluator(statement: Statement, evaluators: Evaluators) -> Evaluator:
         case Guard():
             return evaluators.of(statement.condition)
         case Bind():
-            name, value = statement.name, evaluators.of(statement.value)
+            name = statement.name
+            value = evaluators.of(statement.value)
 
             def bind(frame: Frame) -> bool:
                 frame.names[name] = value(frame)
@@ -140,7 +143,8 @@ def _lose(statement: Lose, of: Of) -> Execution:
 
 def _write(statement: Assign | Change, of: Of) -> Execution:
     operator = statement.operator if isinstance(statement, Change) else ":="
-    place, span = statement.place, statement.span
+    place = statement.place
+    span = statement.span
     variable = place.variable
     owner = place.variable.owner
     evaluate = of(statement.value)

@@ -98,7 +98,8 @@ class Evaluators:
         return known[1]
 
     def _build_function(self, function: Function) -> Evaluator:
-        what, span = f"`{function.name}`", function.body.span
+        what = f"`{function.name}`"
+        span = function.body.span
         body = bounded(self.of(function.body), function.result, what, "would return", span)
         return self._build_shared(body) if is_shared(function) else body
 
@@ -166,7 +167,8 @@ class Evaluators:
             case Item():
                 return unless_empty(of(term.option), _CONTENT, NO_ITEM, term.span)
             case IsForm():
-                subject, form = of(term.subject), term.form
+                subject = of(term.subject)
+                form = term.form
                 return lambda frame: subject(frame)[0] == form
             case Get():
                 return _get(term, of)
@@ -247,7 +249,8 @@ def _call(term: Call, of: Of, body: Evaluator) -> Evaluator:
 
 def _make(term: Make, of: Of) -> Evaluator:
     assert isinstance(term.type, Union)
-    form, number = term.type.forms[term.form], term.form
+    form = term.type.forms[term.form]
+    number = term.form
     if not form.fields:
         value = (number,)
         return lambda frame: value
@@ -275,7 +278,8 @@ def _get(term: Get, of: Of) -> Evaluator:
 
 
 def _replace(term: Replace, of: Of) -> Evaluator:
-    subject, union = of(term.subject), term.type
+    subject = of(term.subject)
+    union = term.type
     assert isinstance(union, Union)
 
     def change(form: Form, name: str, value: Term) -> tuple[int, Evaluator] | None:
@@ -290,7 +294,8 @@ def _replace(term: Replace, of: Of) -> Evaluator:
 
     def replace(frame: Frame) -> Any:
         old = subject(frame)
-        form, new = old[0], list(old)
+        form = old[0]
+        new = list(old)
         for name, found in changes[form]:
             if found is None:
                 raise undefined(no_field_message(name, union.forms[form].name), term.span)
@@ -324,7 +329,8 @@ def _compare(term: Compare, of: Of) -> Evaluator:
     if len(term.left) == 1:
         left, right = of(term.left[0]), of(term.right[0])
         return lambda frame: holds(left(frame), right(frame))
-    lefts, rights = [of(each) for each in term.left], [of(each) for each in term.right]
+    lefts = [of(each) for each in term.left]
+    rights = [of(each) for each in term.right]
     return lambda frame: holds([m(frame) for m in lefts], [m(frame) for m in rights])
 
 
@@ -348,7 +354,8 @@ def _division(term: Arithmetic, left: Evaluator, right: Evaluator) -> Evaluator:
     divide = operator.floordiv if term.operator == "div" else operator.mod
 
     def division(frame: Frame) -> Any:
-        dividend, divisor = left(frame), right(frame)
+        dividend = left(frame)
+        divisor = right(frame)
         if divisor <= 0:
             raise undefined(division_message(term.operator, divisor), term.span)
         return divide(dividend, divisor)

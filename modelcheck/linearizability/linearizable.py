@@ -131,7 +131,8 @@ class Orders:
         callers = [lane.caller for lane in before.lanes]
         if caller in callers:
             at = callers.index(caller)
-            lane, after = before.lanes[at], at + 1
+            lane = before.lanes[at]
+            after = at + 1
         else:
             at = after = sum(each < caller for each in callers)
             lane = Lane(caller, (), False)
@@ -209,7 +210,8 @@ class Orders:
 
         kinds  the types of callers
         """
-        operations, variables = self.object.operations, self.object.variables
+        operations = self.object.operations
+        variables = self.object.variables
 
         value = cache(partial(renamed, name=name))
 
@@ -283,7 +285,8 @@ class Orders:
             # A history without an explanation stays a violation, whatever events follow.
             open_ = tuple(Lane(lane.caller, (), True) for lane in lanes if lane.is_open)
             return Possible(open_, frozenset())
-        needed, short = [], []
+        needed = []
+        short = []
         columns = zip(*(each.progress for each in kept), strict=True)
         for at, (lane, column) in enumerate(zip(lanes, columns, strict=True)):
             is_done = not any(left for left in column if isinstance(left, int))

@@ -207,7 +207,8 @@ class Tracker:
     # --- events ---
 
     def _after(self, history: tuple[Possible, ...], event: Event) -> tuple[Possible, ...]:
-        holder, after = _holder(history, event.caller), list(history)
+        holder = _holder(history, event.caller)
+        after = list(history)
         if isinstance(event, Called):
             if holder is not None:
                 raise Failed(Failure("undefined", STILL_OPEN.format(self.shown(event.caller))))

@@ -37,7 +37,8 @@ class Sequential:
 
     def __init__(self, claim: Claim) -> None:
         self.declared = claim.object
-        operations, evaluators = claim.object.operations, Evaluators()
+        operations = claim.object.operations
+        evaluators = Evaluators()
         self.writes = list(map(writes, operations))
         self._name = claim.name
         self._guards = [[guard_evaluator(g, evaluators) for g in e.guards] for e in operations]
@@ -63,7 +64,8 @@ class Sequential:
         self._updates[operation](frame, written)
         after = write_all(state, written.writes)
         answer = written.returned[0][0] if written.returned else ()
-        result, span = declared.result, declared.span
+        result = declared.result
+        span = declared.span
         if result is not None and answer:
             what = f"the result of `{declared.name}`"
             if failure := misfit_failure(result, answer[0], what, "would be", span):

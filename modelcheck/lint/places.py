@@ -24,7 +24,8 @@ def warning_at(id: str, headline: str, spans: Iterable[Span | None], **fields: A
 
 def is_imported(warning: Diagnostic, model: Model, name: str) -> bool:
     """Return true if a warning about the property or action `name` lies in another file."""
-    use, primary = model.use_of(name), warning.primary
+    use = model.use_of(name)
+    primary = warning.primary
     return use is not None and primary is not None and primary.span.source is not use.source
 
 

@@ -58,7 +58,8 @@ def is_tautology(conditions: Sequence[core.Term], model: Model) -> bool:
     evaluators = list(map(MemoizingEvaluators().of, conditions))
     for chosen in _scattered([_values(*each) for each in slots]):
         rest = iter(chosen)
-        state, next_state = _state(model, before, rest), _state(model, after, rest)
+        state = _state(model, before, rest)
+        next_state = _state(model, after, rest)
         frame = Frame(state, dict(zip(names, rest, strict=True)), next_state)
         try:
             if not all(holds(frame) for holds in evaluators):
@@ -116,7 +117,8 @@ def _scattered(slots: Sequence[Sequence[Value]]) -> Iterator[list[Value]]:
     total = prod(map(len, slots))
     stride = next(n for n in range(total * 5 // 8 + 1, 2 * total + 2) if gcd(n, total) == 1)
     for count in polling(range(total)):
-        number, chosen = count * stride % total, []
+        number = count * stride % total
+        chosen = []
         for values in slots:
             number, index = divmod(number, len(values))
             chosen.append(values[index])

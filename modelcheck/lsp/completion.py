@@ -159,7 +159,8 @@ def _importable(
 
 def _listed(module: names.Module, inside: str, head: str) -> list[Item] | None:
     """Return the candidates where a declaration expects a list of names; None elsewhere."""
-    table, first = CheckTable(module, Collector()), next(iter(head.split()), "")
+    table = CheckTable(module, Collector())
+    first = next(iter(head.split()), "")
     settable = [Item(each, "parameter") for each in table.settable()]
     properties = [Item(each, "property") for each in table.properties]
     if re.fullmatch(r"check +\w+ +like +", head):

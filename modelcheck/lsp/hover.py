@@ -35,7 +35,8 @@ def hover(analysis: Analysis, offset: int) -> tuple[Span, str] | None:
 
 
 def _heading(declared: Declared, type_: types.Type | None) -> str:
-    node, name = declared.node, declared.name.text
+    node = declared.node
+    name = declared.name.text
     typed = "" if type_ is None else f": {written(type_)}"
     match node:
         case _ if declared.kind == BOUND:

@@ -70,25 +70,34 @@ def declared_by(node: Any) -> Iterator[Declared]:
     names: Iterable[tree.Node | None]
     match node:
         case _ if type(node) in _KINDS:
-            kind, names = _KINDS[type(node)], [node.name]
+            kind = _KINDS[type(node)]
+            names = [node.name]
         case tree.File():
-            kind, names = "protocol", [node.protocol]
+            kind = "protocol"
+            names = [node.protocol]
         case tree.Parameter():
-            kind, names = "parameter", node.names
+            kind = "parameter"
+            names = node.names
         case tree.Sort():
-            kind, names = "sort", node.names
+            kind = "sort"
+            names = node.names
         case tree.Group():
             kind, names = (BOUND, [node.member]) if node.kind == "each" else ("group", [node.name])
         case tree.Use():
-            kind, names = "instance", [node.alias]
+            kind = "instance"
+            names = [node.alias]
         case tree.Loop() | tree.ForLoop():
-            kind, names = BOUND, [node.name]
+            kind = BOUND
+            names = [node.name]
         case tree.BindPattern():
-            kind, names = BOUND, [node]
+            kind = BOUND
+            names = [node]
         case tree.Event(_, bound) | tree.ValueBinding(_, bound):
-            kind, names = BOUND, bound or ()
+            kind = BOUND
+            names = bound or ()
         case _:
-            kind, names = "", ()
+            kind = ""
+            names = ()
     yield from (Declared(kind, e.span, node) for e in names if e and e.span.text != "_")
     if isinstance(node, tree.MayBeRule) and node.rule:
         yield Declared("rule", node.rule.span, node)
@@ -140,7 +149,8 @@ class Index:
             return
         if written.text != name[0]:
             return
-        one, other = (use.source.path, written.start), (declared.source.path, declared.start)
+        one = (use.source.path, written.start)
+        other = (declared.source.path, declared.start)
         fewer, more = sorted((self.same.setdefault(e, {e}) for e in (one, other)), key=len)
         if fewer is not more:
             more |= fewer
@@ -151,7 +161,8 @@ class Index:
 
 def word_at(source: Source, offset: int) -> Span | None:
     """Return the span of the identifier that contains or touches an offset, if any."""
-    start, text = offset, source.text
+    start = offset
+    text = source.text
     while start > 0 and (text[start - 1].isalnum() or text[start - 1] == "_"):
         start -= 1
     word = WORD.match(text, start)
@@ -343,7 +354,8 @@ class _Tables:
 
     def _instances(self, path: Sequence[str]) -> Iterator[tuple[tree.Identifier, tree.Template]]:
         """Yield the name and the template of each instance on a path such as `link.wire`."""
-        declarations, module = self._scope, self.module
+        declarations = self._scope
+        module = self.module
         for name in path:
             uses = (each for each in declarations if isinstance(each, tree.Use))
             use = next((each for each in uses if (each.alias or each.template).name == name), None)
@@ -351,7 +363,8 @@ class _Tables:
             if use is None or not isinstance(entity, TemplateEntity):
                 return
             yield use.alias or use.template, entity.declaration
-            declarations, module = entity.declaration.members, entity.module
+            declarations = entity.declaration.members
+            module = entity.module
 
     def _property(self, path: tuple[tree.Identifier, ...]) -> None:
         """Index a reference to a property: `Name` in this file, or `Instance.Name`."""

@@ -34,7 +34,8 @@ def _everywhere(
 
     Files that do not contain the text `containing` are skipped.
     """
-    files, places = {analysis.source.path: analysis}, set(symbol.places)
+    files = {analysis.source.path: analysis}
+    places = set(symbol.places)
     local = any(each.kind in (BOUND, "check", "proof") for each in symbol.declared)
     searched = set[str]()
     while not local and (paths := {path for path, _ in places} - searched):

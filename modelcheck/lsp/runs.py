@@ -150,7 +150,8 @@ class Runs:
         notes = tuple(data["notes"])
         help_ = tuple(data["help"])
         severity = Severity(data["severity"])
-        id_, primary = data["id"], self._label(data["primary"])
+        id_ = data["id"]
+        primary = self._label(data["primary"])
         return Diagnostic(id_, data["headline"], primary, labels, notes, help_, severity)
 
     def _label(self, place: dict[str, Any] | None) -> Label | None:

@@ -37,7 +37,9 @@ from modelcheck.recursion import (
 )
 from modelcheck.source import Source, Span, one_line
 
-RUN, STOP, SHOW = "modelcheck.run", "modelcheck.stop", "modelcheck.show"
+RUN = "modelcheck.run"
+STOP = "modelcheck.stop"
+SHOW = "modelcheck.show"
 """The commands. Each takes the URI of a file and the name of a check or proof, "" for all."""
 
 _PAUSE_SECONDS: Final = 0.02
@@ -218,7 +220,8 @@ class Server(LanguageServer):
     def offers(self, uri: str) -> Iterator[tuple[Span, lsp.Command]]:
         """Yield the editor commands (run, stop, show) for the file and each check and proof."""
         analysis = self.analysis(uri)
-        runs, file = self.runs_of(analysis), analysis.parsed
+        runs = self.runs_of(analysis)
+        file = analysis.parsed
         named = [e for e in file.declarations if isinstance(e, tree.Check | tree.Proof)]
         places = [(each.name.name, each.span) for each in named]
         if file.protocol and any(isinstance(each, tree.Check) for each in named):
@@ -393,7 +396,8 @@ def _outline(ls: Server, nodes: Iterable[tree.Node]) -> Iterator[lsp.DocumentSym
                 inner = []
         for kind, span in names:
             word = one_line(node.span).text.split()[0] if kind in ("property", "action") else kind
-            whole, named = ls.range(node.span), ls.range(span)
+            whole = ls.range(node.span)
+            named = ls.range(span)
             yield lsp.DocumentSymbol(span.text, _KINDS[kind][0], whole, named, word, children=inner)
 
 

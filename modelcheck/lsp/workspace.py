@@ -153,14 +153,16 @@ class Workspace:
         except SpecError as error:
             made.diagnostics = error.diagnostics
         if syntax.errors:
-            made.file, made.diagnostics = None, tuple(syntax.errors)
+            made.file = None
+            made.diagnostics = tuple(syntax.errors)
         return made
 
     def importers(self, paths: Collection[str]) -> set[str]:
         """Return the files that import any of `paths`, directly or indirectly."""
         written = {path: _saved_imports(path) for path in set(self._files(paths))}
         written |= {path: import_paths.imports_in(text) for path, text in self.buffers.items()}
-        found, last = set[str](), set(paths)
+        found = set[str]()
+        last = set(paths)
         while last:
             names = tuple(map(os.path.basename, last))
             last = {

@@ -58,7 +58,8 @@ class _Account(threading.local):
 
     def switch(self, phase: Phase | None) -> Phase:
         """Charge the current phase until now, begin `phase` if given, and return the former."""
-        ended, now = self._phase, time.perf_counter()
+        ended = self._phase
+        now = time.perf_counter()
         self.seconds[ended] = self.seconds.get(ended, 0.0) + now - self._since
         self._phase = phase or ended
         self._since = now

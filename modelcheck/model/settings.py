@@ -13,7 +13,8 @@ from modelcheck.lazy_attrs import frozen
 SettingValue: TypeAlias = int | bool | str
 """A number, a Boolean, or any other expression as a file would write it: `"Plain"`, `"{1, 2}"`."""
 
-WITH, WITHOUT = "with", "without"
+WITH = "with"
+WITHOUT = "without"
 """The keywords that keep and remove a named rule or a property."""
 
 LINES = ("faults", "init", "constraint")

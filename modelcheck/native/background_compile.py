@@ -26,7 +26,8 @@ from modelcheck.native.jit import BadIR, Native, cache_key, link, object_code
 
 _BETWEEN_LOOKS_SECONDS = 0.05
 
-_MANY_LINES, _MANY_UNOPTIMISED_LINES = 5_000, 100_000
+_MANY_LINES = 5_000
+_MANY_UNOPTIMISED_LINES = 100_000
 """Lines of IR that take about a second to compile, with and without optimisation. A subprocess
 needs half of that to start."""
 
@@ -187,7 +188,8 @@ def main() -> int:
     the parent's compiler and kernel, and the kernel files to link in. Returns the exit code.
     """
     parent, descriptor, written_level, memory, digest, *parts = sys.argv[1:]
-    handover, level = int(descriptor) if descriptor else None, int(written_level)
+    handover = int(descriptor) if descriptor else None
+    level = int(written_level)
     object_code("define void @warm() { ret void }", level)  # load LLVM before measuring
     budget = Budget(memory=float(memory))
     text = sys.stdin.buffer.read().decode()

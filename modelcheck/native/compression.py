@@ -97,7 +97,8 @@ def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
     clusters = defaultdict[object, dict[str, list[Bits]]](lambda: defaultdict(list))
     keys = [each.owner.key for each in model.variables]
     for entry, key in zip_longest(layout.entries, keys):
-        type_, name = entry.type, entry.name
+        type_ = entry.type
+        name = entry.name
         if key is not None:
             rows = [i * entry.stride for i in range(cardinality(key))]
             bits = entry.stride

@@ -55,10 +55,12 @@ def _groups(controller: str) -> Iterator[tuple[int, Path]]:
         number, _, rest = line.partition(":")
         controllers, _, path = rest.partition(":")
         if number == "0":
-            version, roots = 2, {_GROUPS}
+            version = 2
+            roots = {_GROUPS}
         elif controller in controllers.split(","):
             # Controllers that are mounted together, as in `cpu,cpuacct`, usually have links too.
-            version, roots = 1, {_GROUPS / controller, _GROUPS / controllers}
+            version = 1
+            roots = {_GROUPS / controller, _GROUPS / controllers}
         else:
             continue
         for root in roots:

@@ -215,7 +215,8 @@ class Run:
 
     def combinations(self) -> Combinations:
         """Return the candidate initial states. Raises OutOfTime."""
-        lowered, shared = self.prepared.lowered, self.options.shared
+        lowered = self.prepared.lowered
+        shared = self.options.shared
         found = combinations(lowered, self.prepared.program.native)
         return found if shared is None else shared.narrowed(found, lowered.layout, self.model)
 
@@ -333,7 +334,8 @@ class Run:
 
     def _measured(self) -> Measured:
         layout = self.prepared.lowered.layout
-        explored, file = self.explored, self.explored.file
+        explored = self.explored
+        file = self.explored.file
         return Measured(
             self.options.threads,
             self.prepared.seconds,
@@ -604,7 +606,8 @@ class Run:
 
     def _errors_at_end(self, path: ShortestPath, *, expanded: bool) -> Iterator[Record]:
         """Yield the records that may have a runtime error of a path's last step or state."""
-        stepper, end = self.stepper, path.end
+        stepper = self.stepper
+        end = path.end
         if end is None:
             yield from stepper.check(path.last)
             if expanded and stepper.inside(path.last):

@@ -24,7 +24,9 @@ except ImportError:  # not on Windows
 
 MOST_PROCESSES = 2
 """The number of compilers that may run unattended for one cache folder."""
-MOST_CPU_SECONDS, MOST_SECONDS, MOST_BYTES = 120, 600, 1 << 30
+MOST_CPU_SECONDS = 120
+MOST_SECONDS = 600
+MOST_BYTES = 1 << 30
 """The limits of each: its processor time, the time since the handover, and its growth in memory."""
 
 _LOWEST_PRIORITY = 19

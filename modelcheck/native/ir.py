@@ -159,7 +159,8 @@ class Function:
 
     def blocks(self) -> Blocks:
         """Return the code so far. It must not refer to the block `entry`, which it leaves first."""
-        allocas, lines = "\n".join(self._allocas), "\n".join(self._lines)
+        allocas = "\n".join(self._allocas)
+        lines = "\n".join(self._lines)
         return Blocks(allocas, lines, self.frame_words, self.block, self.reachable)
 
     def paste(self, code: Blocks) -> None:
@@ -168,7 +169,8 @@ class Function:
             self._allocas.append(code.allocas)
             self._lines.append(code.lines)
             self.frame_words += code.frame_words
-            self.block, self.reachable = code.block, code.reachable
+            self.block = code.block
+            self.reachable = code.reachable
 
     def draft(self) -> Function:
         """Return a scratch function whose code is discarded, and which may use this one's values.
@@ -309,7 +311,9 @@ class Function:
         if isinstance(condition, bool):
             (then if condition else otherwise)()
             return
-        yes, no, end = self.label("then"), self.label("else"), self.label("end")
+        yes = self.label("then")
+        no = self.label("else")
+        end = self.label("end")
         self.branch(condition, yes, no)
         self.begin(yes)
         then()
@@ -324,7 +328,9 @@ class Function:
         """Emit a conditional i64 expression, of which only one branch is evaluated at run time."""
         if isinstance(condition, bool):
             return (then if condition else otherwise)()
-        yes, no, end = self.label("then"), self.label("else"), self.label("end")
+        yes = self.label("then")
+        no = self.label("else")
+        end = self.label("end")
         self.branch(condition, yes, no)
         arms: list[tuple[Operand, str]] = []
         for label, side in ((yes, then), (no, otherwise)):
@@ -357,7 +363,8 @@ class Function:
         self, low: Operand, high: Operand, body: Callable[[str], None], hint: str = "i"
     ) -> None:
         """Emit a loop that runs `body(i)` for `low <= i < high` (signed)."""
-        head, end = self.label("head"), self.label("done")
+        head = self.label("head")
+        end = self.label("done")
         cell = self.cell(low, hint)
         self.begin(head)
         index = self.load(cell, hint)
@@ -369,7 +376,8 @@ class Function:
 
     def loop_through(self, first: Operand, last: Operand, body: Callable[[str], None]) -> None:
         """Emit a loop that runs `body(i)` for `first <= i <= last`; `last` may be the top i64."""
-        inside, end = self.label("body"), self.label("done")
+        inside = self.label("body")
+        end = self.label("done")
         cell = self.cell(first, "n")
         self.branch(self.icmp("sle", first, last), inside, end)
         self.begin(inside)

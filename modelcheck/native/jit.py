@@ -136,7 +136,8 @@ def _linked(text: str, parts: Sequence[str], level: int) -> Iterator[tuple[Any, 
         module.data_layout = str(machine.target_data)
         for part in parts:
             with llvm.parse_bitcode(_bitcode(part), context) as other:
-                other.triple, other.data_layout = module.triple, module.data_layout
+                other.triple = module.triple
+                other.data_layout = module.data_layout
                 module.link_in(other)
         if text and parts:
             for function in module.functions:

@@ -57,10 +57,12 @@ def ghost_bits(model: Model, layout: Layout) -> GhostBits:
 
 def _of_locals(model: Model, layout: Layout) -> Iterator[GhostLocalBits]:
     for variable in model.variables:
-        entry, union = layout.entries[variable.position], variable.type
+        entry = layout.entries[variable.position]
+        union = variable.type
         for point, ghosts in enumerate(variable.ghost_locals):
             assert isinstance(union, Union)
-            fields, offsets = union.forms[point].fields, field_offsets(union, point)
+            fields = union.forms[point].fields
+            offsets = field_offsets(union, point)
             mask = sum(low_bits(width(fields[each].type)) << offsets[each] for each in ghosts)
             for member in range((entry.copies or 1) if mask else 0):
                 at = entry.offset + member * entry.stride

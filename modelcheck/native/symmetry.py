@@ -112,7 +112,8 @@ class Group:
         alone = sorted(symmetry.numbers(sort)[number] for sort, number in pinned)
         cells = [[m for m in symmetry.numbers(sort) if m not in alone] for sort in symmetry.sorts]
         cells += ([member] for member in alone)
-        order, ends = list[int](), list[int]()
+        order = list[int]()
+        ends = list[int]()
         for cell in cells:
             order += cell
             ends += [len(order)] * len(cell)

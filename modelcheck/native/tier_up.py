@@ -31,7 +31,8 @@ from modelcheck.native.shape import Shape
 FOR_LONG_SEARCHES = 2
 """The LLVM optimisation level. In measurements, level 3 compiled longer and ran no faster."""
 
-_KERNEL_SECONDS, _LINES_PER_SECOND = 0.7, 3_000
+_KERNEL_SECONDS = 0.7
+_LINES_PER_SECOND = 3_000
 """The optimiser's measured time for the kernel, and its speed in lines of the unoptimised IR."""
 
 _TRUSTED = 30
@@ -96,7 +97,8 @@ class TieredCode:
             self._job = None if self.is_final else _Job(self._optimised, memory)
         if self._job is None or not self._job.result.done():
             return False
-        job, self._job = self._job, None
+        job = self._job
+        self._job = None
         job.stop(keep=False)
         if isinstance(job.result.exception(), OutOfTime):  # it was stopped, and may start again
             self.spent = 0.0

@@ -316,7 +316,8 @@ def _spaced(rows: list[_Row], layout: Layout) -> Iterator[str]:
             while after_header and gap and gap[0].empty:
                 gap.pop(0)
             yield from _gap(gap, True, False)
-        gap, above = [], row.line
+        gap = []
+        above = row.line
         yield _text(row)
     while gap and gap[-1].empty:
         gap.pop()

@@ -148,13 +148,17 @@ def lay_out(source: Source, names: Container[int] = ()) -> Layout:
 
 
 def _physical_lines(text: str, names: Container[int]) -> Iterator[PhysicalLine]:
-    number, start = 1, 1 if text.startswith("\ufeff") else 0
+    number = 1
+    start = 1 if text.startswith("\ufeff") else 0
     code: list[RawToken] = []
     comment: Comment | None = None
     for token in scan(text):
         if token.kind == "newline":
             yield PhysicalLine(number, start, tuple(code), comment, token)
-            number, start, code, comment = number + 1, token.end, [], None
+            number = number + 1
+            start = token.end
+            code = []
+            comment = None
         elif token.kind == "comment":
             comment = Comment(token.text, token.start, alone=not code)
         else:
@@ -206,7 +210,8 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
             let_values.add(parts[-1].number)
         elif not (is_unfinished or (may_go_on and open_brackets > 0)):
             finish()
-            parts, open_brackets = [], 0
+            parts = []
+            open_brackets = 0
             lets = LocalLets()
             let_values.clear()
         lets.read(part.code)

@@ -188,7 +188,8 @@ def _situation(source: Source, piece: Piece, error: UnexpectedInput) -> situatio
         if offset < last or (where in ("line end", "dedent") and offset <= _end(piece, candidate)):
             line = candidate
             break
-    index, split = len(line.tokens), False
+    index = len(line.tokens)
+    split = False
     if where == "token":
         index = next(i for i, raw in enumerate(line.tokens) if offset < raw.end)
         split = offset > line.tokens[index].start
@@ -318,7 +319,8 @@ def make_tables() -> bytes:
 @functools.cache
 def grammar() -> Lark:
     """Return the Lark parser of the language."""
-    header, tables = tables_header(), TABLES.read_bytes()
+    header = tables_header()
+    tables = TABLES.read_bytes()
     if not tables.startswith(header.encode()):
         tables = cached([header, Path(__file__).read_text("utf-8")], make_tables)
     saved = json.loads(tables[len(header) :], object_pairs_hook=_with_number_keys)

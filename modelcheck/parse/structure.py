@@ -63,7 +63,9 @@ class _Structure:
     def action(self, action: t.Action) -> None:
         """Report misplaced guards, a budget for an action, and fairness for a fault."""
         self.guards(action.body)
-        name, bound, fairness = action.name, action.at_most, action.fairness
+        name = action.name
+        bound = action.at_most
+        fairness = action.fairness
         if bound is not None and not action.fault:
             self.collector.error(
                 "bound-on-action",

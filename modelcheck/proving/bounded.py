@@ -38,7 +38,8 @@ class NotARun(Exception):
 
     def __init__(self, name: str, reason: str) -> None:
         super().__init__(f"the solver's run to `{name}` {reason}")
-        self.name, self.reason = name, reason
+        self.name = name
+        self.reason = reason
 
 
 def check(

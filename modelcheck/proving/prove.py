@@ -123,7 +123,8 @@ class _Run:
 
     def carry_out(self, early: Callable[[ProofResult], None] | None) -> None:
         """Prove each line and the absence of runtime errors, then self-check or explain."""
-        proof, settings = self.task.proof, self.task.settings
+        proof = self.task.proof
+        settings = self.task.settings
         if settings.suggest:
             self.violations.search_expected()
         self.alive = live_instance(self.task)
@@ -149,7 +150,8 @@ class _Run:
         *written, errors = (self._with_runs(*each) for each in enumerate(self._solver_results()))
         of_modules = self.module_lines or []
         if not errors.is_proved:
-            written, of_modules = [*map(_conditional, written)], [*map(_conditional, of_modules)]
+            written = [*map(_conditional, written)]
+            of_modules = [*map(_conditional, of_modules)]
         alive = None if self.alive is None else self.task.proof.shown(self.alive)
         seconds = time.monotonic() - self.started
         searched = tuple(self.violations.searched)
@@ -277,7 +279,8 @@ class _Run:
         return bool(self.module_lines)
 
     def _prove_no_runtime_errors(self, number: int) -> None:
-        proof, argument = self.task.proof, self.task.proof.runtime_errors
+        proof = self.task.proof
+        argument = self.task.proof.runtime_errors
         self.sizes = assumed_sizes(proof, self.task.settings)
         initial = engine.prove_initial_values(self.task, self.sizes)
         if not initial.is_proved:

@@ -45,7 +45,8 @@ def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalR
 
     Raises AssertionError if the reference engine does not confirm the solver's counterexample.
     """
-    each, assumed = lemmas, tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
+    each = lemmas
+    assumed = tuple(dict.fromkeys((*known, *lemmas.argument.lemmas)))
     for ranking in lemmas.argument.rankings:
         prover = Prover(task, ranking, assumed)
         try:
@@ -101,10 +102,12 @@ def _confirmed(
 ) -> tuple[Breach, Counterexample]:
     """Confirm the solver's example in the reference engine, preferring a reachable one."""
     instance = searchable(example.proof, example.state) or example.proof
-    model, ranking = evolve(instance.model, properties=()), example.ranking
+    model = evolve(instance.model, properties=())
+    ranking = example.ranking
     semantics = Semantics(model)
     checker = RankChecker(semantics, ranking, prover.reliable)
-    state, deadline = example.state, prover.task.settings.deadline
+    state = example.state
+    deadline = prover.task.settings.deadline
     breach = checker.breach(condition, state)
     lines = (line for each in example.assumed for line in each.parts)
     assert all(semantics.evaluate(line, state) for line in lines), "a lemma holds for the solver"
@@ -121,7 +124,9 @@ def _confirmed(
         if (nearest := checker.breach(condition, reached)) is not None:
             targets = Targets(depth, [Target(number)])
             path = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
-            reach, breach, state = Reach.REACHABLE, nearest, reached
+            reach = Reach.REACHABLE
+            breach = nearest
+            state = reached
             break
     trace = _ended(Trace((state,), ()), breach)
     return breach, Counterexample(

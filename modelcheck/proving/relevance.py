@@ -22,7 +22,8 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.results.proof import Counterexample
 from modelcheck.results.trace import Step
 
-_MOST_LISTED, _MOST_TRIED = 1024, 8
+_MOST_LISTED = 1024
+_MOST_TRIED = 8
 """The size of a type from whose values some are drawn, and how many are."""
 
 

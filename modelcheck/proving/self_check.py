@@ -50,7 +50,8 @@ def self_check(
     If `--watch` has done this before and only lemmas were edited since, the searches would show
     nothing new about the goals. The lemmas then get one search that needs no compilation.
     """
-    proof, settings = task.proof, task.settings
+    proof = task.proof
+    settings = task.settings
     task.on_progress("checking the proof against small instances")
     if engine.refutes_initial_state(proof, alive, settings):
         raise Disagreement(f"the solver rejects the initial states of {_named(proof, alive)}")

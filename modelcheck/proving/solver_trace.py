@@ -55,7 +55,8 @@ def replayed(proof: Proof, example: Example) -> Counterexample:
 def _with_violation(
     start: Counterexample, semantics: Semantics, example: Example
 ) -> Counterexample:
-    trace, last = start.trace, None
+    trace = start.trace
+    last = None
     if example.action is not None:
         last = _instance(semantics, example)
         assert last.after is not None
@@ -90,7 +91,8 @@ def _with_failing_step(
 
 
 def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Counterexample:
-    kind, steps = failure.kind, len(trace.steps)
+    kind = failure.kind
+    steps = len(trace.steps)
     result = PropertyResult(kind, kind, Verdict.FAILS, steps, trace, failure=failure)
     return evolve(start, trace=trace, result=result)
 

@@ -117,7 +117,8 @@ def checked_at_end(
     last    the step that leads to the last state, or that fails there; None if there is no step
     expand  whether to try all steps from the last state, for a deadlock or an error in a guard
     """
-    safety, graph = Safety(semantics), Graph()
+    safety = Safety(semantics)
+    graph = Graph()
     end = graph.add(states[-1], 0)
     is_inside = safety.see_constraint(graph, end)
     safety.see_state(graph, end)
@@ -133,7 +134,8 @@ def checked_at_end(
 
 def _see_expansion(semantics: Semantics, safety: Safety, graph: Graph, number: int) -> None:
     """Check a state for errors in guards and in `stops when`, and for deadlock."""
-    state, rests = graph.states[number], True
+    state = graph.states[number]
+    rests = True
     for instance in semantics.successors(state):
         rests = rests and not semantics.prevents_deadlock(state, instance)
         if not instance.enabled:

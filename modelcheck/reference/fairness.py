@@ -64,7 +64,8 @@ def _instance(
 ) -> int | None:
     """The number of the fairness instance that the edge takes, None if it takes none."""
     actions = model.actions
-    action, states = actions[edge.action], graph.states
+    action = actions[edge.action]
+    states = graph.states
     if not counts_for_fairness(model, action, states[source], states[edge.target]):
         return None
     fairness = action.fairness

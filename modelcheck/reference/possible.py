@@ -29,7 +29,8 @@ def check_always_possible(
     result = partial(PropertyResult, each.name, "always possible")
     if why_open is not None:
         return result(Verdict.UNDECIDED, reason=why_open)
-    graph, holds = run.graph, all_of(each.parts, run.semantics)
+    graph = run.graph
+    holds = all_of(each.parts, run.semantics)
     frames = (Frame(state, {}) for state in graph.states)
     truth = run.safety.errors.ask_everywhere(holds, frames, graph, in_property(each.name))
     if truth is None:

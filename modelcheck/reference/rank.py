@@ -81,7 +81,8 @@ class RankChecker:
         return None
 
     def _failing_steps(self, condition: Condition, state: State) -> Iterator[Breach]:
-        ranking, level = self.ranking, condition.level
+        ranking = self.ranking
+        level = condition.level
         for step in self.semantics.successors(state):
             after = step.after
             if step.action.name != condition.action or after is None:

@@ -72,7 +72,8 @@ def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None
 
 def _map_all(run: Exploration, each: Refinement) -> list[State] | None:
     """Map every state; if the mapping is undefined anywhere, record that and return None."""
-    mapped, complete = [], True
+    mapped = []
+    complete = True
     for number, state in enumerate(run.graph.states):
         try:
             mapped.append(map_state(run.semantics, each, state))

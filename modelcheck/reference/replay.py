@@ -49,7 +49,8 @@ def retraced(model: Model, trace: Trace) -> Trace:
     A state holds only the number of its call history, and each operating system process numbers
     histories differently.
     """
-    semantics, states = Semantics(model), [trace.states[0]]
+    semantics = Semantics(model)
+    states = [trace.states[0]]
     for step in trace.steps[: len(trace.states) - 1]:
         instance = instance_of(semantics, states[-1], step)
         assert instance is not None and instance.after is not None

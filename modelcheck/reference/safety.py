@@ -182,7 +182,8 @@ class Safety:
 
     def see_failure(self, graph: Graph, source: int, instance: Instance, action: int) -> None:
         """Record the runtime error that an action instance raised in its guards or updates."""
-        step, where = None, None
+        step = None
+        where = None
         if instance.enabled:
             step = instance.edge(action, NOT_TAKEN)
         else:

@@ -130,7 +130,8 @@ class _Search:
         """Expand level after level until the search is complete, decided or at a limit."""
         if not self._begin():
             return
-        depth, level = 0, range(len(self.found.graph.states))
+        depth = 0
+        level = range(len(self.found.graph.states))
         while True:
             self.level = level
             if not any(self.found.graph.inside[number] for number in level):
@@ -146,7 +147,8 @@ class _Search:
 
     def _begin(self) -> bool:
         """Add the initial states to the graph; return false if a limit was reached first."""
-        semantics, most = self.found.semantics, self.limits.states
+        semantics = self.found.semantics
+        most = self.limits.states
         for state in self.starts:
             if self._must_end():
                 return False
@@ -165,7 +167,8 @@ class _Search:
         return True
 
     def _stop_between_levels(self, depth: int) -> None:
-        states, steps = self.limits.states, self.limits.depth
+        states = self.limits.states
+        steps = self.limits.depth
         if states is not None and self.found.distinct >= states:
             self.found.limits += (Stop(StopReason.STATES, states),)
         if steps is not None and depth >= steps:
@@ -205,8 +208,10 @@ class _Search:
 
     def _expand(self, number: int, depth: int) -> None:
         """Add all steps from a state to the graph, and check them."""
-        found, graph = self.found, self.found.graph
-        state, edges = graph.states[number], graph.edges[number]
+        found = self.found
+        graph = self.found.graph
+        state = graph.states[number]
+        edges = graph.edges[number]
         if found.at_limits and (reached := found.semantics.limits_at(state)):
             found.at_limits[0] += 1
             for limit in reached:

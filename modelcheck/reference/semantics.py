@@ -72,7 +72,8 @@ class Instance(NamedTuple):
 
     def edge(self, action: int, target: int) -> Edge:
         """Return the instance as an edge, given the numbers of its action and of its next state."""
-        fault, result = int(self.action.fault), () if target == NOT_TAKEN else self.result
+        fault = int(self.action.fault)
+        result = () if target == NOT_TAKEN else self.result
         return Edge(action, self.arguments, fault, self.process, target, result, self.collective)
 
 
@@ -126,7 +127,8 @@ class Semantics:
     def solved(self, state: State) -> State:
         """Return the state with the variables that `init` equations determine filled in."""
         for each in self.model.equations:
-            variable, key = each.variable, each.variable.owner.key
+            variable = each.variable
+            key = each.variable.owner.key
             for member in [None] if key is None else key_positions(key):
                 value = least_value(variable.type)
                 with contextlib.suppress(Failed):
@@ -356,7 +358,8 @@ class _Steps:
 
     def events(self, state: State, arguments: tuple[Value, ...]) -> list[Event]:
         """Return the calls and returns performed by the enabled instance with these arguments."""
-        frame, written = Frame(state, {}), Written()
+        frame = Frame(state, {})
+        written = Written()
         for (name, _, accept), value in zip(self.header, arguments, strict=True):
             frame.names[name] = value
             if accept is not None:
@@ -406,7 +409,8 @@ class _Steps:
     def step(self, frame: Frame, arguments: tuple[Value, ...]) -> Instance:
         """Execute the updates of the enabled instance whose arguments are in the frame."""
         written = Written()
-        after, failure = None, None
+        after = None
+        failure = None
         try:
             self.updates(frame, written)
             after = self._counted(self.semantics.after(frame.state, written))

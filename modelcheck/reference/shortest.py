@@ -62,7 +62,8 @@ def shortest_path(graph: Graph, targets: Targets) -> Path:
         best: dict[tuple[int, Process], _Way] = {}
         for way in polling(ways):
             for edge, target in onward[way.state]:
-                longer, key = way.then(edge, target), (edge.target, edge.actor)
+                longer = way.then(edge, target)
+                key = (edge.target, edge.actor)
                 if key not in best or longer.cost < best[key].cost:
                     best.pop(key, None)  # so that the dictionary stays in the order of the paths
                     best[key] = longer

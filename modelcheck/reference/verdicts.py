@@ -130,7 +130,8 @@ def _violation(
         return PropertyResult(name, kind, verdict, reason=reason), None
     path = shortest_path(run.graph, targets)
     trace = trace_of(run.graph, path, run.semantics.model.actions)
-    failure, why = path.target.failure, path.target.reason
+    failure = path.target.failure
+    why = path.target.reason
     result = PropertyResult(name, kind, Verdict.FAILS, targets.steps, trace)
     return evolve(result, failure=failure, reason=why), path
 
@@ -156,7 +157,8 @@ def _of_claim(case: Case, each: Claim) -> PropertyResult:
 
 
 def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Frame:
-    graph, actions = case.run.graph, case.run.semantics.model.actions
+    graph = case.run.graph
+    actions = case.run.semantics.model.actions
     if isinstance(each, Invariant):
         return Frame(graph.states[path.states[-1]], {})
     edge = path.edges[-1]

@@ -45,7 +45,8 @@ def caveat_lines(
 
 
 def _notes(result: Result, stated: Collection[str], is_command: bool) -> Iterator[str]:
-    caveats, shown = result.caveats, _shown_gaps(result)
+    caveats = result.caveats
+    shown = _shown_gaps(result)
     yield from (f"not examined: {gap.description}" for gap in shown)
     if shown and len(caveats.open) > len(shown):
         source = "--format json" if is_command else "caveats.gaps"

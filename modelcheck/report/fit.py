@@ -42,7 +42,8 @@ def _fit_line(line: str, width: int) -> list[str]:
         return _fit_command(command[0], line[command.end() :], width)
     label = _LABEL.match(line)
     if label and label.end() <= width // 2:
-        head, hang = label[0], " " * cell_len(label[0])
+        head = label[0]
+        hang = " " * cell_len(label[0])
     else:
         head = line[: len(line) - len(line.lstrip())]
         hang = head + "  "

@@ -201,7 +201,8 @@ def as_error(report: Report, summary: str) -> Report:
 
 def diagnostic_report(diagnostic: Diagnostic, status: Status, notice: Notice | None) -> Report:
     """Build the report of a diagnostic; one about an option such as `-D` has no location."""
-    primary, id_ = diagnostic.primary, diagnostic.id
+    primary = diagnostic.primary
+    id_ = diagnostic.id
     at = primary.span if primary and os.path.isfile(primary.span.source.path) else None
     helps = (f"help: {help}" for help in diagnostic.help)
     message = "\n".join([diagnostic.headline, *diagnostic.notes, *helps])

@@ -51,7 +51,8 @@ def result_line(
            verdict go on lines of their own.
     """
     head = f"{status.name}  {visible(name).ljust(columns.name)}  "
-    verdict, settings = visible(verdict), visible(settings)
+    verdict = visible(verdict)
+    settings = visible(settings)
     whole = f"{head}{verdict.ljust(columns.verdict)}  {settings}".rstrip()
     if width is None or len(whole) <= width:
         return whole

@@ -57,7 +57,8 @@ def undone_settings(
     if origin is not None:
         for name, entity in table.module.upper.items():
             if isinstance(entity, ParameterEntity):
-                now, before = _written(entity, settings), _written(entity, original)
+                now = _written(entity, settings)
+                before = _written(entity, original)
                 if now != before:
                     yield Undone("parameter", name, now, before), replaced(name, original.get(name))
         if has_other_faults or table.faults(origin) != alone.faults:

@@ -136,7 +136,8 @@ class _Draft:
 
     def lacks(self, name: str, opened: Sequence[str]) -> bool:
         """Return true for a `refines ... if` whose condition the fixed settings make false."""
-        declared, module = self._file.proof_table.named[name], self._file.module
+        declared = self._file.proof_table.named[name]
+        module = self._file.module
         if not isinstance(declared, tree.Refines) or declared.condition is None:
             return False
         proof = self._declaration(opened)
@@ -221,7 +222,8 @@ def _goals(
     Every safety property that a check expects to hold is one or the other. In a file without
     checks, all are expected to hold.
     """
-    table, provable = file.proof_table, _provable(file)
+    table = file.proof_table
+    provable = _provable(file)
     alike = [] if basis is None else _same_design(file, basis, settings_of(given))
     absent = _absent(file, basis, given)
     attempted: list[str] = []

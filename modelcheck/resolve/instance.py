@@ -177,7 +177,9 @@ def _built(
     file: ResolvedFile, declared: tree.Check, overrides: Overrides, closing: Closing
 ) -> Check:
     """Build a check with the given sizes of inferred bounds. Raises SpecError."""
-    table, collector, interpreted = file.table, closing.collector, overrides.interpreted
+    table = file.table
+    collector = closing.collector
+    interpreted = overrides.interpreted
     closing.everything()
     collector.raise_if_errors()
     budgets, written_budgets = _budgets(table, declared, overrides.faults, closing)

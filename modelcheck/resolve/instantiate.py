@@ -259,7 +259,8 @@ class Closing:
 
     def _reject_unset(self, entity: SortEntity | ParameterEntity, *, own: bool = True) -> None:
         """Report a sort or parameter without a value; `own` is false if it cannot be set here."""
-        name, is_sort = entity.name, isinstance(entity, SortEntity)
+        name = entity.name
+        is_sort = isinstance(entity, SortEntity)
         setting = f"{name} = {2 if is_sort else '...'}"
         what = f"the size of `{name}`" if is_sort else f"`{name}`"
         advice = f"add `{setting}` to {'the check' if is_sort else 'its settings'}"

@@ -52,7 +52,8 @@ def elaborate_proof(
                 that fit the file's constants. The general proof leaves such types unbounded
     unbounded   for an instance, the locals that are an `int` in the general proof, by process
     """
-    module, declared = table.checks.module, _with(table.proofs[name], others)
+    module = table.checks.module
+    declared = _with(table.proofs[name], others)
     collector = Collector()
     for each in others:
         table.checks.validate_proof_setting(each, collector)

@@ -499,7 +499,8 @@ class Outcome(Result):
         return [each for each in modules if self.verdict_of(each) is Verdict.FAILS]
 
     def _restrictions(self) -> Iterator[str]:
-        model, expectations = self.check.model, self.check.expectations
+        model = self.check.model
+        expectations = self.check.expectations
         if has_only_scenarios(expectations):
             yield "no property is checked, because there is no `expect` line"
             return

@@ -74,7 +74,8 @@ class CheckOptions:
 
     def command_for(self, path: str, outcome: Outcome, name: str) -> str:
         """Return the shell command that shows a result of `check` again, however it was found."""
-        origin, check = outcome[name].origin, outcome.check
+        origin = outcome[name].origin
+        check = outcome.check
         if origin is None:
             return self.command(path, check.name, name)
         # The runs beside a search skip liveness in these cases, so `simulate` must not stop there.

@@ -71,7 +71,8 @@ class Encoding:
     def __init__(
         self, proof: Proof, strict: bool, memory: Memory | None = None, slots: int | None = None
     ) -> None:
-        self.proof, self.strict = proof, strict
+        self.proof = proof
+        self.strict = strict
         model = proof.model
         self._is_open = is_open(model)
         self._listing = None if slots is None else listing_for(model, slots)
@@ -103,7 +104,8 @@ class Encoding:
         """
         if (label, code) not in self._pieces:
             space = Space(self._is_open, inferred_apart=True, probed=self.proof.model.probed)
-            space.listing, space.ranges = self._listing, self._ranges or {}
+            space.listing = self._listing
+            space.ranges = self._ranges or {}
             with name_scope(label):
                 value = build(System(self.proof.model, self.strict, space))
             if isinstance(value, Point) and self._ranges is not None:
@@ -149,7 +151,8 @@ class Encoder:
 
         The axioms read only what no step changes, so they are asserted of the first state alone.
         """
-        proof, number = self.encoding.proof, len(self.states)
+        proof = self.encoding.proof
+        number = len(self.states)
         name = f"s{number or ''}"
         state = self._piece(name, None, lambda system: Point(name, system.state(name)))
 

@@ -179,7 +179,8 @@ class Induction:
 
     def _base_step_situation(self, each: Goal, line: int, steps: int) -> Situation:
         """Build the query for a run of `steps` steps followed by a step that violates the line."""
-        run, actions = self._from_initial(steps), self.proof.model.actions
+        run = self._from_initial(steps)
+        actions = self.proof.model.actions
         if isinstance(each, NoRuntimeErrors):
             return _situation(run, BaseStep(steps), each, line, _errors(run, actions))
         run.assume(_parts(self.known))
@@ -202,7 +203,8 @@ class Induction:
 
     def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
         """Build the inductive-step query for one action and line; None if it holds trivially."""
-        about, run = InductiveStep(action.name), self._supposed.copy()
+        about = InductiveStep(action.name)
+        run = self._supposed.copy()
         if isinstance(each, NoRuntimeErrors):
             errors = _errors(run, [action])
             return _situation(run, about, each, line, errors) if errors else None

@@ -378,7 +378,8 @@ class _CoreFinder:
         if self._ready is None:
             self._ready = Incremental(settings, self.strategy.options, simple=True), {}
         # A limit can stop the solver anywhere, so it is used again only after "unsat".
-        (solver, known), self._ready = self._ready, None
+        (solver, known) = self._ready
+        self._ready = None
         *hypotheses, last = assertions
         for each in hypotheses:
             if each.ast.value not in known:
@@ -420,7 +421,8 @@ def ask_cheaply(query: Query, settings: ProofOptions) -> Answer:
 
 def _first_answer(query: Query, settings: ProofOptions) -> Answer | None:
     """Prove a query from memory, or with the solver for its subject; None if neither can."""
-    memory, started = settings.memory, time.monotonic()
+    memory = settings.memory
+    started = time.monotonic()
     if memory is None or settings.deadline.has_expired:
         return None
     addresses = memory.addresses(query.assertions)

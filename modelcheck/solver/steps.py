@@ -65,7 +65,8 @@ class StepEncoding:
         space = self.system.space
         space.inferred_apart = True
         space.listing = listing_for(model, slots)
-        self.before, self.after = self.system.state("s"), self.system.state("t")
+        self.before = self.system.state("s")
+        self.after = self.system.state("t")
         space.ranges = ranges_in(model, self.before) | ranges_in(model, self.after)
         self.is_nonlinear = any(map(_is_nonlinear, walk((model.actions, model.properties))))
         self.formulas: dict[int, tuple[Invariant, Expr]] = {}
@@ -163,7 +164,8 @@ class Steps:
         Small sets are preferred. If the last state is initial, the first two are None. So is the
         action if it ends in a runtime error.
         """
-        model, found = self._system.model, Decoder(self._solver.model())
+        model = self._system.model
+        found = Decoder(self._solver.model())
         if any(self._solver.check(few, *self._assumptions) == z3.sat for few in self._few):
             found = Decoder(self._solver.model())
         if found.truth(self._first):

@@ -115,7 +115,8 @@ def with_findings(
     ]
     remarks = sorted([*_survivors(audit), *_single_members(audit)], key=lambda each: each.order)
     if audit.settings.strict:
-        serious, remarks = [*serious, *remarks], []
+        serious = [*serious, *remarks]
+        remarks = []
     # Nothing is more serious than a violation of a property by the protocol itself.
     diagnostics = [*_failing_instances(audit), *sorted(serious, key=_seriousness)]
     findings = (
@@ -185,7 +186,8 @@ def _single_members(audit: Audit) -> Iterator[Diagnostic]:
 def _unneeded_rules(audit: Audit, idle: Collection[object]) -> Iterator[Diagnostic]:
     """Yield a finding for each named rule on which no property depends, unless it is in `idle`."""
     for result in audit.mutants:
-        rule, at = result.mutant.rule, result.mutant.span
+        rule = result.mutant.rule
+        at = result.mutant.span
         if rule is None or result.larger or rule in idle:
             continue
         if result.is_missed:
@@ -220,7 +222,8 @@ def _has_no_control(audit: Audit, rule: str) -> bool:
 
 def _breaks_only_lemmas(audit: Audit, result: MutantResult) -> bool:
     """Return true for a named rule that no check removes, and that only lemmas seem to need."""
-    rule, names = result.mutant.rule, {violation.name for violation in result.violations}
+    rule = result.mutant.rule
+    names = {violation.name for violation in result.violations}
     return bool(rule and names and names <= audit.lemmas and _has_no_control(audit, rule))
 
 

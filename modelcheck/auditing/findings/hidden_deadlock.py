@@ -63,7 +63,8 @@ def hidden_deadlock(searcher: Searcher, audit: Audit) -> tuple[list[Diagnostic],
     headline = "`stops when` hides a deadlock"
     is_undecided = False
     for outcome in sorted(_audited(audit), key=lambda each: each.stats.distinct):
-        name, model = outcome.check.name, outcome.check.model
+        name = outcome.check.name
+        model = outcome.check.model
         try:
             with stopping_when(searcher.is_over):
                 # A design that lacks one of its rules is not expected to work.

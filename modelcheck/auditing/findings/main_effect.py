@@ -135,16 +135,19 @@ def _changes(audit: Audit, prop: Property) -> Iterator[str]:
 
 
 def _differs(group: tree.Group, variable: tree.Variable, initial: tree.Term) -> str:
-    owner, binders = group.name.name, []
+    owner = group.name.name
+    binders = []
     if group.kind == "each":
         owner = group.member.name if group.member else "member"
         binders.append(f"{owner} in {group.name.name}")
-    place, type_ = f"{owner}.{variable.name.name}", variable.type
+    place = f"{owner}.{variable.name.name}"
+    type_ = variable.type
     # One initial value stands for all entries of a map.
     while isinstance(type_, tree.MapType) and not isinstance(initial, tree.Each):
         key = f"key{len(binders) + 1}" if binders else "key"
         binders.append(f"{key} in {type_.key.span.text}")
-        place, type_ = f"{place}[{key}]", type_.value
+        place = f"{place}[{key}]"
+        type_ = type_.value
     match initial:
         case tree.BoolLiteral(value):
             return _exists(binders, f"not {place}" if value else place)

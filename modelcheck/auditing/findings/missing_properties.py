@@ -196,7 +196,8 @@ def _no_safety(audit: Audit) -> Iterator[Diagnostic]:
     missed = [result for result in tests if result.is_missed]
     is_open = any(result.verdict is MutantVerdict.UNFINISHED for result in tests)
     if _safety_properties(audit.outcomes).isdisjoint(audit.properties):
-        headline, is_finding = "no check requires a safety property", bool(missed) or is_open
+        headline = "no check requires a safety property"
+        is_finding = bool(missed) or is_open
     else:
         headline = "no safety property depends on any condition of the protocol"
         is_finding = bool(missed) and not is_open and not any(e.larger for e in tests)

@@ -31,7 +31,8 @@ def controls_of(outcomes: Sequence[Outcome]) -> list[Control]:
     for outcome in sorted(outcomes, key=lambda each: each.stats.distinct):
         violated = (each for each in outcome.results if each.verdict in VIOLATED)
         if expected := [each for each in violated if is_listed(outcome.check, each.name)]:
-            names, states = frozenset(each.name for each in expected), outcome.stats.distinct
+            names = frozenset(each.name for each in expected)
+            states = outcome.stats.distinct
             target = Target(outcome.check.name, names, states=states, stored=stored_states(outcome))
             controls.append(Control(target, all(e.kind in ("invariant", "step") for e in expected)))
     return controls

@@ -163,7 +163,8 @@ def _successors(semantics: Semantics, action: str, state: State) -> set[State | 
     None if an error may be due to an inferred bound, which would hide the real successor.
     """
     model = semantics.model
-    variables, history = len(model.variables), model.history_position
+    variables = len(model.variables)
+    history = model.history_position
     found: set[State | str] = set()
     for step in semantics.steps_of(action, state):
         if step.after is None:

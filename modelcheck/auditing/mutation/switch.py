@@ -20,7 +20,8 @@ from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
 from modelcheck.source import Span
 
-_GROUP, _VARIABLE = "audit$", "mutant$"
+_GROUP = "audit$"
+_VARIABLE = "mutant$"
 """The names of the switch. No name in a file can collide with them."""
 
 

@@ -31,7 +31,8 @@ def audit_report(
 
     command  maps the names of a check and a property to the command line that shows the trace
     """
-    path, verdict = audit.file.path, verdict_text(audit)
+    path = audit.file.path
+    verdict = verdict_text(audit)
     line = result_line(audit.status, shipped.called(path), verdict, width=options.line_width)
 
     def problems() -> Iterator[Problem]:

@@ -77,7 +77,8 @@ def _frontier(audit: Audit, tolerance: Tolerance, frontier: Frontier, width: int
         yield "    other budgets were not fully searched"
         return
     for budgets in frontier.unknown:
-        faults, why = _faults_text(tolerance, budgets), _why_unknown(tolerance, budgets)
+        faults = _faults_text(tolerance, budgets)
+        why = _why_unknown(tolerance, budgets)
         yield from wrap(f"    no result from {faults}: {why}", width, hang)
 
 

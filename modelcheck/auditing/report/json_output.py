@@ -98,7 +98,8 @@ def _budget_violation(violation: BudgetViolation, name: str) -> dict[str, Any]:
 
 
 def _mutant(result: MutantResult) -> dict[str, Any]:
-    mutant, larger = result.mutant, result.larger
+    mutant = result.mutant
+    larger = result.larger
     return {
         "kind": mutant.kind.value,
         "description": mutant.description,

@@ -163,7 +163,8 @@ class BudgetSearch(FrontierSearch):
         # This search has found the inferred bounds that the model needs without budgets.
         if faults and (unlimited := self._outcome((None,) * len(self.varied))) is not None:
             with suppress(OutOfTime), stopping_when(self.searcher.is_over):
-                model, is_brief = unlimited.check.model, self.allowance.is_bounded
+                model = unlimited.check.model
+                is_brief = self.allowance.is_bounded
                 most = max_occurrences_in(model, faults, is_brief=is_brief)
         for axis, name in enumerate(self.varied):
             if name in faults and name not in most:

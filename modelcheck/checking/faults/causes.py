@@ -109,7 +109,8 @@ class CauseSearch(FrontierSearch):
         return Settings(budgets={name: n for name, n in pairs if n != 0}, other_faults=False)
 
     def _search(self, budgets: Budgets, *, traces: bool) -> Outcome:
-        names, limits = tuple(self.lattice.names), self._options.limits
+        names = tuple(self.lattice.names)
+        limits = self._options.limits
         options = evolve(
             self._options,
             limits=evolve(limits, states=min(self.states, limits.states or self.states)),
@@ -147,7 +148,8 @@ class CauseSearch(FrontierSearch):
         for point in self.lattice.least_violated(name):
             settings = self._settings(self._budgets(point))
             is_minimal = self.lattice.is_minimal(name, point)
-            command, outcome = self._command(name, settings), self._witnesses[name, point]
+            command = self._command(name, settings)
+            outcome = self._witnesses[name, point]
             found.append(Cause(tuple(settings.budgets), is_minimal, command, outcome))
         is_decided = self._varies_all and not self.lattice.least_undecided(name)
         return Causes(name, tuple(found), is_decided or (name, self._no_faults) in self._witnesses)

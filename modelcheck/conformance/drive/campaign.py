@@ -148,7 +148,8 @@ class Campaign:
 
     def _overlapping_runs(self) -> None:
         """Share the budget between ordinary runs, which show the routes, and overlaps."""
-        session, budget = self.session, self.options.steps
+        session = self.session
+        budget = self.options.steps
         self._most_steps = DEFAULT_STEPS // 2 if budget is None else budget // 6
         while not self._is_spent() and (path := self._transitions.next_path(self._random)):
             self._planned_run(self._transitions, path)
@@ -192,7 +193,8 @@ class Campaign:
 
     def _optional_runs(self) -> None:
         """Take turns between the transitions that are left and random walks."""
-        has_transitions, idle_walks = True, 0
+        has_transitions = True
+        idle_walks = 0
         while (has_transitions or idle_walks < _IDLE_WALKS) and not self._is_spent():
             if path := self._transitions.next_path(self._random):
                 self._planned_run(self._transitions, path)

@@ -47,7 +47,8 @@ def diagnose(found: Run, subject: Subject | None, width: int, *, shrink: bool) -
     if shrink:
         shrinker.shrink()
     run = shrinker.best
-    deviation, follower = run.deviation, run.follower
+    deviation = run.deviation
+    follower = run.follower
     assert deviation is not None
     prefixes = deviation.closest.in_order()
     if deviation.violated:  # later entries may have been needed to rule out the other candidates
@@ -84,7 +85,9 @@ def diagnose(found: Run, subject: Subject | None, width: int, *, shrink: bool) -
 
 
 def _with_differences(failed: FailedRun, run: Run, deviation: Deviation, width: int) -> FailedRun:
-    follower, state, overdue = run.follower, deviation.closest.state, deviation.overdue
+    follower = run.follower
+    state = deviation.closest.state
+    overdue = deviation.overdue
     differences = tuple(
         Difference(f.name, show(f.type, f.value(state)), show_pattern(f.type, f.pattern))
         for f in differing(deviation.facts, state)
@@ -97,7 +100,8 @@ def _with_differences(failed: FailedRun, run: Run, deviation: Deviation, width: 
     stepper = Stepper(with_parameter_guards(follower.model, names)[0])
     if suspects := list(_taken_while_disabled(stepper, deviation) if differences else ()):
         _, before, move = min(suspects, key=lambda each: each[0])
-        action, conditions = move.action, " and ".join(false_conditions(move))
+        action = move.action
+        conditions = " and ".join(false_conditions(move))
         tried = attempts(stepper.semantics, action, before, selector(action, move.arguments))
         failed = evolve(
             failed,
@@ -180,7 +184,8 @@ def _display_trace(model: Model, prefixes: Sequence[History]) -> tuple[Model, Tr
     """Convert a run to a trace, and return it with a model that has all of its actions."""
     added: dict[str, tuple[Action, Action]] = {}
     with_proofs = {each.name: each for each in model.actions_with_proof_updates or ()}
-    semantics, steps = Semantics(model), []
+    semantics = Semantics(model)
+    steps = []
     for before, after in pairwise(prefixes):
         step = after.step
         assert step is not None
@@ -211,7 +216,8 @@ def _labelled(action: Action, move: Move, *, is_own: bool) -> Action:
 
 
 def _process(semantics: Semantics, state: State, move: Move) -> Process:
-    action, model = move.action, semantics.model
+    action = move.action
+    model = semantics.model
     for step in semantics.steps_of(action.name, state, selector(action, move.arguments)):
         return step.process
     member = None if action.process is None else move.arguments[action.process]

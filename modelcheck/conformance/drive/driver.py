@@ -130,7 +130,8 @@ def _lead(
     try:
         if options.schedule is not None:
             return _summary_of_schedule(check, session, rerun(session, options.schedule))
-        campaign, scripts = Campaign(session, options), Scripts(subject, options.seconds)
+        campaign = Campaign(session, options)
+        scripts = Scripts(subject, options.seconds)
         campaign.run_all(scripts)
     except RunFailed as failed:
         return _failed(_totals(check, session), failed, subject, options, width)
@@ -190,7 +191,8 @@ def _with_enough_capacity(check: Check) -> Check:
 
 def _summary(check: Check, campaign: Campaign, scripts: Scripts) -> DriveResult:
     """Build the result of a campaign in which no run failed."""
-    session, graph = campaign.session, campaign.graph
+    session = campaign.session
+    graph = campaign.graph
     interface = graph.interface
     names = [action.name for action in graph.model.actions]
     handled = [

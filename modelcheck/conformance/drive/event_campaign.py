@@ -119,7 +119,8 @@ class EventCampaign:
             uncompared = self._follower.uncompared
             self.session.follower = self._follower = EventFollower(larger)
             self._follower.uncompared = uncompared
-            before, run = run, self._run(exactly(self._options.schedule or map(str, run.entries)))
+            before = run
+            run = self._run(exactly(self._options.schedule or map(str, run.entries)))
             is_stopped = run.deviation is not None and not run.has_failed
             is_futile = is_stopped and len(run.records) <= len(before.records)
             self._futile_lifts = self._futile_lifts + 1 if is_futile else 0
@@ -132,7 +133,9 @@ class EventCampaign:
 
     def summary(self, check: Check) -> DriveResult:
         """Build the result of a test in which no run has failed."""
-        evidence, session, instance = self.evidence, self.session, self._follower.instance
+        evidence = self.evidence
+        session = self.session
+        instance = self._follower.instance
         names = [action.name for action in instance.model.actions]
         untaken = [name for name in names if name not in session.taken]
         left_out = [name for name in untaken if name in self._source.left_out]

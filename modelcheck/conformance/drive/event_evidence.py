@@ -75,7 +75,8 @@ class Evidence:
         self._note_effects(prefixes, known)
         if run.deviation is None and not listed[-1]:
             self._note_overdue(run, follower)
-        triggers, before = Triggers(follower.transitions), None
+        triggers = Triggers(follower.transitions)
+        before = None
         for each in prefixes:
             assert not isinstance(each.step, Move)
             self.unapplied = triggers.remaining(self.unapplied, before, each.step, each.state)
@@ -83,7 +84,8 @@ class Evidence:
 
     def _note_overdue(self, run: Run, follower: EventFollower) -> None:
         """Note the fair actions that an idle system still has to take, whichever state it is in."""
-        transitions, model = follower.transitions, follower.model
+        transitions = follower.transitions
+        model = follower.model
 
         def is_enabled(name: str, state: State) -> bool:
             afters = (step.after for step in transitions.steps(name, state, None))
@@ -97,7 +99,8 @@ class Evidence:
     def _note_effects(self, prefixes: Sequence[History], known: Sequence[Sequence[Fact]]) -> None:
         for before, after in pairwise(prefixes):
             assert after.step is not None
-            action, facts = after.step.action.name, known[after.entry]
+            action = after.step.action.name
+            facts = known[after.entry]
             if action in self._confirmed:
                 continue
             if any(each.value(before.state) != each.value(after.state) for each in facts):

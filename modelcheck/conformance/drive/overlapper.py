@@ -164,7 +164,9 @@ class Overlapper:
 
     def _finish(self, call: _Started, *, may_abort: bool) -> object:
         """Wait for a call to end, record how it has, and return its result."""
-        record, ending, reply = call.record, Ending.RETURNED, None
+        record = call.record
+        ending = Ending.RETURNED
+        reply = None
         is_interrupted = record is not None and any(s.stop.interruption for s in record.stops)
         if call.watch.is_killed and not self._waits.ends("", "killed", call.watch, call.job.wait):
             call.job.stop(waits=False)  # it may retry for ever
@@ -240,7 +242,8 @@ class Overlapper:
 
     def _clean_up(self, *, is_patient: bool) -> None:
         """End the calls of a run that has failed. If they finish, no connection is broken."""
-        calls, self._in_progress = self._in_progress, []
+        calls = self._in_progress
+        self._in_progress = []
         for each in calls:
             each.watch.disarm()
         for each in calls:
@@ -276,7 +279,8 @@ class Overlapper:
             record.others.append(other := CallRecord(input_))
             if not self._make_during_pause(other, situation):
                 break  # a later call would overlap with two
-            before, seen = seen, self._observe(read, situation)
+            before = seen
+            seen = self._observe(read, situation)
             # If the call has ended meanwhile, what is held was not its own contact.
             other.changes = () if call.job.wait(0) else tuple(_changes(before, seen))
         if len(self._in_progress) > 1:
@@ -295,7 +299,8 @@ class Overlapper:
             has_sent = any(each.contact is Contact.SEND for each in record.points)
             # A call that ends without a request says nothing about its connection.
             if (has_sent or record.was_blocked) and not record.input.is_fault:
-                key, is_free = (*situation, action), not record.was_blocked or _waits_for_lock(call)
+                key = (*situation, action)
+                is_free = not record.was_blocked or _waits_for_lock(call)
                 self._gets_to_server[key] = self._gets_to_server.get(key, False) or is_free
         if record.was_blocked:
             self._note(_SILENT, action)

@@ -158,7 +158,8 @@ def _failure_text(result: DriveResult, failure: FailedRun, width: int, is_comman
     def paragraph(sentences: Sequence[str]) -> str:
         return "\n".join(line for each in sentences for line in wrap(visible(each), width, "  "))
 
-    model, trace = failure.model, failure.trace
+    model = failure.model
+    trace = failure.trace
     parts = [
         f"{failure.pair}: {_headline(failure)}" if len(result.races) > 1 else "",
         overlaps.timeline_text(failure, width),
@@ -183,7 +184,8 @@ def _rerun_text(schedule: Sequence[str], width: int, is_command: bool) -> str:
     title = "to run only this schedule:"
     if is_command:
         options = [f"--schedule {shlex.quote(each)}" for each in schedule]
-        short, long = " ".join(options), " \\\n  ".join(options)
+        short = " ".join(options)
+        long = " \\\n  ".join(options)
     else:
         texts = [json.dumps(each, ensure_ascii=False) for each in schedule]
         short = f"schedule=[{', '.join(texts)}]"

@@ -99,7 +99,8 @@ def _follow(run: Run, trace: Trace) -> tuple[int, str]:
     for position, step in enumerate(trace.steps, 1):
         if run.deviation is not None:
             break
-        reached, action = position, step.action.name
+        reached = position
+        action = step.action.name
         is_later = interface.is_later_step(action) and action not in interface.inputs
         if action in interface.by_itself or is_later:
             continue  # the observations show whether the system has taken it

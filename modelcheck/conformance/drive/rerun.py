@@ -36,7 +36,8 @@ def rerun(session: Session, schedule: Sequence[str]) -> Caveats:
         entries = tuple(_given(run, texts))
         if run.deviation is not None:
             raise RunFailed(run)
-    tester, gaps = OverlapTester(session, session.run), []
+    tester = OverlapTester(session, session.run)
+    gaps = []
     for position, entry in enumerate(entries):
         if isinstance(entry, Overlap):
             first = Overlap(entry.stopped, entry.phases[:1])
@@ -72,7 +73,8 @@ def _given(run: Run, texts: Sequence[str]) -> Iterator[Input | Overlap]:
 
 
 def _entry(run: Run, text: str) -> Input | Overlap:
-    graph, nodes = run.session.graph, run.settled[:1]
+    graph = run.session.graph
+    nodes = run.settled[:1]
 
     def call(name: str) -> Input:
         edges = [edge for node in nodes for edge in graph.edges(node).values()]

@@ -232,7 +232,8 @@ class Run:
     def give(self, entry: Entry) -> None:
         """Give an offered entry to the system, and compare the result with the model."""
         self.session.system.on_step()
-        self.before, self._events = self.candidates, None
+        self.before = self.candidates
+        self._events = None
         with self._reporting_failure():
             if isinstance(entry, SystemEvent):
                 self._cause(entry)
@@ -280,7 +281,8 @@ class Run:
             self._accept(found, seen[1])
 
     def _accept(self, found: Candidates, facts: list[Fact]) -> None:
-        session, follower = self.session, self.follower
+        session = self.session
+        follower = self.follower
         self.candidates, first = found, next(iter(found.values()))
         state = first.state
         if isinstance(follower, RequestFollower):
@@ -332,7 +334,8 @@ class Run:
             yield
         except AdapterFailure as failure:
             if self.records and not failure.invalid:
-                runs, record = self.candidates, self.records[-1]
+                runs = self.candidates
+                record = self.records[-1]
                 if isinstance(self.follower, RequestFollower) and isinstance(record, CallRecord):
                     runs = self.follower.after(runs, record, len(self.records), compares=False)
                 self.deviation = Deviation(next(iter(runs.values())), failure=failure)

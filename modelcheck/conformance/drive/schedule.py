@@ -164,7 +164,8 @@ _STOP = re.compile(rf" \[(pause|{'|'.join(Interruption)}) ([1-9][0-9]{{0,8}})\]"
 def read_entry(text: str, call: Callable[[str], Input]) -> Input | Overlap:
     """Convert the text of an input or an overlap. `call` converts its calls, from left to right."""
     first, *parts = _STOP.split(text)
-    stopped, phases = call(first.strip()), []
+    stopped = call(first.strip())
+    phases = []
     for kind, number, others in zip(parts[::3], parts[1::3], parts[2::3], strict=True):
         stop = Stop(int(number), None if kind == "pause" else Interruption(kind))
         texts = filter(None, map(str.strip, others.split(";")))

@@ -89,7 +89,8 @@ class Shrinker:
                 return
 
     def _try_shortest_way(self) -> None:
-        graph, run = self._session.graph, self.best
+        graph = self._session.graph
+        run = self.best
         last = next(iter(run.before.values()))
         start = graph.settled(graph.node(last.in_order()[0].state))
         way = _shortest_way(graph, start, graph.settled(graph.node(last.state)))
@@ -107,7 +108,8 @@ class Shrinker:
             raise run.deviation.failure
         if not run.records or _symptom(run) != _symptom(self.best):
             return False
-        self.best, self.reproduced = run, True
+        self.best = run
+        self.reproduced = True
         return True
 
 

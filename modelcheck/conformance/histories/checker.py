@@ -130,7 +130,8 @@ class HistoryChecker:
         file is a history of its own.
         """
         translate = _translation(fields or {}, map)
-        declared, patterns = self._claim.object, ValuePatterns(self._names)
+        declared = self._claim.object
+        patterns = ValuePatterns(self._names)
         times = Times(self._skew)
         recordings = []
         for path in distinct_files(paths):

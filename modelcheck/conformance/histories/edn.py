@@ -49,7 +49,8 @@ def edn_lines(source: Source, *, only_jepsen: bool) -> Iterator[Line]:
     only_jepsen  true if a map that is no operation of Jepsen is an error
     """
     maps = _maps(source)
-    number, counted = 1, 0
+    number = 1
+    counted = 0
     while batch := list(islice(maps, _BATCH)):
         for each, items in zip(batch, _parsed(source, batch), strict=True):
             number += source.text.count("\n", counted, each.start)

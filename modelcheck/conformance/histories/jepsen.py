@@ -68,7 +68,8 @@ class Jepsen:
 
     def event(self, data: Mapping[str, Any]) -> dict[str, Any] | None:
         """Return the event for an operation; None for one of the nemesis. Raises BadValue."""
-        process, kind = data.get("process"), data.get("type")
+        process = data.get("process")
+        kind = data.get("type")
         if type(process) not in (str, int) or "f" not in data:
             advice = "write {:process 3, :type :invoke, :f :read, :value nil}"
             raise BadValue("the operation lacks its `process` or its `f`", advice)
@@ -100,7 +101,8 @@ class Jepsen:
             self._index = index
 
     def _call(self, data: Mapping[str, Any]) -> dict[str, Any]:
-        name, value = data["f"], data.get("value")
+        name = data["f"]
+        value = data.get("value")
         if not isinstance(name, str) or name not in self._operations:
             message = f"`{self._declared.name}` has no operation `{name}`"
             raise unknown_name(message, name, self._operations)
@@ -123,8 +125,10 @@ class Jepsen:
         return event
 
     def _result(self, invocation: _Invocation, data: Mapping[str, Any]) -> object:
-        operation, name = invocation.operation, invocation.operation.name
-        key, value = data.get("key", invocation.key), data.get("value")
+        operation = invocation.operation
+        name = invocation.operation.name
+        key = data.get("key", invocation.key)
+        value = data.get("value")
         if invocation.is_pair:
             if not isinstance(value, list) or len(value) != 2:
                 advice = "write `[key value]`"

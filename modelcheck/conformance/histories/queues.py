@@ -126,7 +126,8 @@ class QueueHistory:
     def _item(self, enqueue: Operation, dequeue: Operation | None) -> _Item:
         leaves_by = self._returned(dequeue)
         enters_by = min(self._returned(enqueue), leaves_by)
-        enters_from, leaves_from = self._called(enqueue), self._called(dequeue)
+        enters_from = self._called(enqueue)
+        leaves_from = self._called(dequeue)
         return _Item(enqueue, dequeue, enters_from, enters_by, leaves_from, leaves_by)
 
     def _wrong_values(self) -> Iterator[QueueFault]:

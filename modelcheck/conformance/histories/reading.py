@@ -307,7 +307,8 @@ class HistoryReader:
             fields = line.unread()
             if is_jepsen(fields):
                 # The event cannot have taken any of these fields from the record.
-                line, fields = line._replace(is_translated=False), clock_fields(fields)
+                line = line._replace(is_translated=False)
+                fields = clock_fields(fields)
             self._file.unread.watch(line, fields, key)
             return self._position, self._position
         stamp = read_time(line)

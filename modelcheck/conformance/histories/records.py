@@ -47,7 +47,8 @@ def _elements(source: Source) -> Iterator[Line]:
     opening = _JSON_ARRAY.match(text)
     assert opening is not None
     start = opening.end()
-    number, counted = 1, 0
+    number = 1
+    counted = 0
     while True:
         poll()
         try:

@@ -43,7 +43,8 @@ def timeline(result: HistoryResult, operations: Sequence[Operation]) -> Iterator
 
     Show it within the `with` block, where callers and members have their recorded names.
     """
-    claim, violation = result.claim, result.violation
+    claim = result.claim
+    violation = result.violation
     assert violation is not None and violation.operation.returned is not None
     now = _order(violation.operation.returned)
     events = [(each.called.time, False, each.called) for each in operations]

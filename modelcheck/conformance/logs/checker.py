@@ -150,7 +150,8 @@ def conform(
     loaded = file if isinstance(file, api.File) else api.load(file)
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
     request = Request(loaded, check, Settings.of(settings), require_stop=require_stop)
-    actions, types = list(as_names(unlogged)), list(as_names(opaque))
+    actions = list(as_names(unlogged))
+    types = list(as_names(opaque))
     with ExitStack() as stack:
         instance = Instance(request, {})
         format = LogFormat(instance.checked, fields or {}, map, skew)
@@ -261,7 +262,8 @@ class _Checker:
             self._survey.require_order()
         sorts = self._sorts_for(self._survey.runs.values())
         if sorts != self._instance.request.sorts:
-            surveyed, self._instance = self._instance, self._instance.with_sorts(sorts)
+            surveyed = self._instance
+            self._instance = self._instance.with_sorts(sorts)
             if self._instance.raised != surveyed.raised:  # the key of a map may no longer fit
                 return self._read(logs, unordered)
         self._needs = self._survey.largest.needs(self._instance)
@@ -313,7 +315,8 @@ class _Checker:
 
         If it then passes, the logs do not show whether the further members belong to it.
         """
-        shared, explained = self._instance, self._current
+        shared = self._instance
+        explained = self._current
         sorts = self._sorts_for([run])
         if sorts == shared.request.sorts:
             return failure
@@ -323,7 +326,8 @@ class _Checker:
         except EventBeyondBounds as beyond:  # a bound cannot be lifted at these sizes
             alone = _Failure(run, obstacles=(BeyondType(beyond.cause.key, beyond.cause.number),))
         finally:
-            smaller, self._instance = self._instance, shared
+            smaller = self._instance
+            self._instance = shared
         if alone is None:
             # The pass rests on the bounds of `smaller`, which other keys may not be free to lift.
             self._raised_for_one_key |= smaller.raised
@@ -541,7 +545,8 @@ class _Checker:
 
     def _lift(self, bounds: dict[Bound, int]) -> bool:
         """Lift those of the bounds that can be lifted; return false if none can."""
-        before, self._instance = self._instance, self._instance.with_lifted(bounds)
+        before = self._instance
+        self._instance = self._instance.with_lifted(bounds)
         return self._instance is not before
 
     def _advice(self, bounds: dict[Bound, int], *, in_rule: bool = False) -> list[NeedsSettings]:
@@ -562,7 +567,8 @@ class _Checker:
         with suppress(OutOfTime), stopping_when(self._must_stop):
             obstacles = [self._for_whole_logs(each, failure, logs) for each in result.obstacles]
             result = evolve(result, obstacles=tuple(obstacles))
-            end, run = failure.dead_end, failure.run
+            end = failure.dead_end
+            run = failure.run
             if not obstacles and run and end and not isinstance(end.mismatch, Violation):
                 hints = self._hints(run)
                 events = min(len(run), end.explained + 1 + _LOOKAHEAD)
@@ -631,7 +637,8 @@ class _Checker:
         return Caveats((*gaps, *self._growth_gaps), assumed, waivers)
 
     def _result(self, caveats: Caveats) -> LogResult:
-        survey, failure = self._survey, self._failure or _Failure(None)
+        survey = self._survey
+        failure = self._failure or _Failure(None)
         verdict: LogVerdict = "explained"
         if self._failure is not None:
             verdict = "undecided" if failure.obstacles else "rejected"

@@ -46,7 +46,8 @@ class Hints:
             attempt = None if larger is None else self._attempt(larger, events)
             if attempt is None or attempt.search.depth <= explained:
                 break
-            best, explained = trial, attempt.search.depth
+            best = trial
+            explained = attempt.search.depth
             trial = {name: 2 * value for name, value in trial.items()}
         return best
 

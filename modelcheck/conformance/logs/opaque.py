@@ -88,7 +88,8 @@ def _related(relation: _Relation, certain: list[int], number: int, value: int) -
 
 def _extended(segments: Segments, rank: int, offset: int) -> Segments | None:
     position = bisect_left(segments, (rank + 1,))
-    below, above = segments[:position], segments[position:]
+    below = segments[:position]
+    above = segments[position:]
     first = last = rank
     if below:
         start, end, known = below[-1]
@@ -97,11 +98,13 @@ def _extended(segments: Segments, rank: int, offset: int) -> Segments | None:
         if offset < known:
             return None
         if offset == known:  # then all ranks in between have this offset too
-            first, below = start, below[:-1]
+            first = start
+            below = below[:-1]
     if above:
         _, end, known = above[0]
         if offset > known:
             return None
         if offset == known:
-            last, above = end, above[1:]
+            last = end
+            above = above[1:]
     return (*below, (first, last, offset), *above)

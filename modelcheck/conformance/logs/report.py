@@ -231,9 +231,11 @@ def _missing_argument(event: Event, disabled: Disabled, width: int) -> str:
     binder = answer.binder
     value = show_pattern(binder.type, event.arguments[binder.name])
     if answer.ruled_out:
-        span, text = binder.span, f"`where` excludes {value}"
+        span = binder.span
+        text = f"`where` excludes {value}"
     else:
-        span, text = binder.domain.span, f"does not contain {value}"
+        span = binder.domain.span
+        text = f"does not contain {value}"
     marks = [] if span is None else [Mark(one_line(span), text)]
     return excerpt(f"disabled: {disabled.action.name}", marks, width=width)
 

@@ -92,7 +92,8 @@ class Times:
             self._intervals[key][writer].extend((-math.inf, math.inf))
             return
         if self._first is None:
-            self._first, self._first_place = stamp, f"{line.path}:{line.number}"
+            self._first = stamp
+            self._first_place = f"{line.path}:{line.number}"
         if stamp.format is not self._first.format:
             formats = f"{stamp.format.value}, but that of {self._first_place} is"
             advice = "use one format for all times, or convert them with `--map`"

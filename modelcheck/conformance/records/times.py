@@ -69,7 +69,8 @@ def read_time(line: Line) -> Stamp:
     if len(moments) != 2 or moments[0] is None or moments[1] is None:
         advice = 'write 1.5, "2025-03-01T12:00:00.250Z", an interval of two, or a vector clock'
         raise BadValue("`time` is neither a moment nor an interval", advice, time)
-    (format, begin), (other, end) = moments[0], moments[1]
+    (format, begin) = moments[0]
+    (other, end) = moments[1]
     if format is not other:
         raise BadValue("the ends of the interval have different formats", "use one format", time)
     if begin > end:

@@ -71,7 +71,8 @@ class TranslatedLines(JsonLines):
 
 def named_values(line: Line, fields: Mapping[str, str]) -> tuple[dict[str, Any], list[Path]]:
     """Return the values of the named fields by their roles, and their paths. Raises SpecError."""
-    values, paths = {}, []
+    values = {}
+    paths = []
     for role, name in fields.items():
         path = find(line.data, name)
         if path is None:

@@ -115,9 +115,11 @@ def _holders_in(part: Any, scope: str) -> set[Holder]:
     for node in walk(part):
         match node:
             case terms.Read(variable) | statements.Place(variable):
-                holder, type_ = Holder(variable.full_name), variable.type
+                holder = Holder(variable.full_name)
+                type_ = variable.type
             case terms.Name(name):
-                holder, type_ = Holder(name, scope), node.type
+                holder = Holder(name, scope)
+                type_ = node.type
             case _:
                 continue
         if not isinstance(type_, types.Bool | types.Sort):

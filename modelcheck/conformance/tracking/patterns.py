@@ -111,7 +111,8 @@ class _Extreme:
         return not self._is_least
 
 
-_LEAST, _GREATEST = _Extreme(is_least=True), _Extreme(is_least=False)
+_LEAST = _Extreme(is_least=True)
+_GREATEST = _Extreme(is_least=False)
 
 
 def candidates_for(pattern: Pattern, ascending: tuple[Any, ...]) -> tuple[Value, ...]:
@@ -438,11 +439,13 @@ class ValuePatterns:
                     data,
                 )
             if isinstance(data, str) and data != "?":
-                name, given = data, {}
+                name = data
+                given = {}
             elif not isinstance(data, dict):
                 return _unknown(data, f"a value of `{union.name}`")
             elif len(variants) == 1 and union.forms[0].name not in data:
-                name, given = union.forms[0].name, data
+                name = union.forms[0].name
+                given = data
             elif len(data) == 1:
                 [(name, given)] = data.items()
             else:

@@ -106,7 +106,8 @@ class Transitions:
         """Return the steps for an event, and whether its mode lets it happen without a step."""
         if event.mode is Mode.MUST:
             return self._steps_for(event, state), event.is_observation
-        earlier, self.obstacles = self.obstacles, {}
+        earlier = self.obstacles
+        self.obstacles = {}
         try:
             steps = self._steps_for(event, state)
             # Such an argument is in no domain, so the selector does not notice it.

@@ -52,7 +52,8 @@ MOST_LOSSES = 10
 GRACE_SECONDS = 1.0
 """How long a search that must end still waits for a part that does not respond."""
 
-UNEVEN, UNEVEN_WHEN_FULL = 1.5, 1.1
+UNEVEN = 1.5
+UNEVEN_WHEN_FULL = 1.1
 """A part that exceeds its share of the states by this factor triggers a repartition."""
 
 _LOST = Stop(StopReason.MACHINE_LOST)
@@ -238,7 +239,8 @@ class ClusterSearch(Search):
             raise _Uneven
         if (record := self._read(depth)) is not None:
             return record
-        checkpoint, parts = self.checkpoint, len(self._names)
+        checkpoint = self.checkpoint
+        parts = len(self._names)
         saves = checkpoint is not None and checkpoint.lacks(depth)
         self.between_levels = not self._ready
         counted = _sum(self._before)
@@ -261,7 +263,8 @@ class ClusterSearch(Search):
 
         A record that holds several small levels is never loaded.
         """
-        checkpoint, parts = self.checkpoint, len(self._names)
+        checkpoint = self.checkpoint
+        parts = len(self._names)
         if checkpoint is None or not (record := checkpoint.at(depth)) or len(record.sizes) > 1:
             return None
         shares = [(depth, record.extents[part::parts]) for part in range(parts)]
@@ -285,7 +288,8 @@ class ClusterSearch(Search):
             self._turn(method, arguments)
             if all(each.done for each in self._reports):
                 return
-            method, arguments = "go_on", [()] * len(arguments)
+            method = "go_on"
+            arguments = [()] * len(arguments)
 
     def _end_level_of_parts(self, save: int | None = None) -> int:
         """End the current level on all parts, and return its number of states."""
@@ -377,7 +381,8 @@ class ClusterSearch(Search):
     def _snapshot(self) -> Snapshot:
         if not self.first:
             return super()._snapshot()
-        counts, machines = self._so_far(), self._machines()
+        counts = self._so_far()
+        machines = self._machines()
         return evolve(
             super()._snapshot(),
             distinct=counts.distinct,
@@ -492,7 +497,8 @@ class ClusterSearch(Search):
 
         Raises StatesLost, OutOfTime.
         """
-        found, piece = list[Seen](), 0
+        found = list[Seen]()
+        piece = 0
         while not is_over():
             parts = self._set_up_at
             seen = self._afterwards(

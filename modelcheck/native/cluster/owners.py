@@ -25,8 +25,10 @@ ALL_BITS = -1
 _GROUPS_A_PART = 8
 """The minimum number of groups per part. States that agree in the hashed bits form a group."""
 _SAMPLE_A_GROUP = 32
-_LEAST_SAMPLE, _MOST_SAMPLE_BITS = 1 << 12, 1 << 26
-_STEPPED, _MOST_STEPS = 512, 1 << 13
+_LEAST_SAMPLE = 1 << 12
+_MOST_SAMPLE_BITS = 1 << 26
+_STEPPED = 512
+_MOST_STEPS = 1 << 13
 _CANDIDATES = 64
 _NOBODY = -1
 
@@ -147,7 +149,8 @@ def _chosen(ones: Sequence[int], changes: Sequence[int], states: int, groups: in
         best = max(candidates, key=worth, default=None)
         if best is None or not worth(best):
             return ALL_BITS
-        mask, crossing = mask | 1 << best, crossing | changes[best]
+        mask = mask | 1 << best
+        crossing = crossing | changes[best]
         halves = (group & side for group in large for side in (ones[best], ~ones[best]))
         large = [each for each in halves if each.bit_count() * groups > states]
     return mask

@@ -85,7 +85,8 @@ class Code:
         return Stepper(self.model, self.shape, write if predicates else None)
 
     def __getstate__(self) -> tuple[Any, ...]:
-        model, shape = self.model, self.shape
+        model = self.model
+        shape = self.shape
         known = {} if model.history is None else histories_of(model.history).answers()
         return model, shape.tuning, shape.symmetry, known, self._digest(), sys.getrecursionlimit()
 
@@ -211,7 +212,8 @@ class Part(Searcher):
 
         If `save` is given, write the level to the checkpoint under that depth.
         """
-        began, saved = time.monotonic(), None
+        began = time.monotonic()
+        saved = None
         if self._receive(mail):
             self._place_level()
             self.levels.end(self._store.inserted)
@@ -233,9 +235,11 @@ class Part(Searcher):
 
     def _empty(self, box: Struct) -> list[tuple[int, bytes]]:
         """Drain an outbox into packets, each paired with the number of the receiving part."""
-        packer, ends = own_packer(self.program.shape.words), allocate(self.place.workers)
+        packer = own_packer(self.program.shape.words)
+        ends = allocate(self.place.workers)
         states = allocate(box.count * packer.words)
-        start, stride = ctypes.addressof(states), 8 * packer.words
+        start = ctypes.addressof(states)
+        stride = 8 * packer.words
         self._kernel("sort_by_owner", box.address, start, ctypes.addressof(ends), len(ends))
         return [
             (part, packer.pack(start + at * stride, min(packer.most, end - at)))
@@ -252,7 +256,8 @@ class Part(Searcher):
 
     def _report(self, began: float) -> Report:
         self._raise_if_broken()
-        store, job = self._store, self.job
+        store = self._store
+        job = self.job
         self._busy += time.monotonic() - began
         return Report(
             not self._work,

@@ -204,7 +204,8 @@ class Driver:
             raise Lost("the workers have ended")
         large = {id(each): each for own in arguments for each in own if len(each) >= _LARGE}
         stored = {key: ray.put(each) for key, each in large.items()}
-        calls, sent = [], []
+        calls = []
+        sent = []
         for actor, place, mail, own in zip(
             self._actors, self._places, self._mail, arguments, strict=True
         ):

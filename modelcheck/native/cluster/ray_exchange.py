@@ -179,7 +179,8 @@ def disconnect() -> None:
 
 def _cluster(address: str) -> tuple[str, dict[str, Any]]:
     """The address for Ray, and the runtime environment of the workers. Raises NoCluster."""
-    ray, runtime_env = sys.modules.get("ray"), {}
+    ray = sys.modules.get("ray")
+    runtime_env = {}
     if ray is not None and ray.is_initialized():
         context = ray.get_runtime_context()
         if address in ("auto", context.gcs_address):

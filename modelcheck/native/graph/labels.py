@@ -11,7 +11,8 @@ from modelcheck.native import record
 from modelcheck.native.kernel.abi import C, Struct
 from modelcheck.results.lasso import FairInstance
 
-_END, _ITEM = 0, 1
+_END = 0
+_ITEM = 1
 
 
 class Labels:

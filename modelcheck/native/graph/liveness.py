@@ -77,7 +77,9 @@ class FairRuns:
 
         names  the properties that the predicates belong to, in their order
         """
-        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
+        shape = run.shape
+        threads = run.options.threads
+        lender = run.prepared.lender
 
         def compile_predicates(whole: Model) -> PassCode:
             model = evolve(whole, properties=(), stops=None)
@@ -113,7 +115,8 @@ class FairRuns:
         `memory` frees the states of that search. Raises OutOfTime, OutOfMemory.
         """
         run = copy(self.run)
-        program, initial = run.prepared.program, run.combinations()
+        program = run.prepared.program
+        initial = run.combinations()
         run.explored = search_again(run, program, initial, members, self.monitor, memory)
         return evolve(self, run=run)
 
@@ -256,7 +259,8 @@ class Obligations:
     @cached_property
     def _fair(self) -> int:
         """A superset of the states in which a fair run can stay while a claim is pending."""
-        roots, pending = self._roots, self._pending_any(self.claims)
+        roots = self._roots
+        pending = self._pending_any(self.claims)
         if len(set(self._families.values())) == 1:
             return pending
         fair = self._finder.components(self._bitmap(pending), roots, None, self.runs.monitor)

@@ -63,7 +63,8 @@ class LoopBuilder:
         Raises OutOfTime, TooFar.
         """
         # A graph whose search raises is half changed, so it is kept only afterwards.
-        graph, self._graph = self._graph or UnreducedGraph(run, self._monitor), None
+        graph = self._graph or UnreducedGraph(run, self._monitor)
+        self._graph = None
         try:
             start = graph.enter(run, fair, marks, must, run.prepared.lowered.layout.pack(entry))
             hops = loop_in(graph, start)
@@ -132,7 +133,8 @@ class UnreducedGraph:
 
         The other arguments are those of `LoopBuilder.loop`.
         """
-        self._store, self._must = run.store, must
+        self._store = run.store
+        self._must = must
         self._ensure_capacity(1)
         c = self.c
         c.find = run.store.program.native.address("find")
@@ -163,7 +165,8 @@ class UnreducedGraph:
 
     def nearest(self, start: int, demands: Demands) -> list[tuple[Hop, int | None]]:
         """Return the first shortest path that meets one of the demands. Raises TooFar."""
-        c, labels = self.c, self.labels
+        c = self.c
+        labels = self.labels
         for instance in demands.instances:
             labels.demands[instance] = C.STRONG_DEMAND
         for instance in demands.weak:
@@ -195,7 +198,8 @@ class UnreducedGraph:
 
     def _hops(self, name: str, *arguments: int) -> list[Hop]:
         """Call a kernel function until it is done, and return the edges that are its result."""
-        c, polls = self.c, self._stepper.program.module.polls
+        c = self.c
+        polls = self._stepper.program.module.polls
         function = stoppable(self._kernel(name, 1 + len(arguments)), polls=polls)
         tiers = self._stepper.tiers
         tier_up = TierUp(self._memory, [tiers])

@@ -104,7 +104,8 @@ def shortest_pending(
         options.tuning,
         arrives=True,
     )
-    lowered, program = prepared.lowered, prepared.program
+    lowered = prepared.lowered
+    program = prepared.program
     initial = combinations(lowered, program.native)
     if premise is None:
         pending_bit = 1 << lowered.layout.entries[-1].offset

@@ -117,7 +117,8 @@ class GraphChecker:
 
         In that case, record the given properties as undecided.
         """
-        reason, elsewhere = self.run.why_open, self.run.explored.elsewhere
+        reason = self.run.why_open
+        elsewhere = self.run.explored.elsewhere
         if reason is None and not self.run.explored.is_in_memory:
             on_disk = reasons.NeedsAllInMemory(self.run.store.budget)
             reason = on_disk if elsewhere is None else elsewhere.reason
@@ -182,8 +183,11 @@ class GraphChecker:
     # --- always possible ---
 
     def _possible(self, properties: list[AlwaysPossible]) -> None:
-        run, name = self.run, properties[0].name
-        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
+        run = self.run
+        name = properties[0].name
+        shape = run.shape
+        threads = run.options.threads
+        lender = run.prepared.lender
         for each in properties:
             self._evaluated[each.name] = [(Predicate(as_invariant(each)), in_property(each.name))]
         code = run.compiled(
@@ -225,7 +229,9 @@ class GraphChecker:
 
     def _mapped_steps(self, each: Refinement) -> None:
         run = self.run
-        shape, threads, lender = run.shape, run.options.threads, run.prepared.lender
+        shape = run.shape
+        threads = run.options.threads
+        lender = run.prepared.lender
         where = Where(Evaluated.MAPPING, each.name)
         self._evaluated[each.name] = [(Predicate(evaluated(each)), where)]
         self._mappings.append(each.name)
@@ -239,7 +245,8 @@ class GraphChecker:
         self._met(each.name, refined.errors)
         failed = partial(PropertyResult, each.name, "refines", Verdict.FAILS)
         # The interpreter finds out later whether a wrong state is in fact outside its types.
-        wrong_state, wrong_step = NotInitial(each.abstract.name), NotAStep(each.abstract.name)
+        wrong_state = NotInitial(each.abstract.name)
+        wrong_step = NotAStep(each.abstract.name)
         if refined.errors:
             self._undecided(Undecided.NO_VALUE, each)
         elif refined.initial is not None:
@@ -310,7 +317,8 @@ class GraphChecker:
     def error(self, kind: ErrorKind) -> PropertyResult:
         """Return the result for one kind of runtime error, from the search or the later checks."""
         result = self.run.error(kind)
-        late, early = self.errors.get(kind), result.steps
+        late = self.errors.get(kind)
+        early = result.steps
         if late is None or (early is not None and early < late):
             return self._unless_cut(result)
         if early == late and result.reason == IN_INIT:

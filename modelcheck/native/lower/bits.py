@@ -377,7 +377,8 @@ class Cells:
 
     def get(self, row: Operand = 0) -> Value:
         """Emit a load of the value in the given row."""
-        c, base = self.c, self._row(row)
+        c = self.c
+        base = self._row(row)
         if isinstance(placeholder(c, self.type), Word):
             return from_operand(c, self.type, c.f.load(base))
         return read_value(c, base, 0, self.type)

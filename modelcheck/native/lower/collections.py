@@ -69,7 +69,9 @@ def insert_sorted(
     f = c.f
     length = f.load(count)
     at = f.cell(0, "at")
-    head, found, end = f.label("head"), f.label("place"), f.label("inserted")
+    head = f.label("head")
+    found = f.label("place")
+    end = f.label("inserted")
     f.begin(head)
     index = f.load(at)
     f.leave_unless(f.icmp("slt", index, length), found)
@@ -189,7 +191,8 @@ def contains(c: Context, collection: Value, element: Value) -> Flag:
     assert isinstance(type_, Set | Bag | Seq)
     if isinstance(type_, Set) and is_bit_set(type_):
         return _has_bit(c, collection, type_, element)
-    cell, end = f.cell(1, "found"), f.label("found")
+    cell = f.cell(1, "found")
+    end = f.label("found")
 
     def compare(i: str) -> None:
         f.leave_if(are_equal(c, element_at(c, collection, i), element), end)
@@ -326,7 +329,8 @@ def is_subset(c: Context, a: Value, b: Value) -> Flag:
 
 def _all_in(c: Context, left: Value, right: Value) -> Flag:
     f = c.f
-    cell, end = f.cell(0, "all"), f.label("all")
+    cell = f.cell(0, "all")
+    end = f.label("all")
 
     def ask(i: str) -> None:
         f.leave_unless(contains(c, right, element_at(c, left, i)), end)

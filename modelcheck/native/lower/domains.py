@@ -63,7 +63,8 @@ def each_choice(
     if not binders:
         body(scope)
         return
-    binder, rest = binders[0], binders[1:]
+    binder = binders[0]
+    rest = binders[1:]
     weight = weight_of_pass(c, binders, inside)
 
     def one(value: Value) -> None:
@@ -292,7 +293,9 @@ def _loop_over_subsets(c: Context, whole: Operand, to: Set, body: Callable[[Valu
     """
     f = c.f
     cell = f.cell(0, "subset")
-    head, back, end = f.label("head"), f.label("back"), f.label("done")
+    head = f.label("head")
+    back = f.label("back")
+    end = f.label("done")
     f.begin(head)
     subset = f.load(cell)
     body(Word(to, subset))

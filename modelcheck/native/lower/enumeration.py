@@ -224,7 +224,8 @@ def _looked_up(c: Context, type_: Type, index: Operand) -> Value:
 def _unrank_map(c: Context, type_: Map, index: Operand) -> Value:
     f = c.f
     base = new_buffer(c, type_)
-    keys, count = cardinality(type_.key), cardinality(type_.value)
+    keys = cardinality(type_.key)
+    count = cardinality(type_.value)
     left = f.cell(index, "left")
 
     def put(back: str) -> None:
@@ -243,7 +244,8 @@ def _unrank_list(c: Context, type_: Set | Bag | Seq, index: Operand) -> Value:
     lists = _Lists(c, type_)
     base = new_buffer(c, type_)
     left = f.cell(index, "left")
-    head, end = f.label("head"), f.label("listed")
+    head = f.label("head")
+    end = f.label("listed")
     f.begin(head)
     f.leave_unless(f.icmp("ne", f.load(left), 0), end)
     smaller = lists.before(f.load(lists.least))
@@ -278,7 +280,8 @@ class _Lists:
         if isinstance(type_, Set):
             self._longest = min(self._longest, self._elements)
         self._table = c.module.table(_smaller(type_, self._elements, self._longest))
-        self.length, self.least = f.cell(0, "length"), f.cell(0, "least")
+        self.length = f.cell(0, "length")
+        self.least = f.cell(0, "least")
 
     def before(self, element: Operand) -> Operand:
         """Emit the number of lists that continue the prefix with a rank below `element`."""

@@ -87,7 +87,10 @@ def _fragment(
     name = f"{write.__module__}.{write.__qualname__}"
     assert "<" not in name, "a closure could read something that is not in the key"
     options: dict[str, Any] = {each: getattr(c, each) for each in _OPTIONS}
-    outline, layout, events, store = c.outline, c.layout.without_counters, c.events, c.fragments
+    outline = c.outline
+    layout = c.layout.without_counters
+    events = c.events
+    store = c.fragments
     key = digest((name, inputs, outline, layout, events.numbering, *options.values()))
     options |= {each: getattr(c, each) for each in _HELPERS}
 

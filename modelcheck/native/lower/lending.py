@@ -49,7 +49,8 @@ def _switches(c: Context) -> dict[str, bool]:
 def forwarding_step(c: Context, heading: str) -> None:
     """Generate a `@step` that calls the lent function: the module's own, or else `c.lender`."""
     f = c.f = Function(c.module, heading)
-    function, hits = f"@{NAME}", "%hits"
+    function = f"@{NAME}"
+    hits = "%hits"
     if c.lender is not None:
         cell = f.value(f"load ptr, ptr {c.module.address('LENT_STEP', addressof(c.lender.cell))}")
         function = f.value(f"load atomic ptr, ptr {cell} acquire, align 8")

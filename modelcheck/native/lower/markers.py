@@ -62,7 +62,8 @@ def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step:
     _keep_result(c, value, statement, scope, step)
     if histories is None or caller is None or not f.reachable:
         return
-    values, types = [caller], [caller.type]
+    values = [caller]
+    types = [caller.type]
     if value is not None:
         assert statement.value is not None
         types.append(statement.value.type)
@@ -98,7 +99,8 @@ def _keep_result(
     assert step.result is not None
     kept, times = step.result
     number = f.load(times)
-    first, end = f.label("first"), f.label("kept")
+    first = f.label("first")
+    end = f.label("kept")
     f.leave_if(f.icmp("eq", number, 0), first)
     if statement.one_of_many:
         f.jump(end)
@@ -121,7 +123,8 @@ def ask_history(
     entry = c.layout.entries[c.model.history_position]
     before = read_bits(c, state, entry.offset, entry.stride, "history")
     c.has_markers = True
-    number, count = histories.number(marker), marker.words
+    number = histories.number(marker)
+    count = marker.words
     words = c.f.alloca(count + 1, "event")
     put_all(c, words, 0, values)
     operands = f"i64 {before}, i64 {number}, ptr {words}, i64 {count}"

@@ -54,7 +54,8 @@ def inlined(c: Context, function: terms.Function, scope: Scope) -> Value:
         raise Unsupported("such a long chain of `let`s")
     result = c.evaluate(c, function.body, scope)
     c.depth -= 1
-    what, span = f"`{function.name}`", function.body.span
+    what = f"`{function.name}`"
+    span = function.body.span
     return passed_value(c, result, function.result, scope, what, "would return", span)
 
 

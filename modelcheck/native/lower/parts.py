@@ -110,7 +110,8 @@ def make_some(c: Context, item: Value) -> Value:
     type_ = Option(item.type)
     if is_dense(type_):
         return Word(type_, c.f.add(code_of(c, item), 1))
-    whole, bits = width(type_), width(item.type)
+    whole = width(type_)
+    bits = width(item.type)
     one = Word(Range(0, 1), 1)
     return assemble(c, type_, [(part(whole, 0, 1), one), (part(whole, 1, bits), item)])
 
@@ -275,7 +276,8 @@ def _each_bit(c: Context, word: Operand, base: Operand, body: Callable[[Operand]
     if word == 0:
         return
     cell = f.cell(word, "left")
-    head, end = f.label("head"), f.label("done")
+    head = f.label("head")
+    end = f.label("done")
     f.begin(head)
     left = f.load(cell)
     f.leave_unless(f.icmp("ne", left, 0), end)

@@ -140,7 +140,8 @@ def context_of(
     """
     # A probe tells overflows from the errors of the protocol by their traces.
     events = Events(model.properties, () if model.probed else model.inferred)
-    outline, layout = outline_of(model), layout_of(model)
+    outline = outline_of(model)
+    layout = layout_of(model)
     fragments = StoredFragments(digest((outline, level, detailed)))
     c = Context(model, outline, layout, events, fragments, level, detailed, evaluate, branch_on)
     c.symmetry = symmetry
@@ -306,7 +307,8 @@ def _check_claim(c: Context, number: int, each: Claim) -> None:
 
 def _inside_function(c: Context) -> None:
     f = c.f = Function(c.module, "zeroext i1 @inside(ptr noalias readonly %s)")
-    yes, no = f.label("yes"), f.label("no")
+    yes = f.label("yes")
+    no = f.label("no")
     if c.model.constraint is None:
         f.jump(yes)
     else:
@@ -329,7 +331,8 @@ def _accept_function(c: Context) -> None:
     for each in c.model.equations:
         key = each.variable.owner.key
         f.loop(0, 1 if key is None else cardinality(key), partial(_solve, c, each))
-    yes, no = f.label("yes"), f.label("no")
+    yes = f.label("yes")
+    no = f.label("no")
     # The predicates of `init` are evaluated in order, and the first false one rejects the state.
     branch_on(c, And(c.model.init), Scope("%s", {}, fail), yes, no)
     f.begin(yes)

@@ -38,7 +38,8 @@ def report_unless(c: Context, number: int, parts: Sequence[Term], scope: Scope, 
         return
     after = f.label("broken")
     for index, part in enumerate(parts):
-        further, broken = f.label("further"), f.label("broken")
+        further = f.label("further")
+        broken = f.label("broken")
         branch_on(c, part, scope, further, broken)
         f.begin(broken)
         report_event(c, number, min(index + 1, _MOST_LINES))
@@ -117,7 +118,8 @@ def _once(c: Context, event: int, condition: Term, scope: Scope, *, wanted: bool
     """
     f = c.f
     known = f.value(f"load i8, ptr {f.byte('%hits', event)}, align 1", "known")
-    yes, end = f.label("said"), f.label("known")
+    yes = f.label("said")
+    end = f.label("known")
     f.leave_unless(f.value(f"icmp eq i8 {known}, 0", "c"), end)
     if_true = yes if wanted else end
     if_false = end if wanted else yes

@@ -67,7 +67,8 @@ class _Writer:
         self.deciding = dict[Variable, int]()
         """The prefix that determines all copies of a variable, unless they are constant."""
         for position in choices:  # as in `search/prepare.py`
-            variable, entry = c.model.variables[position], c.layout.entries[position]
+            variable = c.model.variables[position]
+            entry = c.layout.entries[position]
             if entry.bits:
                 self.first[variable] = self.count
                 self.count += entry.bits // entry.stride

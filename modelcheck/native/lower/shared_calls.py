@@ -136,7 +136,8 @@ def _compile(
     c.shared.depth -= 1
     failures.finish(0, [result])
     evaluates = c.module.add_helper(c.f, "body")
-    argument_words, weight = sum(map(words_of, types.values())), c.weights.of(function.body)
+    argument_words = sum(map(words_of, types.values()))
+    weight = c.weights.of(function.body)
     name = _lookup_function(c, evaluates, argument_words, failures.words, weight)
     c.f = caller
     return Compiled(name, result.type, failures.sites, failures.words)

@@ -103,7 +103,8 @@ def _steps(c: Context, heading: str) -> None:
 def _rest(c: Context, rests: str) -> None:
     """Emit the deadlock check, for a state in which no action changes a non-ghost variable."""
     f = c.f
-    end, deadlock = f.label("moves"), f.label("deadlock")
+    end = f.label("moves")
+    deadlock = f.label("deadlock")
     f.leave_unless(f.both(f.icmp("ne", f.load(rests), 0), lending.is_on(c, "checks")), end)
     if c.model.stops is not None:
 
@@ -282,7 +283,8 @@ class _Writer:
         if depth == len(binders):
             self._guarded(scope, arguments)
             return
-        binder, rest = binders[depth], binders[depth + 1 :]
+        binder = binders[depth]
+        rest = binders[depth + 1 :]
         after = f.label("next")
         outer = evolve(scope, fail=self._guard_fails(arguments, after))
         for condition in self.early.before[depth]:
@@ -306,7 +308,8 @@ class _Writer:
 
     def _skip_twins(self, value: Value, skip: str) -> None:
         """Emit code that lets one of several interchangeable members take the steps for all."""
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         self.times = 1
         if isinstance(value.type, Sort) and c.symmetry.changes(value.type):
             first = len(c.model.actions) + len(c.at_limits) + c.symmetry.numbers(value.type).start
@@ -345,13 +348,15 @@ class _Writer:
             at = put_words(c, "%rec", at, retype(c, value, binder.type), binder.type)
 
     def _guarded(self, scope: Scope, arguments: list[Value]) -> None:
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         skip = f.label("disabled")
         scope = evolve(scope, fail=self._guard_fails(arguments, skip))
         for statement in self.guards:
             match statement:
                 case Guard(condition, str(limit)):
-                    holds, reached = f.label("guard"), f.label("limit")
+                    holds = f.label("guard")
+                    reached = f.label("limit")
                     branch_on(c, condition, scope, holds, reached)
                     f.begin(reached)
                     for number in (0, 1 + c.model.limits.index(limit)):
@@ -371,13 +376,15 @@ class _Writer:
     # --- updates ---
 
     def _enabled(self, scope: Scope, arguments: list[Value]) -> None:
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         f.store(f.add(f.load(self.enabled), self.times), self.enabled)
         self._put_arguments(arguments)
         out = f.load_pointer("%at", "out")
         step = self._step(out)
         failed_kind = f.alloca(hint="kind")
-        failed, done = f.label("failed"), f.label("done")
+        failed = f.label("failed")
+        done = f.label("done")
 
         def fail(site: Site, shown: Sequence[Value]) -> None:
             record_failure(c, site, shown)
@@ -411,12 +418,16 @@ class _Writer:
         f.begin(done)
 
     def _step(self, out: str) -> Step:
-        c, f = self.c, self.c.f
-        noted, kind = f.cell(NOTHING_NOTED, "noted"), f.alloca(hint="kind")
+        c = self.c
+        f = self.c.f
+        noted = f.cell(NOTHING_NOTED, "noted")
+        kind = f.alloca(hint="kind")
         process = channel = None
         if c.detailed:
-            process, channel = f.cell(-1, "process"), f.cell(-1, "channel")
-        against, clock = f.alloca(hint="against"), f.alloca(hint="clock")
+            process = f.cell(-1, "process")
+            channel = f.cell(-1, "channel")
+        against = f.alloca(hint="against")
+        clock = f.alloca(hint="clock")
         step = Step(out, self.plan, noted, kind, against, process, channel, clock)
         if (type_ := self.returns) is not None:
             times = f.cell(0, "returned")
@@ -424,7 +435,8 @@ class _Writer:
         return step
 
     def _not_taken(self, kind: Operand, arguments: Sequence[Value], step: Step) -> None:
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         report_event(c, f.add(kind, c.events.stepping))
         if not self.action.fault:
             f.store(0, self.rests)
@@ -446,19 +458,22 @@ class _Writer:
         elif self.action.control_guard is not None:
             pass  # the step of a single `process` is its own, whatever it writes
         elif step is not None and step.process is not None and step.channel is not None:
-            channel, first = f.load(step.channel), f.load(step.process)
+            channel = f.load(step.channel)
+            first = f.load(step.process)
             who = f.select(f.icmp("slt", channel, 0), who, channel)
             who = f.select(f.icmp("slt", first, 0), who, first)
         set_record(c, record.PROCESS, who)
 
     def _member_number(self, lane: str, value: Value) -> Operand:
         """Emit the position (from 1) of a member in a group; 0 if the value is not a member."""
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         key = next((o.key for o in c.model.owners if o.name == lane), None)
         return 0 if key is None else if_fits(c, value, key, lambda x: f.add(rank_of(c, x), 1))
 
     def _taken(self, arguments: list[Value], out: str, step: Step) -> None:
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         if (entry := self.counter) is not None:
             more = f.add(_counter(c, entry, out), 1)
             write_bits(c, out, entry.offset, entry.stride, more)
@@ -484,7 +499,8 @@ class _Writer:
             f.store_pointer(f.value(f"call ptr {emit}(ptr %ctx, ptr {out})", "cur"), "%at")
 
     def _put_result(self, step: Step) -> None:
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         if not c.detailed:
             return
         if step.result is None:
@@ -518,7 +534,8 @@ class _Writer:
         out: str,
         result: tuple[Value, Flag] | None,
     ) -> None:
-        c, f = self.c, self.c.f
+        c = self.c
+        f = self.c.f
         if each.reads_result and result is None:
             return
         weight = c.weights.of(each.parts)

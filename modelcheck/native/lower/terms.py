@@ -207,7 +207,9 @@ def evaluate_flag(c: Context, term: Term, scope: Scope) -> Flag:
 
 def _by_jumps(c: Context, term: Term, scope: Scope) -> Flag:
     f = c.f
-    yes, no, end = f.label("yes"), f.label("no"), f.label("truth")
+    yes = f.label("yes")
+    no = f.label("no")
+    end = f.label("truth")
     branch_on(c, term, scope, yes, no)
     arms: list[tuple[Flag, str]] = []
     for label, flag in ((yes, True), (no, False)):
@@ -271,10 +273,12 @@ def _quantify(
     if not binders:
         require(c, Not(deciding), scope, decided)
         return
-    binder, rest = binders[0], binders[1:]
+    binder = binders[0]
+    rest = binders[1:]
     skips = is_unordered(binder)
     if skips:
-        skipped, second = f.cell(0, "skipped"), f.cell(0, "second")
+        skipped = f.cell(0, "skipped")
+        second = f.cell(0, "second")
         again = f.label("again")
         f.begin(again)
 
@@ -329,7 +333,8 @@ def _if(c: Context, term: If, scope: Scope) -> Value:
     f = c.f
     if isinstance(term.type, Bool):
         return Word(BOOL, _by_jumps(c, term, scope))
-    yes, no = f.label("then"), f.label("else")
+    yes = f.label("then")
+    no = f.label("else")
     branch_on(c, term.condition, scope, yes, no)
     sides = term.then, term.otherwise
     return merge_arms(c, (yes, no), lambda i: evaluate(c, sides[i], scope), term.type)
@@ -351,7 +356,8 @@ def _number(c: Context, term: Arithmetic | ExtremeOfTwo, scope: Scope) -> Value:
     f = c.f
     left, right = evaluate(c, term.left, scope), evaluate(c, term.right, scope)
     assert isinstance(left, Word) and isinstance(right, Word)
-    a, b = left.operand, right.operand
+    a = left.operand
+    b = right.operand
     type_ = _interval(term)
     if isinstance(term, ExtremeOfTwo):
         predicate = "slt" if term.which == "min" else "sgt"
@@ -372,8 +378,10 @@ def _number(c: Context, term: Arithmetic | ExtremeOfTwo, scope: Scope) -> Value:
 def _divide(c: Context, term: Arithmetic, left: Word, right: Word, scope: Scope) -> Operand:
     f = c.f
     operator = term.operator
-    a, b = left.operand, right.operand
-    wrong, shown = f.icmp("sle", b, 0), [Word(INT, b)]
+    a = left.operand
+    b = right.operand
+    wrong = f.icmp("sle", b, 0)
+    shown = [Word(INT, b)]
     undefined_if(c, wrong, scope, lambda by: division_message(operator, by[0]), term.span, shown)
     if isinstance(a, int) and isinstance(b, int) and b > 0:
         return a // b if operator == "div" else a % b

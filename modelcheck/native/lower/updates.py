@@ -106,7 +106,9 @@ def _choice(
     block: Callable[..., Scope],
 ) -> None:
     f = c.f
-    yes, no, end = f.label("if"), f.label("else"), f.label("endif")
+    yes = f.label("if")
+    no = f.label("else")
+    end = f.label("endif")
     branch_on(c, statement.condition, scope, yes, no)
     for label, side, statements in ((yes, 1, statement.then), (no, 0, statement.otherwise)):
         f.begin(label)
@@ -117,7 +119,8 @@ def _choice(
 
 
 def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: Step) -> None:
-    passes, looping = step.passes, step.looping
+    passes = step.passes
+    looping = step.looping
     step.passes *= c.sizes.most_choices(statement.binders, scope.most_of)
     if not looping:
         step.looping = True
@@ -222,7 +225,8 @@ def _touch(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
 
 def _write(c: Context, statement: Assign | Change, chain: Chain, scope: Scope, step: Step) -> None:
     operator: Operator = statement.operator if isinstance(statement, Change) else ":="
-    place, span = statement.place, statement.span
+    place = statement.place
+    span = statement.span
     repeated = place.variable.position in step.plan.repeated
     if step.seen is not None and not repeated:
         return
@@ -291,7 +295,9 @@ def apply_deferred(c: Context, step: Step) -> None:
 def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | None]:
     """Resolve an update's target; return the update (disabled if it is missing) and the target."""
     f = c.f
-    skipped, missing, end = f.label("skipped"), f.label("missing"), f.label("end")
+    skipped = f.label("skipped")
+    missing = f.label("missing")
+    end = f.label("end")
     f.leave_unless(write.executed, skipped)
     target = resolve_place(c, write, step, missing)
     flags: list[tuple[Flag, str]] = []
@@ -323,7 +329,8 @@ def _do_together(
 ) -> None:
     """Emit all `+=` and `-=` to the target of update `index`, if it is the first to change it."""
     f = c.f
-    write, target = writes[index], targets[index]
+    write = writes[index]
+    target = targets[index]
     if target is None:
         return
     first = write.executed

@@ -164,7 +164,8 @@ def are_equal(c: Context, a: Value, b: Value) -> Flag:
         return f.icmp("eq", a.operand, b.operand)
     if a.type != b.type:
         wanted = join(a.type, b.type)
-        a, b = retype(c, a, wanted), retype(c, b, wanted)
+        a = retype(c, a, wanted)
+        b = retype(c, b, wanted)
     if isinstance(a.type, Nothing):
         return True
     if isinstance(a, Word) or isinstance(b, Word):
@@ -244,7 +245,8 @@ def _union_before(c: Context, a: Value, b: Value) -> Flag:
 
 def _lexicographic(c: Context, parts: list[tuple[Value, Value]]) -> Operand:
     f = c.f
-    (x, y), rest = parts[0], parts[1:]
+    (x, y) = parts[0]
+    rest = parts[1:]
     first = f.widen(precedes(c, x, y))
     if not rest:
         return first
@@ -346,7 +348,8 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
 def if_fits(c: Context, value: Value, to: Type, then: Callable[[Value], Operand]) -> Operand:
     """Emit `then` applied to the value converted to type `to`, or 0 if the value does not fit."""
     f = c.f
-    result, end = f.cell(0, "fits"), f.label("fits")
+    result = f.cell(0, "fits")
+    end = f.label("fits")
     fitting = coerce(c, value, to, lambda *_: f.jump(end))
     if f.reachable:
         f.store(then(fitting), result)
@@ -388,7 +391,8 @@ def _to_option(c: Context, value: Value, to: Option, misfit: Misfit) -> Value:
         return zero_of(c, to)
     f = c.f
     arms = list[tuple[Value, str]]()
-    no, end = f.label("none"), f.label("option")
+    no = f.label("none")
+    end = f.label("option")
     f.leave_unless(is_present(c, value), no)
     converted = make_some(c, coerce(c, item_of(c, value), to.item, misfit))
     f.leave_with(converted, arms, end)

@@ -58,7 +58,8 @@ class ComponentFinder:
     """
 
     def __init__(self, compiled: PassCode, store: Store) -> None:
-        self.code, program = compiled.code, compiled.program
+        self.code = compiled.code
+        program = compiled.program
         self.store = store
         self.size = store.c.next
         if self.size > MOST_STATES:
@@ -116,7 +117,8 @@ class ComponentFinder:
 
         Raises OutOfTime, OutOfMemory. A KeyboardInterrupt stops the walk and propagates.
         """
-        c, store = self.c, self.store
+        c = self.c
+        store = self.store
         fair = Bitmap(store, self.size)
         ctypes.memset(self.marks.address, 0, self.marks.size)
         c.label = _LAST_LABEL
@@ -146,7 +148,8 @@ class ComponentFinder:
 
     def _walk(self, monitor: PassMonitor) -> None:
         """Run the kernel's walk to its end, enlarging the table of fairness instances as needed."""
-        c, store = self.c, self.store
+        c = self.c
+        store = self.store
         monitor.total = store.inserted
         tier_up = store.tier_up(self.code)
 

@@ -147,6 +147,7 @@ class Bitmap:
 
     def count(self, first: int, stop: int) -> int:
         """Return the number of set bits at the indices in `range(first, stop)`."""
-        begin, end = first >> 3, -(-stop // 8)
+        begin = first >> 3
+        end = -(-stop // 8)
         bits = int.from_bytes(ctypes.string_at(self.address + begin, end - begin), "little")
         return (bits >> (first & 7) & ((1 << (stop - first)) - 1)).bit_count()

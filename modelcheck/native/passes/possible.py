@@ -93,7 +93,8 @@ def _sweep(passes: Passes, *, down: bool) -> bool:
 
 def _search_forward(passes: Passes) -> None:
     """Complete the set by a depth-first search. Raises OutOfTime, OutOfMemory."""
-    store, place = passes.store, passes.places[0]
+    store = passes.store
+    place = passes.places[0]
     if store.c.next + C.OPEN >= 1 << 32:
         raise OutOfMemory("the search numbers states with 32 bits")
     search = struct("Search", size=store.c.next)

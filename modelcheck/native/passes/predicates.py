@@ -58,7 +58,8 @@ class PassCode:
 
         Costs a bit per state and predicate. Raises OutOfTime, OutOfMemory.
         """
-        store, count = passes.store, len(self.program.model.properties)
+        store = passes.store
+        count = len(self.program.model.properties)
         maps = tuple(Bitmap(store, store.c.next) for _ in range(count))
         for place in self.places:
             place.hits[:] = bytes(len(place.hits))  # the code may have served another search

@@ -102,7 +102,8 @@ class RefinementChecker:
 
         Raises OutOfTime.
         """
-        levels, store = explored.levels, passes.store
+        levels = explored.levels
+        store = passes.store
         errors: dict[ErrorKind, int] = {}
         nearest: int | None = None
         initial: int | None = None
@@ -155,7 +156,8 @@ class RefinementChecker:
 
     def _not_initial(self, store: Store, ranges: Sequence[Range], passes: Passes) -> int | None:
         """Return the index of the first initial state that maps to no abstract initial state."""
-        place, known = self.places[0], dict[int, bool]()
+        place = self.places[0]
+        known = dict[int, bool]()
         map_state = stoppable(self.mapped.code.native.function("map_state", 2), polls=self._polls)
         accepts = stoppable(self.abstract.native.function("accepts", 2), polls=self._polls)
         mapped = (ctypes.c_uint64 * self.words).from_address(place.c.mapped)

@@ -108,7 +108,8 @@ class Explored:
 
         The depth may be that of an unfinished level. Raises StatesLost, OutOfTime.
         """
-        levels, file = self.levels, self.file
+        levels = self.levels
+        file = self.file
         if file is None or depth == 0:
             return [levels.ranges(depth)]
         end = levels.within(depth + 1) if depth < len(levels) else file.count
@@ -214,7 +215,8 @@ class Search(Searcher):
         try:
             self.open(pinned)
             self._prepare()
-            goes_on, last_hits = self._begin(initial), None
+            goes_on = self._begin(initial)
+            last_hits = None
             while goes_on:
                 if self.level_inside == 0:
                     self.complete = True
@@ -240,7 +242,8 @@ class Search(Searcher):
         return len(self.levels)
 
     def _prepare(self) -> None:
-        small, shape = self.small, self.program.shape
+        small = self.small
+        shape = self.program.shape
         self.known = as_bytes(small.allocate("known", shape.hit_words))
         self.log = small.allocate("log", _LOG_CAPACITY)
         self.begun_counts = small.allocate("begun_counts", shape.counts_length)
@@ -276,7 +279,8 @@ class Search(Searcher):
             tables.c.limited = True
 
     def _stop_between_levels(self) -> None:
-        states, steps = self.limits.states, self.limits.depth
+        states = self.limits.states
+        steps = self.limits.depth
         if states is not None and self.exact.distinct >= states:
             self.cut += (Stop(StopReason.STATES, states),)
         if steps is not None and self.finished - 1 >= steps:
@@ -316,7 +320,8 @@ class Search(Searcher):
 
     def _expand_alone(self) -> bool:
         """Expand consecutive small levels in one thread, within a single kernel call."""
-        store, small = self._store, self.small
+        store = self._store
+        small = self.small
         worker = store.workers[0].c
         self.job = job_of(self.levels.ranges(len(self.levels) - 1), 4096)
         small.job = self.job.address
@@ -392,7 +397,8 @@ class Search(Searcher):
 
     def _readable(self, depth: int) -> Record | None:
         """Return the checkpoint's record at `depth`, unless it is damaged or spans a limit."""
-        checkpoint, limits = self.checkpoint, self.limits
+        checkpoint = self.checkpoint
+        limits = self.limits
         if checkpoint is None or (record := checkpoint.at(depth)) is None:
             return None
         too_deep = limits.depth is not None and record.end - 1 > limits.depth
@@ -453,7 +459,8 @@ class Search(Searcher):
         return None
 
     def _snapshot(self) -> Snapshot:
-        counts, job = self._counts(), self.job
+        counts = self._counts()
+        job = self.job
         return Snapshot(
             counts.distinct,
             counts.generated,
@@ -484,7 +491,8 @@ class Search(Searcher):
     # --- the result ---
 
     def _explored(self) -> Explored:
-        store, counts = self.store, self.exact
+        store = self.store
+        counts = self.exact
         if store is not None and not self.between_levels:
             counts = self._cut_level()
             counts = evolve(counts, depth=self.exact.depth + (counts.stored > self.exact.stored))

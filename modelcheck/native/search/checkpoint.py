@@ -338,7 +338,8 @@ class Writer:
         if self._writing is not None:
             while wait([self._writing], _TICK_SECONDS).not_done:
                 tick()
-            written, self._writing = self._writing, None
+            written = self._writing
+            self._writing = None
             written.result()
 
     def close(self) -> None:

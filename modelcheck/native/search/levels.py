@@ -77,7 +77,8 @@ class Levels:
             if piece + 1 < len(self._piece_counts):
                 end = min(last, self._piece_counts[piece + 1])
             found.append((start + first - count, start + end - count))
-            first, piece = end, piece + 1
+            first = end
+            piece = piece + 1
         return found
 
     # --- written by the search ---

@@ -171,7 +171,8 @@ class Marker:
         """
         self._aim_at(goal, after)
         row_bytes = 8 * (self.columns + 1 + self.store.shape.words)
-        found, left = list[Marked](), max(1, memory // row_bytes)
+        found = list[Marked]()
+        left = max(1, memory // row_bytes)
         for ranges in batches:
             marked = self._mark_ranges(goal, ranges)
             marked.count = min(marked.count, left)
@@ -193,7 +194,8 @@ class Marker:
 
     def _mark_ranges(self, goal: Goal, ranges: Sequence[Range]) -> Marked:
         pieces = list(chunks(ranges, self._chunk))
-        threads, tier_up = len(self.store.workers), self.store.tier_up(self.stepper.tiers)
+        threads = len(self.store.workers)
+        tier_up = self.store.tier_up(self.stepper.tiers)
 
         def in_turn() -> Iterator[Range]:
             for chunk in pieces:
@@ -219,7 +221,8 @@ class Marker:
         # Each thread has a copy of the goal and the next level, and its own arrays for the result.
         c = own.marks
         ctypes.memmove(c.address, self._next.address, ctypes.sizeof(c))
-        indices, rows = c.point("indices", own.indices), c.point("rows", own.rows)
+        indices = c.point("indices", own.indices)
+        rows = c.point("rows", own.rows)
         mark = self.stepper.tiers.native.function("mark", 3)
         stoppable(mark, polls=polls)(own.stepper.address, *chunk)
         marked = Marked(c.count)

@@ -43,7 +43,8 @@ from modelcheck.results.progress import Snapshot
 
 T = TypeVar("T")
 
-MOST_READS, ANY_READS_BYTES = 1_000, 1 << 33
+MOST_READS = 1_000
+ANY_READS_BYTES = 1 << 33
 """The search gives up when it has read this many times the size of its file, and this many bytes.
 
 A typical search reads 10 to 50 times the size. One with a million narrow levels would never end.
@@ -209,7 +210,8 @@ class DiskSearch(Search):
             calls = self._expanding_ranges(ranges)
             steps = -1
             while not self._collect(calls):
-                before, steps = steps, self._counts().generated
+                before = steps
+                steps = self._counts().generated
                 if steps == before and not self._store.has_full_dictionary:
                     raise OutOfMemory("the successors of a state do not fit into the empty store")
                 self._settle(file, 0)
@@ -288,7 +290,9 @@ class DiskSearch(Search):
         self, work: Callable[[int, T], object], items: Iterable[T], threads: int | None = None
     ) -> None:
         """Do as `InParallel`, and report progress meanwhile. Raises Ended."""
-        store, left, lock = self._store, iter(items), threading.Lock()
+        store = self._store
+        left = iter(items)
+        lock = threading.Lock()
 
         def take(thread: int) -> int:
             while not store.c.stop:

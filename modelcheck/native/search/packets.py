@@ -76,7 +76,8 @@ def packed(
     words = store.shape.words
 
     def pack(chunk: Range) -> bytes:
-        packer, (first, end) = own_packer(words), chunk
+        packer = own_packer(words)
+        (first, end) = chunk
         store.copy_states(first, end, packer.states)
         return packer.pack(packer.states, end - first, in_order=in_order)
 

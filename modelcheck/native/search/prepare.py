@@ -72,7 +72,8 @@ def text_of(model: Model) -> str:
 
 def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False) -> Shape:
     """Return the sizes and options for which the kernel is specialised for a lowered model."""
-    layout, model = lowered.layout, lowered.model
+    layout = lowered.layout
+    model = lowered.model
     return Shape(
         layout.words,
         layout.bits if layout.words == 1 else layout.words * WORD,
@@ -119,7 +120,8 @@ def prepare_code(
         _compressing(long, shape)
         return long
 
-    module, lender = lowered.module, None
+    module = lowered.module
+    lender = None
     program = TieredCode("search", shape, module, write_again, AT_ONCE)
     if lowered.lends:
         lender = Lender(program, program.lent_step, shape.words, shape.hit_words, module.polls)
@@ -156,7 +158,8 @@ def _values(lowered: Lowered, native: Native, position: int) -> Sequence[int]:
     if words == 1:
         codes = list(buffer[:count])
     else:
-        raw, size = bytes(buffer), 8 * words
+        raw = bytes(buffer)
+        size = 8 * words
         codes = [int.from_bytes(raw[i * size : (i + 1) * size], "little") for i in range(count)]
     domain = lowered.model.initial[position].choice
     if isinstance(domain, Values) and isinstance(domain.term.type, Seq):

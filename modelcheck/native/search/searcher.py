@@ -122,7 +122,8 @@ class Searcher:
 
     def _place_level(self) -> None:
         """Record in `levels` the arena ranges of the states found since the level began."""
-        store, count = self._store, self.levels.states
+        store = self._store
+        count = self.levels.states
         free_before = [*self._blocks, (self._unreserved, store.c.next)]
         for first, end in without(free_before, store.unused()):
             self.levels.add_piece(count, first)
@@ -164,7 +165,8 @@ class Searcher:
         starts = range(0, len(of_first), size)
         *enabled, outside, distinct = (sum(joined(r[i : i + size]) for r in rows) for i in starts)
         if not symmetry:
-            outside, distinct = inserted - inside, inside
+            outside = inserted - inside
+            distinct = inside
         steps = sum(enabled[: len(enabled) - self.program.shape.limits])
         return Counts(distinct, outside, first.c.generated + steps, tuple(enabled), depth, inside)
 
@@ -184,7 +186,8 @@ class Searcher:
         Returns false if a limit was reached or the kernel paused. The same calls can then resume,
         unless the search `was_cancelled`.
         """
-        store, left = self._store, list(calls)
+        store = self._store
+        left = list(calls)
         store.c.pause = 0
         while left:
             # `_tick` is called only during a long call, and a search may have none but short ones.

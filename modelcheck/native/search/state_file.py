@@ -36,7 +36,8 @@ _BLOCK_BYTES = 1 << 18
 _BUFFERS_IN_BUDGET = 32
 """The window takes at most one part in this many of the memory, and so do the threads' blocks."""
 
-_SPARED_SHARE, _MOST_SPARED_BYTES = 0.05, 10 << 30
+_SPARED_SHARE = 0.05
+_MOST_SPARED_BYTES = 10 << 30
 """How much of a disk is left free for other programs."""
 
 _GROWTH = 10
@@ -92,7 +93,8 @@ class StateFile:
     """
 
     def __init__(self, folder: Path, store: Store) -> None:
-        shape, threads = store.shape, len(store.workers)
+        shape = store.shape
+        threads = len(store.workers)
         self.folder = folder
         self.count = 0
         self.bytes_read = 0

@@ -173,8 +173,11 @@ class Stepper:
         assert self._histories is None
         function = self.native.function("list_steps", 1)
         list_steps = stoppable(function, polls=self.program.module.polls)
-        c, address, size = self.c, self.c.address, len(self._state)
-        stride, start = _WORD_BYTES * self.entry_words, _WORD_BYTES * self.program.record_words
+        c = self.c
+        address = self.c.address
+        size = len(self._state)
+        stride = _WORD_BYTES * self.entry_words
+        start = _WORD_BYTES * self.program.record_words
         listed = as_bytes(self.entries)
         for code in codes:
             self._state[:] = before = code.to_bytes(size, "little")
@@ -254,7 +257,8 @@ class Stepper:
     def decode(self, words: Sequence[int]) -> Record:
         """Decode an entry of the kernel's step list: a record, the next state, and violations."""
         program = self.program
-        what, number = words[record.WHAT], words[record.INDEX]
+        what = words[record.WHAT]
+        number = words[record.INDEX]
         failure = None
         if words[record.KIND] >= 0:
             failure = self._failure(words)

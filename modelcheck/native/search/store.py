@@ -30,7 +30,8 @@ from modelcheck.native.tier_up import TieredCode, TierUp
 _LINE_SLOTS: int = C.LINE_SLOTS
 _LINE_BYTES = 8 * _LINE_SLOTS
 
-_LOAD, _COMPRESSED_LOAD = 0.8, 0.9
+_LOAD = 0.8
+_COMPRESSED_LOAD = 0.9
 _GROWTH = 1.4
 """8 / (_LOAD / _GROWTH) = 14: just after it has grown, the table takes 14 bytes for each state."""
 

@@ -95,7 +95,8 @@ class Backtracker:
         # A goal that is a state lies in the last level, one that is a step leaves the one before.
         states = evolve(goal, stepping=None, step=None)
         steps = Goal(goal.steps - 1, stepping=goal.stepping, step=goal.step)
-        found, elsewhere = [Marked()], self.explored.elsewhere
+        found = [Marked()]
+        elsewhere = self.explored.elsewhere
         memory = max(self.marker.store.budget - self.marker.store.bytes, _LEAST_BYTES)
         for each in [states, steps, *map(Goal, range(goal.steps - 2, -1, -1))][: goal.steps + 1]:
             if each == Goal(each.steps) and not found[-1].count:

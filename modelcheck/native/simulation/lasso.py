@@ -133,7 +133,8 @@ def lasso_of(graph: RunGraph, claim: BoundObligation, path: Path) -> Lasso | Non
         return None
     last = path.states[-1]
     always: frozenset[int] | None = None
-    sometimes, taken = set[int](), set[int | None]()
+    sometimes = set[int]()
+    taken = set[int | None]()
     misses_goal = False
     for position in range(len(path), path.states.index(last, since) - 1, -1):
         poll()
@@ -199,7 +200,8 @@ class LassoShortener(Shortener):
         """Make a path the current one if it ends in a violating loop; return true if it does."""
         lasso = lasso_of(self.graph, self.claim, path)
         if lasso is not None:
-            self.lasso, self.path = lasso, path
+            self.lasso = lasso
+            self.path = path
         return lasso is not None
 
     def _without(self, first: int, end: int) -> bool:
@@ -210,7 +212,9 @@ class LassoShortener(Shortener):
 
     def _tighten(self) -> None:
         """Enter the loop as early as possible, and make it a short fair tour of its states."""
-        graph, path, since = self.graph, self.path, self.lasso.since
+        graph = self.graph
+        path = self.path
+        since = self.lasso.since
         inside = set(map(_number, path.states[self.lasso.loop :]))
         entry = next(i for i in range(since, len(path) + 1) if _number(path.states[i]) in inside)
 

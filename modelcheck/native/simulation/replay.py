@@ -189,7 +189,8 @@ class Replayer:
             if stepper.c.count <= stepper.c.capacity:
                 break
             stepper.ensure_capacity(stepper.c.count)
-        width, entries = stepper.entry_words, stepper.entries
+        width = stepper.entry_words
+        entries = stepper.entries
         listed = [entries[at : at + width] for at in range(0, stepper.c.count * width, width)]
         if stepper.c.capacity > _MOST_SUCCESSORS:  # the work of `expand` depends on the capacity
             stepper.ensure_capacity(_MOST_SUCCESSORS)

@@ -39,7 +39,9 @@ def with_trace(
     result: PropertyResult, replayer: Replayer, event: int, path: Path
 ) -> PropertyResult:
     """Add to a result the trace of a path, with the violating step or runtime error at its end."""
-    events, trace, last = replayer.program.events, trace_of(replayer, path), path.states[-1]
+    events = replayer.program.events
+    trace = trace_of(replayer, path)
+    last = path.states[-1]
     seen = None
     if event < events.checking and events.is_of_step(event):
         seen = replayer.culprit(last, (record.TAKEN,), hit=event)

@@ -55,7 +55,8 @@ class Path:
         """Remove the path's loops, by continuing from the last occurrence of each state."""
         last = {state: index for index, state in enumerate(self.states)}
         at = last[self.states[0]]
-        states, labels = [self.states[at]], list[Label]()
+        states = [self.states[at]]
+        labels = list[Label]()
         while at < len(self):
             labels.append(self.labels[at])
             at = last[self.states[at + 1]]
@@ -127,7 +128,8 @@ class Shortener:
 
     def _look_around(self) -> bool:
         limit = self.replayer.work + _ALL_ROUND
-        shorter, first = False, 0
+        shorter = False
+        first = 0
         while first < len(self.path) - 1 and self.replayer.work < limit:
             if self._look(first, _ROUND):
                 shorter = True
@@ -142,13 +144,15 @@ class Shortener:
 
         others  further states from which the shortcut may start
         """
-        path, replayer = self.path, self.replayer
+        path = self.path
+        replayer = self.replayer
         limit = replayer.work + most
         start = path.states[first]
         index = {state: i for i, state in enumerate(path.states)}
         came: dict[bytes, tuple[bytes, int] | None] = dict.fromkeys((start, *others))
         queue = [(state, first) for state in came]  # each with the position that it would get
-        best, through = 0, start
+        best = 0
+        through = start
         for state, at in queue:  # it grows during the loop
             if at == len(path) or replayer.work > limit:
                 break
@@ -164,7 +168,8 @@ class Shortener:
                     return self._go(first, came, after)
                 saved = index.get(after, 0) - at - 1
                 if saved > best:
-                    best, through = saved, after
+                    best = saved
+                    through = after
         rest = path.starting_at(path.states.index(through))
         return best > 0 and self._go(first, came, through, rest)
 
@@ -176,7 +181,8 @@ class Shortener:
         rest: Path | None = None,
     ) -> bool:
         """Replace the path from position `first` on by the shortcut to `end`, then `rest`."""
-        states, labels = [end], list[Label]()
+        states = [end]
+        labels = list[Label]()
         while (step := came[states[-1]]) is not None:
             before, position = step
             labels.append(self.replayer.label(before, position))

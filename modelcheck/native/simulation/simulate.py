@@ -42,7 +42,9 @@ from modelcheck.native.threads import start_threads
 from modelcheck.native.tier_up import TierUp
 from modelcheck.results.expectations import all_decided, expected_failures, should_hold
 
-RUNS, SEED, STEPS = 10_000, 0, 1000
+RUNS = 10_000
+SEED = 0
+STEPS = 1000
 
 ENDLESS = 1 << 48
 """A number of runs that no simulation reaches."""
@@ -221,7 +223,8 @@ class Simulation:
 
     def _run(self, pool: ThreadPoolExecutor, seconds: float) -> None:
         working: dict[Future[Status], Walker] = {}
-        began, before = time.monotonic(), self.seconds
+        began = time.monotonic()
+        before = self.seconds
         tier_up = TierUp(available_memory(), [self.walks.code]) if seconds == inf else None
         reported = -inf
         cancel_at = inf
@@ -286,7 +289,8 @@ class Simulation:
         return self._next < self._last and (self.end is None or self._next < self.end.run)
 
     def _assign(self, walker: Walker) -> None:
-        first, self._next = self._next, min(self._next + SERIES, self._last)
+        first = self._next
+        self._next = min(self._next + SERIES, self._last)
         walker.begin(first, self._next)
 
     def _is_needed(self, walker: Walker) -> bool:
@@ -376,7 +380,8 @@ class Simulation:
 
     def name_of(self, event: int) -> str:
         """Return the name of the property, runtime error or `deadlock` that an event reports."""
-        events, properties = self.events, self.check.model.properties
+        events = self.events
+        properties = self.check.model.properties
         if event < len(properties):
             return properties[event].name
         if event == events.deadlock:

@@ -91,7 +91,8 @@ class Verdicts:
 
     def result(self) -> SimulationResult:
         """Build the simulation's result, with a verdict for every property and runtime error."""
-        simulation, tally = self._simulation, self._tally
+        simulation = self._simulation
+        tally = self._tally
         names = [*(each.name for each in self._model.properties), "deadlock", *ERROR_KINDS]
         results = tuple(map(self.of, names))
         actions = [action.name for action in self._model.actions]
@@ -126,7 +127,8 @@ class Verdicts:
         return tuple(dict.fromkeys([*limits, INTERRUPTION] if simulation.interrupted else limits))
 
     def _warnings(self) -> tuple[Diagnostic, ...]:
-        warnings, tally = [], self._tally
+        warnings = []
+        tally = self._tally
         if tally.lost:
             headline = "found no combination of initial values that satisfies `init`"
             warnings.append(note("no-initial-state", f"{_runs(tally.lost)} {headline}"))

@@ -27,12 +27,14 @@ MOST_LISTED = 1 << 24
 TRIES_BEFORE_REPAIR = 1 << 10
 """With more candidates, a run draws this many, and then repairs the last in up to TRIES steps."""
 
-LIGHTEST, HEAVIEST = 0.01, 100
+LIGHTEST = 0.01
+HEAVIEST = 100
 """The range of an action's weight, apart from 0. The kernel counts in units of the lightest."""
 
 _WORD_BYTES = 8
 _SCANNED_AT_ONCE = 1 << 14
-_MOST_RARE_STATES, _MOST_POOL_WORDS = 1 << 10, 1 << 18
+_MOST_RARE_STATES = 1 << 10
+_MOST_POOL_WORDS = 1 << 18
 _CLAIM_KINDS = {
     "leads to": C.LEADS_TO,
     "always eventually": C.ALWAYS_EVENTUALLY,
@@ -161,7 +163,8 @@ class Walker:
         return loops
 
     def _new_pool(self) -> Struct:
-        c, program = self.c, self.walks.program
+        c = self.c
+        program = self.walks.program
         pool = struct("Pool", entry_words=C.RARE_HEADER_WORDS + self.shape.words + c.status_words)
         pool.capacity = max(1, min(_MOST_RARE_STATES, _MOST_POOL_WORDS // pool.entry_words))
         pool.allocate("entries", pool.capacity * pool.entry_words)
@@ -277,7 +280,8 @@ class Walker:
         """Enumerate the candidates that satisfy `init`, yielding all numbers so far per batch."""
         function = stoppable(self.walks.code.native.function("starts", 4), polls=self._polls)
         out = (ctypes.c_int64 * (_SCANNED_AT_ONCE + 1))()
-        starts, total = array("q"), self.walks.total
+        starts = array("q")
+        total = self.walks.total
         for first in range(0, total, _SCANNED_AT_ONCE):
             count = min(_SCANNED_AT_ONCE, total - first)
             found = function(self.c.address, first, count, ctypes.addressof(out))
@@ -314,7 +318,8 @@ class Walker:
         Each entry has the position of the chosen step among the previous state's successors, and
         the packed state. The first entry is for the initial state.
         """
-        c, words = self.c, self.shape.words + 1
+        c = self.c
+        words = self.shape.words + 1
         log = c.allocate("log", (legs[-1].steps + 1) * words)
         self.ignore(range(self.shape.hits))
         step = 0
@@ -335,5 +340,6 @@ def read_log(log: Words, words: int, count: int) -> list[tuple[int, bytes]]:
 
     Each entry takes `words` words.
     """
-    data, starts = as_bytes(log), range(0, count * words, words)
+    data = as_bytes(log)
+    starts = range(0, count * words, words)
     return [(log[at], bytes(data[8 * (at + 1) : 8 * (at + words)])) for at in starts]

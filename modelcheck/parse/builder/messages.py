@@ -55,7 +55,8 @@ class MessageMaker(Maker):
             return ()
 
     def _pieces(self, inside: Span) -> Iterator[t.TextPiece]:
-        start, depth = inside.start, 0
+        start = inside.start
+        depth = 0
         for brace in re.finditer("[{}]", inside.text):
             before = Span(self.source, start, at := inside.start + brace.start())
             depth += 1 if brace[0] == "{" else -1

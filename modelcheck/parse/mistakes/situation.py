@@ -145,9 +145,13 @@ class Situation:
 
         note, more  what to say before the usual note, and after the usual help
         """
-        case, things, other = "an upper", UPPER_THINGS, upper_case(name.text)
+        case = "an upper"
+        things = UPPER_THINGS
+        other = upper_case(name.text)
         if name.text[0].isupper():
-            case, things, other = "a lower", LOWER_THINGS, lower_case(name.text)
+            case = "a lower"
+            things = LOWER_THINGS
+            other = lower_case(name.text)
         headline = f"`{name.text}` must start with {case}-case letter"
         help = f"write `{other}`{more}"
         return self.report("case-of-name", headline, at=name, note=note + things, help=help)

@@ -215,7 +215,8 @@ def shared_domain(s: Situation) -> Diagnostic | None:
     """Diagnose several bound names that share one domain, as in `forall n, m in Node: ...`."""
     if s.found != "," or s.accepted != {"in"}:
         return None
-    names, rest = [s.before], list(s.line.tokens[s.index :])
+    names = [s.before]
+    rest = list(s.line.tokens[s.index :])
     while len(rest) > 2 and rest[0].text == "," and rest[1].text.isidentifier():
         names.append(rest[1].text)
         rest = rest[2:]

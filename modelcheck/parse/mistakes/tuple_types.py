@@ -48,7 +48,8 @@ def tuple_type(s: Situation) -> Diagnostic | None:
 
 def _separators(tokens: Sequence[RawToken], start: int) -> list[int]:
     """Return the indices of the bracket at `start`, its commas and its end; [] if it stays open."""
-    found, depth = [start], 0
+    found = [start]
+    depth = 0
     for index, token in enumerate(tokens[start:], start):
         depth += (token.text in OPENERS) - (token.text in CLOSERS)
         if depth == 0:

@@ -38,7 +38,8 @@ SUGGESTION_WORK = 1_500_000
 """The work for lemmas that complete a proof, in the units of `WorkLimit`: about 20 processor
 seconds. The fallback search gets a third as much again."""
 
-_SALVAGE_SHARE, _SALVAGE_SECONDS = 0.15, 10.0
+_SALVAGE_SHARE = 0.15
+_SALVAGE_SECONDS = 10.0
 """The part of the time of `by pdr` that is kept for the report of a failure, and its maximum."""
 
 _NO_INSTANCE = (
@@ -62,7 +63,8 @@ def prove_by_pdr(
 
     known  invariants that earlier arguments have proved
     """
-    proof, settings = task.proof, task.settings
+    proof = task.proof
+    settings = task.settings
     before = takewhile(lambda each: each != argument, proof.arguments)
     name = _unused("Found", proof, sum(each.method == "pdr" for each in before))
     unknown = GoalResult(argument, ProofVerdict.UNKNOWN, ())
@@ -78,7 +80,8 @@ def prove_by_pdr(
         reason = _NEEDS_BUDGET if violated.beyond_budgets else _VIOLATED
         return evolve(unknown, reason=reason), violated.sizes
     except OutOfTime:
-        result, reason = None, "no lemmas were found in time; allow more with `--seconds`"
+        result = None
+        reason = "no lemmas were found in time; allow more with `--seconds`"
     except Unsupported as unsupported:
         return evolve(unknown, reason=unsupported.reason), None
     if result is None:

@@ -38,7 +38,8 @@ from modelcheck.solver.task import Task
 _BRIEF_SECONDS = 0.7
 """Seconds for a query before larger instances are tried."""
 
-_QUICK_SECONDS, _PROBE_SECONDS = 2.0, 5.0
+_QUICK_SECONDS = 2.0
+_PROBE_SECONDS = 5.0
 """Seconds to find other sizes or to encode a large instance, and for a query about one."""
 
 _HARD_QUERY_SHARE = 0.2

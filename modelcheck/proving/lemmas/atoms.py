@@ -358,7 +358,8 @@ def equal(left: Operand, right: Operand) -> Iterator[Atom]:
 def has_value(operand: Operand, constant: Term, value: object) -> Iterator[Atom]:
     """Yield the atoms for an equality with a constant, whose value is `value`."""
     if isinstance(operand.term, Item):
-        operand, value = operand.option, (value,)
+        operand = operand.option
+        value = (value,)
         constant = Present(constant, type=Option(constant.type))
     return guarded(Equal(operand.term, constant), lambda each: bool(each == value), (operand,))
 

@@ -158,7 +158,8 @@ class Columns:
                 given = zip(function.parameters, arguments, strict=True)
                 return self.of(function.body, {p: self.of(a, names) for (p, _), a in given})
             case In(element, collection):
-                whole, sought = self.of(collection, names), self.of(element, names)
+                whole = self.of(collection, names)
+                sought = self.of(element, names)
                 there = self.containing(whole, sought)
                 return {True: there, False: self.defined(whole) & self.defined(sought) ^ there}
             case Forall() | Exists() | Collect() | Count() | Sum() | The() | MapOf():

@@ -21,7 +21,8 @@ from modelcheck.proving.lemmas.operands import position_mask
 Point: TypeAlias = tuple[int, ...]
 """The values of some numbers in one state, for one choice of the elements."""
 
-_MOST_TERMS, _MOST_FACTOR = 6, 3
+_MOST_TERMS = 6
+_MOST_FACTOR = 3
 """An equation with more terms, or a larger factor, is most likely a coincidence of the sample."""
 
 
@@ -67,7 +68,8 @@ def null_space(rows: Iterable[Sequence[int]], width: int) -> list[list[int]]:
         first = next((index for index, each in enumerate(products) if each), None)
         if first is None:
             continue
-        pivot, scale = basis.pop(first), products.pop(first)
+        pivot = basis.pop(first)
+        scale = products.pop(first)
         for index, product in enumerate(products):
             if product:
                 vector = [scale * a - product * b for a, b in zip(basis[index], pivot, strict=True)]

@@ -34,22 +34,27 @@ from modelcheck.solver.instances import searchable, with_capacities
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.steps import SLOTS, StepEncoding
 
-_MOST_STATES, _MOST_STEPS = 2400, 40_000
+_MOST_STATES = 2400
+_MOST_STEPS = 40_000
 """The size of a sample from random runs, and the total number of steps that these may take."""
 
-_RUNS, _RUN_STEPS = 2000, 100
+_RUNS = 2000
+_RUN_STEPS = 100
 """The number of random runs for a sample or for a test of candidates, and the length of each."""
 
-_MOST_INITIAL, _MOST_SUCCESSORS = 100, 8
+_MOST_INITIAL = 100
+_MOST_SUCCESSORS = 8
 """The number of initial states, and of successors of one state, that the interpreter looks at."""
 
-_SEARCHED_SIZE, _MOST_SEARCHED = 2, 50_000
+_SEARCHED_SIZE = 2
+_MOST_SEARCHED = 50_000
 """Random runs miss rare states, so the smallest instances are searched."""
 
 _USUAL_NODES = 700
 """A larger model is searched less far, because each of its states costs more."""
 
-_SEARCHED_BOUNDS, _BOUNDS = {"capacity": 7, "range": 16}, {"capacity": 15, "range": 32}
+_SEARCHED_BOUNDS = {"capacity": 7, "range": 16}
+_BOUNDS = {"capacity": 15, "range": 32}
 """The bounds of `int` and of collections. With smaller ones, runs end too early to show much."""
 
 

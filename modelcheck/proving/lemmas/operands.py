@@ -328,7 +328,8 @@ class Operands:
             entry: Term
             guards: tuple[Term, ...]
             if isinstance(each.type, Map) and _is_key(key.type, each.type.key):
-                entry, guards = Lookup(each.term, key.term, type=each.type.value), ()
+                entry = Lookup(each.term, key.term, type=each.type.value)
+                guards = ()
             elif isinstance(each.type, Seq) and self._is_position(key, each):
                 entry = At(each.term, key.term, type=each.type.element)
                 guards = within(key.term, each.term)

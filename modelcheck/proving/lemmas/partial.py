@@ -150,10 +150,12 @@ def _open(search: Search) -> OpenLemma | None:
 
 def _sliced_step(search: Search, cti: Cti) -> Counterexample | None:
     """Replay a counterexample; None if it is no step, or the interpreter does not confirm it."""
-    before, model = cti.before, cti.instance.proof.model
+    before = cti.before
+    model = cti.instance.proof.model
     if before is None or cti.action is None:
         return None
-    semantics, goal = Semantics(model), cti.instance.instantiated(cti.goal)
+    semantics = Semantics(model)
+    goal = cti.instance.instantiated(cti.goal)
     for each in semantics.steps_of(cti.action, before):
         states = before, cti.after
         line = first_false_line(semantics, goal, states, each) if each.after == cti.after else None

@@ -36,7 +36,9 @@ from modelcheck.model.visit import (
 )
 from modelcheck.proving.lemmas.atoms import COUNT, Threshold, substituted, type_name
 
-_MOST_NODES, _MOST_HOLES, _MOST_PATTERNS = 60, 3, 80
+_MOST_NODES = 60
+_MOST_HOLES = 3
+_MOST_PATTERNS = 80
 """The limits on the size of one pattern, on its holes, and on the patterns of a file."""
 
 _UNPRINTABLE = (
@@ -235,12 +237,15 @@ def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[
     rest = children(node, called=False)
     match node:
         case core.And(operands):
-            tests, rest = list(operands), ()
+            tests = list(operands)
+            rest = ()
         case core.Implies(test, then):
-            tests, rest = [test], (then,)
+            tests = [test]
+            rest = (then,)
         case core.If(test, then, otherwise):
             yield from _conditions(otherwise, known, strict=False)
-            tests, rest = [test], (then,)
+            tests = [test]
+            rest = (then,)
         case core.Or():
             strict = False
         case core.Forall() | core.Exists() | core.Count() | core.Sum() | core.Collect():
@@ -248,7 +253,8 @@ def _conditions(node: Any, known: frozenset[Term], *, strict: bool) -> Iterator[
             rest = (node.head if isinstance(node, core.Collect) else node.body,)
     for each in tests:
         yield from _conditions(each, known, strict=strict)
-        known, strict = known.union(conjuncts(each)), False
+        known = known.union(conjuncts(each))
+        strict = False
     for each in rest:
         yield from _conditions(each, known, strict=strict)
     match node:

@@ -172,11 +172,13 @@ class Rows(States):
             if (family, outer) not in rows:
                 given = [chosen[at] for at in outer]
                 rows[family, outer] = [self._bits(family, (*given, each)) for each in elements]
-            at, found = family.numbers[atom], 0
+            at = family.numbers[atom]
+            found = 0
             for row in rows[family, outer]:
                 found = found << 1 | (row >> at & 1 == truth)
             satisfying[index] = found
-        bits, meets = 0, self.instance.meets
+        bits = 0
+        meets = self.instance.meets
         for atom in reversed(group.atoms):
             assert atom.body is not None
             first, second, threshold = atom.body

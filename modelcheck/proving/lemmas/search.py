@@ -52,7 +52,9 @@ _MOST_COST = 7
 _HIGHEST_LEVEL = _MOST_COST + HEAVIEST + 1
 """The highest level of a clause. See `Search._excluding`."""
 
-_COMPARED, _TESTED, _TAKEN = 24, 3, 2
+_COMPARED = 24
+_TESTED = 3
+_TAKEN = 2
 """Of the cheapest clauses against a state, how many are compared, how many of those are tested for
 relative inductiveness, and how many are kept if none has it."""
 
@@ -68,11 +70,14 @@ _REMEMBERED = 20
 _CANDIDATES_PER_SAMPLE = 15
 """One more instance is sampled whenever so many more candidates have been made."""
 
-_FEWEST_TESTED, _NODES = 6, 40
+_FEWEST_TESTED = 6
+_NODES = 40
 """Candidates are tested on random runs once there are so many new ones, and one more for every so
 many nodes of the actions. A test compiles the model, which takes longer for a larger one."""
 
-_QUERY_WORK, _RUN_WORK, _ATTEMPT_WORK = 200, 100, 300
+_QUERY_WORK = 200
+_RUN_WORK = 100
+_ATTEMPT_WORK = 300
 """For a `WorkLimit`: the units for a query about an instance, plus one for each node of the
 actions. Then the cost, in such queries, of running an instance, and of an attempt for any size."""
 

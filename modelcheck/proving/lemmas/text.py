@@ -245,7 +245,9 @@ class _Printer:
                 least = _OPEN if isinstance(right, Exists) else _OR
                 return f"{premise} implies {self.format(least, right)}", _IMPLIES
             case Forall() | Exists() | Count() | Sum():
-                word, binders, body = type(term).__name__.lower(), term.binders, term.body
+                word = type(term).__name__.lower()
+                binders = term.binders
+                body = term.body
                 return f"{word} {self._binders(binders)}: {self.format(_OPEN, body)}", _OPEN
             case _:
                 return self._atom(term), _ATOM

@@ -251,7 +251,8 @@ class Vocabulary(Operands):
                     for chosen in self.arguments(types, light, uses, holder.uses):
                         made = Make(index, tuple(each.term for each in chosen), type=union)
                         if self._has_units(made):
-                            term, of = In(made, holder.term), (holder, *chosen)
+                            term = In(made, holder.term)
+                            of = (holder, *chosen)
                             yield from guarded(term, Contains(index), of, link=True)
         for let in self.lets:
             if len(let.parameters) > 1 and isinstance(let.result, Bool):
@@ -324,7 +325,8 @@ def _literal_pairs(
     """Yield the indices of two literals, of which at least one mentions the outer element."""
 
     def is_usable(first: int, second: int) -> bool:
-        one, other = literals[first], literals[second]
+        one = literals[first]
+        other = literals[second]
         return one.atom is not other.atom and bool(one.outer or other.outer)
 
     pairs = ((among[i], among[j]) for i, j in _ranked_pairs() if j < len(among))

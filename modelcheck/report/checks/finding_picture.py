@@ -54,7 +54,8 @@ def picture_of_finding(
     known = {lane.name for lane in picture.lanes}
     stateless = () if only else dict.fromkeys(o.lane for o in operations if o.lane not in known)
     lanes = (*(Column(name, "owner") for name in stateless), *picture.lanes)
-    finding, deciding = _finding(model, result), deciding_of(check, result)
+    finding = _finding(model, result)
+    deciding = deciding_of(check, result)
     return evolve(picture, lanes=lanes, operations=operations, finding=finding, deciding=deciding)
 
 

@@ -168,7 +168,8 @@ def _promises(model: Model) -> int | None:
 
 
 def _property_result(check: Check, result: PropertyResult) -> dict[str, Any]:
-    model, trace = result.model_of_trace(check.model), result.trace
+    model = result.model_of_trace(check.model)
+    trace = result.trace
     abstract = abstract_of(model, result.name)
     failure = result.failure
     return {

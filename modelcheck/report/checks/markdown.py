@@ -38,7 +38,8 @@ def pages(
     parts = [f"# {plain(title)}" if title else f"# {plain(file)}: {check.name}"]
     if check.doc:
         parts.append(paragraph(check.doc))
-    instance, settings = f"{file} {check.name}", str(check.model.settings)
+    instance = f"{file} {check.name}"
+    settings = str(check.model.settings)
     parts.append(f"{paragraph(about)}  \n{_code(instance)} {_code(settings)}".rstrip())
     parts.append(f"To step through [the recorded run]({record}):")
     parts.append(code_block(command_line(["modelcheck", "browse", f"{folder}/{record}"])))

@@ -23,7 +23,8 @@ from modelcheck.text import visible, wrap
 
 def statements(outcome: Outcome, module: str) -> list[str]:
     """Describe a module's verdict. Its `summary` is used only if every property was examined."""
-    model, verdict = outcome.check.model, outcome.verdict_of(module)
+    model = outcome.check.model
+    verdict = outcome.verdict_of(module)
     if verdict is Verdict.HOLDS:
         left_out = [each for each in model.settings.left_out if outermost(each) == module]
         if left_out:

@@ -34,7 +34,8 @@ def picture_of_departure(model: Model, departure: Departure, only: Collection[st
 
 def replay_report(result: ReplayResult, options: ReportOptions, path: str) -> Report:
     """Build the report of replaying the record at `path`."""
-    recorded, departure = result.recorded, result.departure
+    recorded = result.recorded
+    departure = result.departure
     if departure is None:
         summary = f"{', '.join(run.text for run in recorded.runs)}, as recorded"
     else:

@@ -71,7 +71,8 @@ def simulation_report(
     result: SimulationResult, options: ReportOptions, path: str, command: Reproduce
 ) -> Report:
     """Build the report of a simulation, with the trace of each violation that matters."""
-    outcome, verdict = result.outcome, simulation.result_text(result)
+    outcome = result.outcome
+    verdict = simulation.result_text(result)
     line = summary.line(outcome, width=options.line_width, text=verdict)
     return _assemble(
         result,

@@ -52,7 +52,8 @@ def action_lines(sampled: SimulationResult) -> list[str]:
 
 def result_text(sampled: SimulationResult) -> str:
     """Describe the verdict of a simulation, and its extent: `50 runs, 49,011 steps, ...`."""
-    runs, steps = plural(sampled.runs, "run"), plural(sampled.steps, "step")
+    runs = plural(sampled.runs, "run")
+    steps = plural(sampled.steps, "step")
     return partial_verdict(
         sampled.outcome, f"{runs}, {steps}, at most {sampled.longest:,} in a run"
     )

@@ -95,7 +95,8 @@ def line(
     width  the column at which to wrap; None for a single line
     text   the verdict, if it is not that of an exhaustive search
     """
-    text, instance = text or result_text(outcome), str(outcome.check.model.settings)
+    text = text or result_text(outcome)
+    instance = str(outcome.check.model.settings)
     return result_line(outcome.status, outcome.check.name, text, instance, columns, width)
 
 
@@ -105,7 +106,8 @@ def stopped_line(outcome: Outcome, width: int | None = None) -> str:
     The check's expectations are ignored, because the question is not whether they are met.
     """
     parts = [stopped_by(outcome.limits)] if outcome.limits else []
-    text, instance = "; ".join([*parts, counts(outcome)]), str(outcome.check.model.settings)
+    text = "; ".join([*parts, counts(outcome)])
+    instance = str(outcome.check.model.settings)
     return result_line(Status.UNDECIDED, outcome.check.name, text, instance, width=width)
 
 

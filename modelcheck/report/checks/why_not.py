@@ -56,7 +56,8 @@ def _key(attempt: Attempt, state: State) -> Hashable:
 
 
 def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) -> str:
-    first, answer = group[0], group[0].answer
+    first = group[0]
+    answer = group[0].answer
     word = "enabled" if first.enabled else "disabled"
     headline = f"{word}: {_names(action, group)}"
     if not isinstance(answer, GuardFalse):

@@ -46,7 +46,8 @@ def expectation(expected: Expectation) -> str:
 
 def finding(result: PropertyResult) -> str:
     """Describe a property's result in a phrase, such as `NoLostUpdate fails after 9 steps`."""
-    name, is_error = result.name, result.kind == result.name
+    name = result.name
+    is_error = result.kind == result.name
     if result.verdict is Verdict.UNDECIDED:
         return ": ".join(filter(None, (f"{name} is undecided", reason_text(result.reason))))
     if result.kind == "reachable":

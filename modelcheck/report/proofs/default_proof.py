@@ -56,7 +56,8 @@ def advice(result: ProofResult, width: int) -> Iterator[str]:
 
 def block(result: ProofResult) -> str:
     """Return the declarations that repeat a default proof by induction, with the lemmas found."""
-    proof, scope = result.proof, result.proof.chosen
+    proof = result.proof
+    scope = result.proof.chosen
     assert scope is not None
     axiom = [f"axiom {scope.axiom}", *(f"  {each}" for each in scope.lower_bounds)]
     declarations = ["\n".join(axiom)] if scope.lower_bounds else []

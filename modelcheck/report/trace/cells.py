@@ -79,7 +79,8 @@ class Slot:
 
     def named(self, after: State, before: State | None = None) -> str:
         """Format the variable as `term=3`; given the state before, only its change: `yes + n1`."""
-        name, type_ = self.variable.name, self.variable.type
+        name = self.variable.name
+        type_ = self.variable.type
         if self.variable.is_process:
             # `handler at charge`. The lane of a single process already has its name.
             label = "" if self.variable.owner.key is None else f"{name} "

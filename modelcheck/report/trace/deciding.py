@@ -47,7 +47,8 @@ def deciding_of(check: Check, result: PropertyResult) -> Deciding | None:
 
 def described(found: DecidingStep, trace: Trace) -> Deciding:
     """Return the sentences on a deciding step, with its number and place as plain data."""
-    place, effect = found.place, found.effect
+    place = found.place
+    effect = found.effect
     setting = _setting(found, trace)
     here = f"without `{setting}`" if found.setting.kind == "rule" else f"with `{setting}`"
     if place is not None:
@@ -95,7 +96,8 @@ def _setting(found: DecidingStep, trace: Trace) -> str:
 
 def _baseline(found: DecidingStep) -> str:
     """Name what the trace is compared with, as the beginning of a sentence."""
-    setting, effect = found.setting, found.effect
+    setting = found.setting
+    effect = found.effect
     if setting.kind == "parameter":
         return f"With `{setting.name} = {setting.before}`"
     if setting.kind == "faults":
@@ -152,8 +154,11 @@ def _other_result(result: OtherResult, trace: Trace) -> str:
 
 def _difference(difference: Difference) -> str:
     """Say what a variable would be in the baseline; of a set or bag, by its elements."""
-    place, ours, theirs = difference.place, difference.type, difference.baseline_type
-    value, other = difference.value, difference.baseline_value
+    place = difference.place
+    ours = difference.type
+    theirs = difference.baseline_type
+    value = difference.value
+    other = difference.baseline_value
     if not (isinstance(ours, Set | Bag) and isinstance(theirs, Set | Bag)):
         return f"`{place}` would be {show(theirs, other)} instead of {show(ours, value)}"
     assert isinstance(value, tuple) and isinstance(other, tuple)

@@ -111,7 +111,8 @@ def obstacle(attempt: Attempt, state: State) -> str:
 def _whereabouts(variable: Variable, member: Value | None, state: State) -> str:
     """Say where a process is: "h1 is at charge (k=k1)"."""
     owner = variable.owner
-    name, slot = owner.name, Slot(variable)
+    name = owner.name
+    slot = Slot(variable)
     if owner.key is not None and member is not None:
         name = member_name(owner.name, owner.key, member)
         slot = Slot(variable, key_positions(owner.key)[member])

@@ -75,7 +75,8 @@ def manner(model: Model, obligation: Obligation | None, result: PropertyResult) 
 def _undone(obligation: Obligation, result: PropertyResult, trace: Trace) -> int | None:
     """The first step of the loop that leaves the goal; None if the loop never reaches it."""
     # The goal of a refinement is about the abstract states.
-    seen, loop = trace.mapped or trace.states, trace.loop or 0
+    seen = trace.mapped or trace.states
+    loop = trace.loop or 0
     met = map(predicate([obligation.goal], bound_names(obligation, result)), seen[loop:])
     changes = enumerate(pairwise(met), loop + 1)
     return next((step for step, change in changes if change == (True, False)), None)
@@ -88,7 +89,8 @@ def _since(obligation: Obligation, result: PropertyResult) -> str:
     if trace is None:
         return ""
     names = bound_names(obligation, result)
-    is_goal, is_owed = predicate([obligation.goal], names), predicate([obligation.premise], names)
+    is_goal = predicate([obligation.goal], names)
+    is_owed = predicate([obligation.premise], names)
     states = list(enumerate(trace.states))
     last_goal = max((number for number, state in states if is_goal(state)), default=-1)
     since = next((number for number, state in states[last_goal + 1 :] if is_owed(state)), None)

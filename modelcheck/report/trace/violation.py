@@ -187,7 +187,8 @@ def violation(
 
 def excerpt_of(explanation: Explanation, footers: Sequence[tuple[str, str]], width: int) -> str:
     """Format an explanation: its headline and message, the user's `use`, the marks, the footers."""
-    use, marks = explanation.use, explanation.marks
+    use = explanation.use
+    marks = explanation.marks
     text = excerpt(
         explanation.title,
         marks if use is None else (Mark(use), *marks),
@@ -270,7 +271,8 @@ def _explained(model: Model, result: PropertyResult) -> Explanation:
 
 def _property(model: Model, prop: Property, result: PropertyResult) -> Explanation:
     head = f"violated[{violation_id(result)}]: {result.name}"
-    trace, whole = result.trace, prop.span
+    trace = result.trace
+    whole = prop.span
     match prop:
         case Invariant(_, parts) if trace is not None:
             frame = Frame(trace.states[-1], {})

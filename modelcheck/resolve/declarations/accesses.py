@@ -298,7 +298,8 @@ def _outside(access: Access, given: Mapping[Hashable, Key]) -> Access:
 
 
 def _write(line: stmt.Assign | stmt.Change, keys: Keys) -> Access:
-    place, value = line.place, line.value
+    place = line.place
+    value = line.value
     steps = (each.key if isinstance(each, stmt.AtKey) else each.name for each in place.path)
     path = tuple(_key(each, keys) for each in (place.index, *steps))
     if isinstance(line, stmt.Assign):

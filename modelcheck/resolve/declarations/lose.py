@@ -103,7 +103,8 @@ class Losing:
 
     def elaborate(self, lose: tree.Lose) -> list[stmt.Statement]:
         """Return the resets of a `lose`, followed by the calls of its `on lose` blocks."""
-        scope, module = self.scope, self.scope.module
+        scope = self.scope
+        module = self.scope.module
         owner = lose.owner
         group = module.find_lower(global_name(owner, scope) or "")
         if isinstance(group, GroupEntity):

@@ -61,7 +61,8 @@ def _ways(
         yield 0, (_TRUE, scope.at(_UNREACHED))
     elif isinstance(declared, tree.Liveness):
         for number in covered:
-            formula, inner = declared.body[number], scope
+            formula = declared.body[number]
+            inner = scope
             matched: Lets = ()
             while isinstance(formula, tree.ForallTemporal):
                 binders, inner = bind(e, formula.binders, inner)
@@ -82,7 +83,8 @@ def _ways(
             if number + 1 < covered.stop:
                 condition = e.condition(line, scope)
                 above.append(wrap(lets, condition.term))
-                scope, lets = e.after(condition, scope, line.span), lets + condition.lets
+                scope = e.after(condition, scope, line.span)
+                lets = lets + condition.lets
 
 
 def _having(

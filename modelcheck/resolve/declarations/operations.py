@@ -134,7 +134,8 @@ def _guards_in(block: Block) -> list[stmt.Guard]:
         if isinstance(statement, stmt.Guard):
             found = [statement]
         elif isinstance(statement, stmt.Choice):
-            test, true = statement.condition, core.Truth(True)
+            test = statement.condition
+            true = core.Truth(True)
             found = [
                 evolve(each, condition=core.If(test, *branches, type=BOOL, span=each.span))
                 for each, branches in (
@@ -164,7 +165,8 @@ def _result_in(block: Block) -> core.Term | None:
         if isinstance(statement, stmt.ReturnOperation) and _is_returns(statement):
             value = statement.value
         elif isinstance(statement, stmt.Choice):
-            then, otherwise = _result_in(statement.then), _result_in(statement.otherwise)
+            then = _result_in(statement.then)
+            otherwise = _result_in(statement.otherwise)
             if then is not None and otherwise is not None:
                 # The types can disagree only if the declared result type has an error.
                 type_ = join(then.type, otherwise.type) or NOTHING

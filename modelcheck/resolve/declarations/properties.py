@@ -338,7 +338,9 @@ def _reject_duplicates(
 
 def default_argument(parameter: tree.HeadParameter) -> tree.Binding | None:
     """Return the default of a parameter as the argument that a use would write, or None."""
-    name, value, span = parameter.name, parameter.default, parameter.span
+    name = parameter.name
+    value = parameter.default
+    span = parameter.span
     if value is None:
         return None
     if isinstance(value, tree.BasicType) or name.name[0].isupper():
@@ -443,7 +445,8 @@ def _bind_one(
     terms: Elaborator,
     site: Site,
 ) -> None:
-    name, span = parameter.name.name, binding.span
+    name = parameter.name.name
+    span = binding.span
     match parameter, binding:
         case tree.TypeParameter(), _:
             instance.upper[name] = BoundType(name, span, _bound_type(binding, user, terms))
@@ -469,7 +472,8 @@ def _reject_kind(
     parameter: tree.HeadParameter, binding: tree.Binding, collector: Collector
 ) -> None:
     is_function = isinstance(binding, tree.ValueBinding) and binding.parameters is not None
-    wanted, given = "a value", "a function" if is_function else "a type"
+    wanted = "a value"
+    given = "a function" if is_function else "a type"
     if isinstance(parameter, tree.FunctionParameter):
         wanted = "a function"
         given = "a function with different parameters" if is_function else "a value"

@@ -226,7 +226,8 @@ def _abstract_protocol(
     concrete: Protocol, declared: tree.Refines, module: Module, elaborator: Elaborator
 ) -> Protocol:
     """Elaborate a protocol with its sorts and parameters replaced as the mapping says."""
-    terms, collector = concrete.terms, elaborator.collector
+    terms = concrete.terms
+    collector = elaborator.collector
     given = {each.name.name: each for each in _arguments(declared)}
     sorts: dict[str, Type] = {}
     values: dict[ParameterEntity, core.Term] = {}
@@ -399,7 +400,8 @@ def _mapped_variable(mapping: tree.Mapping, abstract: Module) -> Variable | None
     If several `each` groups have it, prefer the group whose name begins with the member's name.
     """
     assert mapping.field is not None
-    group, field = mapping.name.name, mapping.field.name
+    group = mapping.name.name
+    field = mapping.field.name
     single = {
         _as_mapped(abstract.instance, v): v for v in abstract.variables if v.owner.kind != "each"
     }
@@ -453,7 +455,8 @@ def _mapped(
         concrete.terms.uses.add(mapping.name.span, scope.names[member])
     term = concrete.terms.term(mapping.value, scope, variable.type)
     if not fits(term.type, variable.type):
-        wanted, found = describe(variable.type), describe(term.type)
+        wanted = describe(variable.type)
+        found = describe(term.type)
         if found == wanted:
             found = "a different type of the same name"
         concrete.collector.error(

@@ -170,7 +170,8 @@ class Statements:
 
     def _guard(self, guard: tree.When, scope: Scope) -> tuple[list[stmt.Statement], Scope]:
         """Elaborate a `when`, or a `limit`, which is not part of the design and may read ghosts."""
-        tested, span = guard.condition, guard.span
+        tested = guard.condition
+        span = guard.span
         site = _site(scope, "a guard", ghosts=guard.limit)
         with self.terms.watch(aside=guard.limit) as reads:
             condition = self.terms.condition(tested, scope.at(site))

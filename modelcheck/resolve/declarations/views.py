@@ -34,7 +34,8 @@ def add_view(
     user = name.partition(".")[0]
     outer = template.name if table.use is None else table.use.template
     for line in template.presentation:
-        view, aside = views.get(user, View(user, outer.name)), e.for_message()
+        view = views.get(user, View(user, outer.name))
+        aside = e.for_message()
         match line:
             case tree.Show():
                 shown = line.name.name, aside.term(line.value, Scope(table, SHOWN))

@@ -48,7 +48,8 @@ def upper_word(
     """Elaborate a constructor with its arguments, a parameter, or a type as a set of values."""
     word = term.form if isinstance(term, tree.Make) else term
     arguments = term.arguments if isinstance(term, tree.Make) else ()
-    name, span = word.name, term.span
+    name = word.name
+    span = term.span
     entity = scope.module.find_upper(name)
     if expected := _expected_union(e, name, entity, hint, word.span):
         return _make_form(e, expected, name, arguments, span, scope)

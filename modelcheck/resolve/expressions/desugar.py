@@ -37,7 +37,8 @@ def bound_by_both(left: Condition, right: Condition) -> Lets:
 
     A name takes its value from the left side if that is true, and otherwise from the right.
     """
-    ours, theirs = dict(left.lets), dict(right.lets)
+    ours = dict(left.lets)
+    theirs = dict(right.lets)
     common = [n for n in ours if n in theirs and agree(ours[n].type, theirs[n].type)]
 
     def either(name: str) -> core.Term:

@@ -147,7 +147,8 @@ def _inferred(
             poll()
             if rounds == length:
                 return type_
-            before, type_ = type_, grown(type_)
+            before = type_
+            type_ = grown(type_)
             if type_ == before:
                 return type_
             if not all(map(intervals.fits_64_bits, types_in(type_))):
@@ -156,7 +157,8 @@ def _inferred(
             return None
     # No bounds are needed before the parameters are set, or if only the interpreter will run.
     for _ in range(_ROUNDS_WITHOUT_BOUNDS):
-        before, type_ = type_, _widened(type_, grown(type_))
+        before = type_
+        type_ = _widened(type_, grown(type_))
         if type_ == before:
             return type_
     return None

@@ -73,7 +73,8 @@ def binary(e: ElaborationContext, term: tree.Binary, scope: Scope) -> core.Term:
             if not isinstance(joined, Seq):
                 return mixed(e, left.type, right.type, term, operator)
             assert isinstance(left.type, Seq) and isinstance(right.type, Seq)
-            a, b = left.type.bound, right.type.bound
+            a = left.type.bound
+            b = right.type.bound
             bound = None if a is None or b is None else a + b
             type_ = Seq(joined.element, bound)
             return core.Concat(left, right, type=type_, span=term.span)
@@ -195,8 +196,10 @@ def _divisor(e: ElaborationContext, term: core.Term, span: Span) -> core.Term:
 
 def compare(e: ElaborationContext, term: tree.Compare, scope: Scope) -> core.Term:
     """Elaborate an equality or an order comparison of two values or two tuples."""
-    lefts, rights = components(term.left), components(term.right)
-    operator, span = term.operator, term.span
+    lefts = components(term.left)
+    rights = components(term.right)
+    operator = term.operator
+    span = term.span
     if len(lefts) != len(rights):
         return e.error(
             "tuple-lengths",

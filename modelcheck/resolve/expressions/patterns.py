@@ -34,7 +34,8 @@ def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> Conditio
     subject = e.term(term.subject, scope)
     matcher = _Matcher(e, scope)
     matcher.match(term.pattern, subject)
-    tests, places = tuple(matcher.tests), matcher.places
+    tests = tuple(matcher.tests)
+    places = matcher.places
     # Each pattern variable evaluates the subject again. If the subject itself binds the name of
     # an earlier pattern variable, that would overwrite it.
     parts = walk(subject, called=False) if len(places) > 1 else ()

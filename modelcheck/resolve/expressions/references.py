@@ -243,7 +243,8 @@ def _how_to_read(variables: Sequence[Variable], scope: Scope) -> str:
     readable = [f"{each}.{name}" for variable in variables for each in _owners(variable, scope)]
     if readable:
         return f"`{name}` is a state variable; write {listing(readable[:4], 'or')}"
-    member, group = _unused_name(written(variables[0]), scope), variables[0].owner.name
+    member = _unused_name(written(variables[0]), scope)
+    group = variables[0].owner.name
     return (
         f"every `{group}` has its own `{name}`; introduce `{member} in {group}` with a quantifier "
         f"or as a parameter of the action, and write `{member}.{name}`"

@@ -250,7 +250,8 @@ class Elaborator(ElaborationContext):
         if hint is None:  # `if x != none then x else 0` is a number
             then = unwrapped_for(otherwise.type, then, then_scope)
         if {type(then.type), type(otherwise.type)} == {Set, Bag}:
-            then, otherwise = self.as_bag(then), self.as_bag(otherwise)
+            then = self.as_bag(then)
+            otherwise = self.as_bag(otherwise)
         joined = join(then.type, otherwise.type)
         if joined is None:
             keyword = "elif" if term.span.text.startswith("elif") else "if"

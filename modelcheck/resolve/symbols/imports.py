@@ -43,7 +43,8 @@ class Importer:
             self._all(declared, imported)
 
     def _listed(self, name: tree.Identifier, declared: tree.Import, imported: Module) -> None:
-        upper, lower = imported.upper.get(name.name), imported.lower.get(name.name)
+        upper = imported.upper.get(name.name)
+        lower = imported.lower.get(name.name)
         if name.name == imported.protocol:
             upper = ProtocolEntity(name.name, name.span, imported)
         if upper is not None:
@@ -117,9 +118,11 @@ class Importer:
         old = table.setdefault(entity.name, entity)
         if old is entity:
             return
-        what, help_ = "both imported and declared in this file", "the declaration in this file"
+        what = "both imported and declared in this file"
+        help_ = "the declaration in this file"
         if old.span.source is not self.module.source:
-            what, help_ = "imported from two files", "one of the two, or import only one"
+            what = "imported from two files"
+            help_ = "one of the two, or import only one"
         self.collector.error(
             "import-clash",
             f"`{entity.name}` is {what}",

@@ -26,7 +26,8 @@ from modelcheck.model.types import (
     Type,
 )
 
-LOWEST, HIGHEST = -(2**63), 2**63 - 1
+LOWEST = -(2**63)
+HIGHEST = 2**63 - 1
 """The limits of a number. An expression that might exceed them is rejected, so nothing wraps."""
 
 

@@ -114,8 +114,10 @@ class TypeTable:
 
     def continue_from(self, other: TypeTable) -> None:
         """Take over the types that another table has resolved, for use in the interpreter only."""
-        self._done, self._without_up_to = dict(other._done), dict(other._without_up_to)
-        self.uses, self.interpreted = other.uses, True
+        self._done = dict(other._done)
+        self._without_up_to = dict(other._without_up_to)
+        self.uses = other.uses
+        self.interpreted = True
 
     def of(self, ref: tree.TypeRef, module: Module) -> Type:
         """Resolve type syntax to a model type; return `NOTHING` after an error."""

@@ -21,7 +21,8 @@ Expr: TypeAlias = "z3.ExprRef | bool | int"
 
 _CONTEXT = z3.main_ctx()
 _C = _CONTEXT.ref()
-TRUTH, NUMBER = z3.BoolSort(), z3.IntSort()
+TRUTH = z3.BoolSort()
+NUMBER = z3.IntSort()
 _TRUTHS = z3.BoolVal(False), z3.BoolVal(True)
 _numeral = cache(z3.IntVal)
 _AT_A_GLANCE = 4
@@ -139,7 +140,8 @@ def _excludes(premise: Any, condition: Any, seen: set[int]) -> bool:
         cases = (part(premise, i) for i in range(z3.Z3_get_app_num_args(_C, premise)))
         return all(_kind(each) == other and _excludes(each, condition, seen) for each in cases)
     if kind == other == z3.Z3_OP_EQ and part(premise, 0).value == part(condition, 0).value:
-        a, b = part(premise, 1), part(condition, 1)
+        a = part(premise, 1)
+        b = part(condition, 1)
         return a.value != b.value and all(z3.Z3_is_numeral_ast(_C, each) for each in (a, b))
     return False
 

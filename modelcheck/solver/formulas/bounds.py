@@ -193,7 +193,8 @@ def _as_set(bag: Unordered) -> Members:
 def _check_variants(type_: Type, sym: Tagged, source: Type, frame: Frame) -> None:
     for number, fields in enumerate(sym.forms):
         if fields:
-            types, sources = field_types(type_, number), field_types(source, number)
+            types = field_types(type_, number)
+            sources = field_types(source, number)
             with frame.reach.under(sym.is_form(number)):
                 for part in zip(types, fields, sources, strict=True):
                     check_bounds(*part, frame)

@@ -432,7 +432,8 @@ class _Choice(NamedTuple):
 def _summands(binders: Sequence[Binder], body: Term, frame: Frame, so_far: _Choice) -> list[Expr]:
     """Return terms that add up to the `count` of a Boolean body, or the `sum` of a numeric one."""
     if not binders:
-        sets, variables = frame.space.sets, so_far.variables
+        sets = frame.space.sets
+        variables = so_far.variables
         value = frame.truth(body)
         if not isinstance(body.type, Bool):
             summand = choose(so_far.condition, _times(value, so_far.weight), 0)
@@ -548,7 +549,8 @@ def _collect(term: Collect, frame: Frame) -> Members:
 def _heads(term: Collect, frame: Frame) -> list[tuple[Expr, Sym]]:
     """(condition, head) of every choice. Failures are recorded only if all could be listed."""
     trial = frame.branch()
-    trial.reach.bound, trial.reach.assumed = list(frame.reach.bound), frame.reach.assumed
+    trial.reach.bound = list(frame.reach.bound)
+    trial.reach.assumed = frame.reach.assumed
     found = [(condition, trial.value(term.head)) for condition in _listed(term.binders, trial)]
     frame.reach.failed = trial.reach.failed
     return found

@@ -246,7 +246,8 @@ def combine(operator: str, left: Members, right: Members, element: Type) -> Memb
         return both(in_left, negated(in_right) if operator == "minus" else in_right)
 
     if left.known is not None and right.known is not None:
-        a, b = left.known, right.known
+        a = left.known
+        b = right.known
         values = {**a, **b} if operator == "union" else a
         return members_by(element, {v: joined(a.get(v, False), b.get(v, False)) for v in values})
     items = None
@@ -265,7 +266,8 @@ def is_empty(collection: Sym) -> Expr:
     assert isinstance(collection, Unordered)
     if collection.items is not None and (collection.is_listed or isinstance(collection, Members)):
         return every(negated(there) for there, _ in collection.items)
-    weight, nothing = collection.weight, collection.nothing
+    weight = collection.weight
+    nothing = collection.nothing
     if is_small(collection.element):
         return every(equal(each, nothing) for each in collection.table.values())
     return for_every(collection.element, "x", lambda x: equal(weight(x.value), nothing))

@@ -386,9 +386,11 @@ def _of_ascending(schema: _Schema, sort: Any) -> list[Any]:
     """State that `_kth` is an increasing bijection from `1..size` to a set of integers."""
     members = applied(schema.name, sort, schema.places)
     size = _size(members)
-    (x,), (inside,) = schema.elements, schema.formulas
+    (x,) = schema.elements
+    (inside,) = schema.formulas
     j, k = z3.Ints("j k")
-    at_j, at_k = _kth(j, members), _kth(k, members)
+    at_j = _kth(j, members)
+    at_k = _kth(k, members)
 
     def index(member: Any) -> Any:
         return applied("index of", NUMBER, [member, members])
@@ -413,7 +415,8 @@ def _of_cuts() -> Any:
     """
     s = z3.Const("s", _sets_of((NUMBER,)))
     first, last, kept, dropped, k = z3.Ints("first last kept dropped k")
-    size, at_k = _size(s), _kth(k, s)
+    size = _size(s)
+    at_k = _kth(k, s)
 
     def has(number: Any) -> Any:
         return _is_in([number], s)
@@ -446,7 +449,8 @@ def _of_changes(
     parameters name. The other facts imply this, but the solver does not think of that element, and
     so fails on lines such as `free + size(granted) + size(released) <= PERMITS`.
     """
-    one, other = applied(schema.name, sort, schema.places), z3.Const("t", sort)
+    one = applied(schema.name, sort, schema.places)
+    other = z3.Const("t", sort)
     x = schema.elements
     fitting = ([each for each in schema.places if each.sort() == e.sort()] for e in x)
     for changed in islice(product(*fitting), _MOST_CHANGED):
@@ -475,7 +479,8 @@ def _of_majorities(name: str, sort: Any) -> list[Any]:
     """Return the axioms that two majorities intersect, and that a superset of one is one."""
     s, t = z3.Consts("s t", _sets_of((sort,)))
     x = [z3.Const("x", sort)]
-    one, other = applied(name, TRUTH, [s]), applied(name, TRUTH, [t])
+    one = applied(name, TRUTH, [s])
+    other = applied(name, TRUTH, [t])
     meet = exists(x, both(_is_in(x, s), _is_in(x, t)))
     sticks_out = exists(x, both(_is_in(x, s), negated(_is_in(x, t))))
     return [
@@ -514,7 +519,8 @@ def _of_sizes(sorts: tuple[Any, ...]) -> list[Any]:
         return always(sets, implied(larger, exists(x, in_more)), *when, name=name)
 
     two = both(_is_in(x, s), _is_in(y, s), differ)
-    one_lost, one_gained = exists(y, _only_in(y, t, s)), exists(x, _only_in(x, s, t))
+    one_lost = exists(y, _only_in(y, t, s))
+    one_gained = exists(x, _only_in(x, s, t))
     two_gained = exists([*x, *y], both(_only_in(x, s, t), _only_in(y, s, t), differ))
     return [
         always([s], both(n(s) >= 0, (n(s) > 0) == exists(x, _is_in(x, s))), n(s), name=SIZE),

@@ -16,7 +16,8 @@ from modelcheck.model.types import Bag, Bool, Int, Range, Set, Sort, Type
 from modelcheck.model.values import cardinality, is_finite
 from modelcheck.model.visit import walk
 
-_MOST_ROWS, _MOST_NESTED_ROWS = 100, 32
+_MOST_ROWS = 100
+_MOST_NESTED_ROWS = 32
 """The largest table. The solver is faster with a table, but nested quantifiers over it take a
 power of its size to encode."""
 

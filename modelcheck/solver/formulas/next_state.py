@@ -109,7 +109,8 @@ def _forget(model: Model, state: list[Sym], lost: Lost, frame: Frame) -> None:
 
 
 def _reset(variable: Variable, old: Sym, lost: Lost, initial: Sym) -> Sym:
-    key, member = variable.owner.key, lost.member
+    key = variable.owner.key
+    member = lost.member
 
     def happens(hit: Expr) -> Any:
         return existing(lost.variables, both(lost.condition, hit))
@@ -544,7 +545,8 @@ def _leaves(after: Sequence[Sym], write: Write) -> list[tuple[Expr, Type, Sym]]:
     """List the value at the place after the step, for each variant that the path may go through."""
     found: list[tuple[Expr, Type, Sym]] = [(True, write.place.variable.type, _start(after, write))]
     for at, step in zip(write.place.path, write.path, strict=True):
-        outer, found = found, []
+        outer = found
+        found = []
         for condition, here, value in outer:
             if isinstance(step, str):
                 assert isinstance(here, Union) and isinstance(value, Tagged)

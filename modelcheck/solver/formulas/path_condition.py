@@ -110,14 +110,17 @@ class PathCondition:
 
         The block starts with an empty path. The yielded dict is filled when the block ends.
         """
-        path, failed = self.path, self.failed
+        path = self.path
+        failed = self.failed
         inside: dict[FailureKind, Expr] = {}
-        self.path, self.failed = [], {}
+        self.path = []
+        self.failed = {}
         try:
             yield inside
         finally:
             inside |= self.failed
-            self.path, self.failed = path, failed
+            self.path = path
+            self.failed = failed
 
     @contextmanager
     def quantified(

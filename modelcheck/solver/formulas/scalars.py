@@ -30,7 +30,8 @@ def value_of(term: Term) -> Any:
         case Parameter(name):
             return applied(name, TRUTH if isinstance(term.type, Bool) else NUMBER, ())
         case Arithmetic(operator, left, right) if operator in ("+", "-", "*"):
-            a, b = value_of(left), value_of(right)
+            a = value_of(left)
+            b = value_of(right)
             if operator == "+":
                 return a + b
             if operator == "-":

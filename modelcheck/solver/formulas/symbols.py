@@ -540,7 +540,8 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
         case Slots(), Indexed():
             return merge(negated(condition), otherwise, then)
         case Indexed(), Slots() | Indexed():
-            one, other = then, otherwise
+            one = then
+            other = otherwise
             return Indexed(
                 wider(one.element, other.element),
                 choose(condition, one.length, other.length),
@@ -551,7 +552,8 @@ def merge(condition: Expr, then: Sym, otherwise: Sym) -> Sym:
 
 
 def _merge_weights(condition: Expr, then: Unordered, otherwise: Unordered) -> Unordered:
-    element, is_set = wider(then.element, otherwise.element), isinstance(then, Members)
+    element = wider(then.element, otherwise.element)
+    is_set = isinstance(then, Members)
     if lists := as_lists(then, otherwise):
         items = _merge_items(condition, *lists)
         return (members_of if is_set else occurrences_of)(element, items, is_listed=True)

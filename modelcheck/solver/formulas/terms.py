@@ -143,7 +143,8 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case Arithmetic():
             return _arithmetic(term, frame)
         case ExtremeOfTwo(which, left, right):
-            a, b = scalar(frame.value(left)), scalar(frame.value(right))
+            a = scalar(frame.value(left))
+            b = scalar(frame.value(right))
             return choose(at_most(a, b) if which == "min" else at_most(b, a), a, b)
         case Collect() | Forall() | Exists() | Count() | Sum() | The():
             return quantified(term, frame)

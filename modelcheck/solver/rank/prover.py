@@ -76,7 +76,8 @@ class Prover:
             return unproved
         # Most actions lower the rank with every step, which makes the later queries few and small.
         unbounded = self._unbounded()
-        keeping, raising = self._suspected("kept"), self._suspected("raised")
+        keeping = self._suspected("kept")
+        raising = self._suspected("raised")
         self._conditions[None].lowering = {*unbounded} - {*keeping, *raising}
         # Most ranks need no level but the last.
         self._rely(parts, keeping)

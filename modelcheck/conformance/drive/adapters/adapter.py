@@ -246,7 +246,8 @@ def interface_of(
              that the adapter leaves out on purpose
     help     how to declare an action in this kind of adapter
     """
-    by_itself, only_if_enabled = declared.names("by_itself"), declared.names("only_if_enabled")
+    by_itself = declared.names("by_itself")
+    only_if_enabled = declared.names("only_if_enabled")
     sequences = declared.table("sequences")
     steps = [name for names in sequences.values() for name in names]
     actions = {action.name: action for action in model.actions}
@@ -261,7 +262,8 @@ def interface_of(
         errors.append(_error(headline, help, at=missing[0].span))
     if errors:
         raise SpecError(errors)
-    methods, series = dict(methods), {}
+    methods = dict(methods)
+    series = {}
     for name, names in sequences.items():
         # The method may have the name of one of its actions, which then has no other method.
         methods.pop(name, None)
@@ -273,7 +275,8 @@ def interface_of(
     for action in model.actions:
         if (method := methods.get(action.name)) is not None:
             inputs[action.name] = first.setdefault((method, _signature(action)), action.name)
-    own, exempt = frozenset(by_itself), frozenset(only_if_enabled)
+    own = frozenset(by_itself)
+    exempt = frozenset(only_if_enabled)
     interface = Interface(inputs, own, exempt, can_start_in, sequences=series)
     return with_overlap_rules(model.actions, interface, declared)
 
@@ -292,7 +295,8 @@ def with_overlap_rules(
     actions: Iterable[Action], interface: Interface, declared: Declarations
 ) -> Interface:
     """Check an adapter's declarations about overlaps, and add them. Raises SpecError."""
-    shared, interrupts = declared.flag("shared"), declared.table("interrupts")
+    shared = declared.flag("shared")
+    interrupts = declared.table("interrupts")
     inputs = {**interface.inputs, **{s.name: first for first, s in interface.sequences.items()}}
     faults = [each.name for each in actions if each.fault and each.name in inputs]
     requests = [name for name in inputs if name not in faults]

@@ -83,7 +83,8 @@ class Requests:
         seconds  when to return without a reply; if None, the timeout applies, which is a failure
         """
         end = time.monotonic() + (self.timeout if seconds is None else seconds)
-        was_in_sync, self.is_in_sync = self.is_in_sync, False
+        was_in_sync = self.is_in_sync
+        self.is_in_sync = False
         try:
             while request.reply is None and not until():
                 try:
@@ -147,7 +148,9 @@ class Requests:
         if not isinstance(reply.get("aborted", False), bool):
             raise self.invalid("has an `aborted` that is neither true nor false")
         request = self._unanswered.pop(reply["id"])
-        request.reply, request.line_number, request.line = reply, self._line_number, self._line
+        request.reply = reply
+        request.line_number = self._line_number
+        request.line = self._line
 
     def _timed_out(self, request: Request) -> AdapterFailure:
         headline = f"`{self.command}` did not answer `{request.op}` within {self.timeout:g} s"

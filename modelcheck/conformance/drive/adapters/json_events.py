@@ -40,7 +40,8 @@ class JsonEvents:
         for key in hello:
             if key not in _DECLARATIONS:
                 raise invalid(f"has both `events` and `{key}`", hint(key, _DECLARATIONS))
-        weights, never = hello.get("weights", {}), hello.get("never", [])
+        weights = hello.get("weights", {})
+        never = hello.get("never", [])
         if not are_weights(weights):
             raise invalid("has invalid `weights`", 'give positive numbers: {"deliver": 10}')
         actions = [action.name for action in model.actions]
@@ -75,7 +76,8 @@ class JsonEvents:
         for key in data:
             if key not in _STEP_KEYS:
                 raise self._invalid(f"has a step with the unknown key `{key}`", example)
-        arguments, mode = data.get("args", {}), data.get("mode", Mode.MUST.value)
+        arguments = data.get("args", {})
+        mode = data.get("mode", Mode.MUST.value)
         if not isinstance(arguments, dict):
             raise self._invalid("has `args` that are not an object", example)
         if mode not in _MODES:

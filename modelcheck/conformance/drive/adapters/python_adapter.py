@@ -73,7 +73,8 @@ class PythonAdapter:
 
     def interface(self, model: Model) -> Interface:
         """Read the methods and attributes of the class. Raises SpecError."""
-        cls, self._model = self._cls, model
+        cls = self._cls
+        self._model = model
         sequences = getattr(cls, "sequences", {})
         self._inspect(
             [*method_names(model).values(), *(sequences if type(sequences) is dict else ())]
@@ -226,7 +227,8 @@ class PythonAdapter:
         try:
             return _snapshot(result, {}) if self._model is None else _without_records(result)
         except RepeatedKey as error:
-            problem, help = f"a mapping that has the key `{error}` twice", "give each key once"
+            problem = f"a mapping that has the key `{error}` twice"
+            help = "give each key once"
         except RecursionError:
             problem = "a value that contains itself, or is nested too deeply"
             help = "return plain data: numbers, strings, lists and dicts without cycles"

@@ -89,7 +89,8 @@ class PythonJob(Job):
 
     def wait(self, seconds: float | None, until: Callable[[], object] = lambda: False) -> bool:
         """See `Job`."""
-        work, limit = self.work, self.timeout if seconds is None else seconds
+        work = self.work
+        limit = self.timeout if seconds is None else seconds
         if self.threads.wait(limit, lambda: work.is_done or until()) or seconds is not None:
             return work.is_done
         diagnostic = self.method.diagnostic(
@@ -104,7 +105,8 @@ class PythonJob(Job):
     def result(self) -> object:
         """See `Job`. Also raises what the method has raised to end the test, such as a skip."""
         self.wait(None)
-        error, activity = self.work.error, self.work.activity
+        error = self.work.error
+        activity = self.work.activity
         if activity is not None and activity.watch.is_killed:
             self.threads.retire(self.caller)
         if error is None:

@@ -307,7 +307,8 @@ class Threads:
 
 def _clear_frames(error: BaseException | None) -> None:
     """Free the locals in the tracebacks of an exception, and of all those that it refers to."""
-    pending, seen = [error], set()
+    pending = [error]
+    seen = set()
     while pending:
         if (each := pending.pop()) is not None and id(each) not in seen:
             seen.add(id(each))

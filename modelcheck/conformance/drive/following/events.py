@@ -201,7 +201,8 @@ class EventFollower(Follower):
         for layer in reversed(layers):
             state, step = layer[state][0]
             ways.append(step)
-        run, unused = candidates[state], []
+        run = candidates[state]
+        unused = []
         for claim, step in zip(claims, reversed(ways), strict=False):
             if step is None:
                 unused.append(self._unused(claim, run.state))
@@ -211,7 +212,8 @@ class EventFollower(Follower):
 
     def _with_impossible(self, end: Deviation, claim: Claim) -> Deviation:
         """Add the step that an event cannot take: it is disabled, or has another reply."""
-        action, given = self.transitions.actions[claim.action], claim.line.arguments
+        action = self.transitions.actions[claim.action]
+        given = claim.line.arguments
         shown = (
             show_pattern(b.type, given[b.name]) if b.name in given else "_" for b in action.binders
         )

@@ -75,7 +75,8 @@ class RequestFollower(Follower):
 
     def of_check(self, name: str) -> Iterator[Follower]:
         """See `Follower`."""
-        check, interface = self._other_check(name), self.graph.interface
+        check = self._other_check(name)
+        interface = self.graph.interface
         if check is not None and _layout(check.model) == _layout(self.model):
             names = {action.name for action in check.model.actions}
             inputs = {name: first for name, first in interface.inputs.items() if name in names}
@@ -106,7 +107,8 @@ class RequestFollower(Follower):
         self, before: Candidates, part: Part, entry: int, *, compares: bool = True
     ) -> Candidates:
         """Return the states after one step of an order, and own steps that follow it."""
-        graph, (call, position, is_enabled) = self.graph, part
+        graph = self.graph
+        (call, position, is_enabled) = part
         if call.input.action not in graph.interface.inputs.values():
             return before  # this is another check, which lacks the action
         compares = compares and call.ending is Ending.RETURNED
@@ -130,7 +132,8 @@ class RequestFollower(Follower):
 
     def with_own_steps(self, candidates: Candidates, entry: int = 0) -> Candidates:
         """Add all states that the system may reach by itself."""
-        graph, found = self.graph, dict(candidates)
+        graph = self.graph
+        found = dict(candidates)
         queue = list(found.values()) if graph.interface.by_itself else []
         for run in queue:
             for move, _ in graph.own_steps(graph.node(run.state)):
@@ -142,7 +145,8 @@ class RequestFollower(Follower):
 
     def has_reply(self, call: CallRecord) -> bool:
         """Return true if the result of a call is compared with the model."""
-        interface, action = self.graph.interface, call.input.action
+        interface = self.graph.interface
+        action = call.input.action
         shared = (name for name, first in interface.inputs.items() if first == action)
         return not self._returning.isdisjoint([*shared, *interface.later_steps(action)])
 

@@ -127,7 +127,8 @@ class Activity:
 
 def activity_patches() -> Iterator[Method]:
     """Yield the replacements that attribute new threads, tasks and jobs to the running call."""
-    start, create = threading.Thread.start, asyncio.BaseEventLoop.create_task
+    start = threading.Thread.start
+    create = asyncio.BaseEventLoop.create_task
     submit = ThreadPoolExecutor.submit
 
     def start_thread(thread: threading.Thread) -> None:

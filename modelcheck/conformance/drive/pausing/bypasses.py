@@ -80,7 +80,8 @@ class Bypasses:
     def poll(self) -> None:
         """Look at the open connections during a call, which may close them before it returns."""
         used = [] if self._sockets is None else self._sockets.used()
-        before, self._changes = self._changes, self._count_changes()
+        before = self._changes
+        self._changes = self._count_changes()
         if self._action is not None:
             self._uses.update(_Use(self._action, each.peer, each.inode) for each in used)
             if self._changes > before:
@@ -155,7 +156,8 @@ class _Sockets:
         """Return the outgoing connections that were opened or got data since the last call."""
         if sys.platform != "linux":
             return []
-        older, self._known = self._known, {}
+        older = self._known
+        self._known = {}
         new = []
         for descriptor, inode in _socket_inodes():
             if (each := older.get(descriptor)) is None or each.inode != inode:

@@ -103,7 +103,8 @@ class _Link:
     def _pass_replies(self, server: socket.socket) -> None:
         try:
             while data := server.recv(_CHUNK_BYTES):
-                unanswered, self._unanswered = self._unanswered, None
+                unanswered = self._unanswered
+                self._unanswered = None
                 if unanswered is not None and not self._is_cut:
                     unanswered[0].on_reply(self, *unanswered[1:])
                 if not self._is_cut:

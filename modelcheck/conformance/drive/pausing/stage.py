@@ -68,7 +68,8 @@ def staged() -> Iterator[Stage]:
     with _one_test_at_a_time, closing(Bypasses(_proxies)) as bypasses:
         for proxy in _proxies.values():
             proxy.error = None
-        outer, _stage = _stage, Stage(_proxies, bypasses)
+        outer = _stage
+        _stage = Stage(_proxies, bypasses)
         try:
             yield _stage
         finally:

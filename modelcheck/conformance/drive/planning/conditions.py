@@ -187,7 +187,8 @@ class Mutator:
         return Outcome(after, outcome.replies, outcome.enabled)
 
     def _execute(self, state: State, names: Mapping[str, Value]) -> Outcome:
-        frame, written = Frame(state, dict(names)), Written()
+        frame = Frame(state, dict(names))
+        written = Written()
         try:
             if not all(guard(frame) for guard in self._guards):
                 return Outcome(state, enabled=False)

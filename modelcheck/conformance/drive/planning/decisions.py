@@ -61,7 +61,8 @@ class Decisions(Criterion):
         ]
         self._mutators: dict[str, Mutator] = {}
         self._actions: dict[str, list[str]] = {}
-        actions, semantics = graph.stepper.actions, graph.stepper.semantics
+        actions = graph.stepper.actions
+        semantics = graph.stepper.semantics
         for name, first in graph.interface.inputs.items():
             self._mutators[name] = Mutator(actions[name], semantics, with_conjuncts=False)
             self._actions.setdefault(first, []).append(name)
@@ -112,7 +113,8 @@ class Decisions(Criterion):
         wrong, _ = self._outcomes(goal.mutant, edge)
         if wrong.after is None:
             return set()
-        state, expected = self._settled(wrong), self.graph.states[edge.expected]
+        state = self._settled(wrong)
+        expected = self.graph.states[edge.expected]
         return {n for n in self._positions if state[n] != expected[n]}
 
     def describe(self, goal: Hashable, edge: Edge) -> str:
@@ -131,7 +133,8 @@ class Decisions(Criterion):
 
     def _attempts(self, edge: Edge) -> dict[str, Attempt]:
         """Execute each action that shares the method of an input."""
-        stepper, state = self.graph.stepper, self.graph.states[edge.source]
+        stepper = self.graph.stepper
+        state = self.graph.states[edge.source]
         found = {}
         for name in self._actions[edge.input.action]:
             given = selector(stepper.actions[name], edge.input.arguments)
@@ -142,7 +145,8 @@ class Decisions(Criterion):
 
     def _outcomes(self, mutant: Mutant, edge: Edge) -> tuple[Outcome, list[Outcome]]:
         """Return the outcome of a mutant, and those that the model allows."""
-        attempts, state = self._attempts(edge), self.graph.states[edge.source]
+        attempts = self._attempts(edge)
+        state = self.graph.states[edge.source]
         wrong = self._mutators[mutant.action].mutated(mutant, state, attempts[mutant.action].names)
         return wrong, [attempts[move.action.name].outcome for move in edge.moves]
 
@@ -152,7 +156,8 @@ class Decisions(Criterion):
         """Yield the wanted mutants that differ from the model in a step."""
         if not any(self._mutators[n].has_conditions for n in self._actions[edge.input.action]):
             return
-        attempts, state = self._attempts(edge), self.graph.states[edge.source]
+        attempts = self._attempts(edge)
+        state = self.graph.states[edge.source]
         allowed = [attempts[move.action.name].outcome for move in edge.moves]
         if any(each.after is None for each in allowed):
             return  # a guard is undefined behind a false `limit`

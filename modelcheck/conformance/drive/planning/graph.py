@@ -149,11 +149,13 @@ class Graph:
         )
 
     def _makes_progress(self, edge: Edge) -> bool:
-        source, target = self.without_ghosts(edge.source), self.without_ghosts(edge.expected)
+        source = self.without_ghosts(edge.source)
+        target = self.without_ghosts(edge.expected)
         return not edge.fault and source != target
 
     def _is_deadlock(self, state: State) -> bool:
-        semantics, stops = self.stepper.semantics, self.model.stops
+        semantics = self.stepper.semantics
+        stops = self.model.stops
         if not semantics.is_within_constraint(state):
             return False
         if any(semantics.prevents_deadlock(state, each) for each in semantics.successors(state)):
@@ -305,7 +307,8 @@ class Graph:
 
     def _tried_by(self, node: Node, input_: Input, position: int) -> list[Move]:
         """Try a step of an input. A later one has the arguments of the first that it names too."""
-        state, actions = self.states[node], self.stepper.actions
+        state = self.states[node]
+        actions = self.stepper.actions
         if position == 0:
             names = (n for n, first in self.interface.inputs.items() if first == input_.action)
             tried = (move for name in names for move in self._tried(name, state))
@@ -346,7 +349,8 @@ class Graph:
         kind: list[Hashable] = []
         decisive = False
         for move in moves:
-            name, truths = move.action.name, self._when_truths(move)
+            name = move.action.name
+            truths = self._when_truths(move)
             changed = self._changes_of(move, state) if truths.count(False) <= 1 else None
             decisive = decisive or truths.count(False) <= 1
             kind.append((name, truths, move.branches, changed))

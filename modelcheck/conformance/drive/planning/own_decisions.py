@@ -59,7 +59,8 @@ class OwnDecisions(Decisions):
 
     def _passed(self, edge: Edge) -> list[Node]:
         """Return the states between an input and the state in which it is planned to end."""
-        graph, after = self.graph, edge.moves[0].after
+        graph = self.graph
+        after = edge.moves[0].after
         if after is None:
             return []
         closure = graph.fair_closure(graph.node(after))
@@ -67,7 +68,8 @@ class OwnDecisions(Decisions):
 
     def _compute_attempts_in(self, node: Node) -> dict[Mutant, list[Attempt]]:
         """Execute the own actions whose outcome the system cannot choose, by their mutants."""
-        graph, state = self.graph, self.graph.states[node]
+        graph = self.graph
+        state = self.graph.states[node]
         found: dict[Mutant, list[Attempt]] = {}
         if not graph.stepper.semantics.is_within_constraint(state):
             return found
@@ -82,7 +84,8 @@ class OwnDecisions(Decisions):
         return found
 
     def _compute_wrong_in(self, node: Node, mutant: Mutant) -> list[Outcome]:
-        state, mutator = self.graph.states[node], self._mutators[mutant.action]
+        state = self.graph.states[node]
+        mutator = self._mutators[mutant.action]
         return [
             wrong._replace(replies=())  # nobody receives the reply of an own step
             for attempt in self._attempts_in(node).get(mutant, ())

@@ -102,7 +102,8 @@ def widened(binder: terms.Binder) -> tuple[terms.Binder, terms.Term] | None:
 
 
 def _membership(binder: terms.Binder) -> terms.Term:
-    name, span = terms.Name(binder.name, type=binder.type, span=binder.span), binder.span
+    name = terms.Name(binder.name, type=binder.type, span=binder.span)
+    span = binder.span
     match binder.domain:
         case terms.Values(collection):
             return terms.In(name, collection, span=span)

@@ -193,7 +193,8 @@ class Planner:
 
     def _choices(self, position: Position) -> Iterator[tuple[Position, str]]:
         """Yield each position that may come next, with the own action or "" for an input."""
-        graph, (node, memory) = self.graph, position
+        graph = self.graph
+        (node, memory) = position
         if not graph.may_expand(node):
             self.complete = False
             return

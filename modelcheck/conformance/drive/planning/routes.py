@@ -43,12 +43,14 @@ class Routes:
         prefix: Callable[[], Sequence[Entry]],
     ) -> None:
         """Note a call that overlapped with no other."""
-        action, route = call.input.action, route_of(call.points)
+        action = call.input.action
+        route = route_of(call.points)
         # An earlier call may have done work that happens only once, such as connecting.
         self._latest[edge.source, edge.input] = route
         if not route or call.input.is_fault:
             return
-        entries, known = tuple(prefix()), self.sightings.get((action, route))
+        entries = tuple(prefix())
+        known = self.sightings.get((action, route))
         if sum(isinstance(each, Overlap) for each in entries) > 1:
             return  # each further interruption could leave more behind, without end
         if known is None and self._counts[action] >= MOST_ROUTES:

@@ -127,7 +127,8 @@ def _scenario_steps(result: PropertyResult) -> Iterator[ScriptStep]:
     A `then` needs no step: it is true in the model, with which the system is compared.
     """
     assert result.scenario is not None and result.trace is not None
-    model, trace = result.scenario.model, result.trace
+    model = result.scenario.model
+    trace = result.trace
     semantics = Semantics(model)
     taken = 0
     for line in next(each for each in model.scenarios if each.name == result.name).lines:

@@ -95,7 +95,8 @@ class Plans:
 
     def add_all(self, is_out_of_time: Callable[[], bool]) -> None:
         """Plan for all states that the graph's starts lead to."""
-        graph, planner = self._graph, Planner(self._graph, _FaultsSoFar(self._graph))
+        graph = self._graph
+        planner = Planner(self._graph, _FaultsSoFar(self._graph))
 
         def way_to(position: Position, edge: Edge) -> Sighting:
             path = planner.path_to(position, edge)
@@ -149,7 +150,8 @@ class Plans:
         return edge.kind, any(state[n] != initial[n] for n in self._changed_by_kind[edge.kind])
 
     def _add_call(self, call: _Call) -> None:
-        graph, edge = self._graph, call.edge
+        graph = self._graph
+        edge = call.edge
         for interrupt, phase in self._interrupts(edge):
             self._require(self.interruptions, (call.faults, call.goal, interrupt), call, phase, ())
             self._add_of_state(self._interruptions_of_states, call, phase)
@@ -163,7 +165,8 @@ class Plans:
                     self._add_overlaps(call, first, (call.goal, stage, first_key))
 
     def _add_overlaps(self, call: _Call, first: Edge, goal: Hashable) -> None:
-        edge, phase = call.edge, Phase(Stop(), (first.input,))
+        edge = call.edge
+        phase = Phase(Stop(), (first.input,))
         if edge.enabled or first.enabled:
             self._require(self.pairs, goal, call, phase, self._routes.of(first))
         if self._combinations > _MOST_COMBINATIONS:
@@ -200,7 +203,8 @@ class Plans:
 
     def _others(self, node: Node, paused: Edge) -> Iterator[tuple[Edge, Hashable]]:
         """Yield the inputs that may be given during a pause, each with what makes it a new goal."""
-        graph, caller = self._graph, paused.input.caller
+        graph = self._graph
+        caller = paused.input.caller
         faults = [each.fault for each in graph.interface.interrupts.get(paused.input.action, ())]
         for edge in graph.edges(node).values() if graph.may_expand(node) else ():
             self._combinations += 1

@@ -107,17 +107,22 @@ class Racer(ABC):
 
     def race_further(self, race_plans: Callable[[], None], must_stop: Callable[[], bool]) -> None:
         """Run optional plans, and then all retries in each state, and not once for each route."""
-        self.must_stop, self.is_partial = must_stop, True
+        self.must_stop = must_stop
+        self.is_partial = True
         with suppress(OutOfBudget):
             race_plans()
             self.race_retries()
-            self._retries, self._retried, self._is_thorough = deque(self._retried), [], True
+            self._retries = deque(self._retried)
+            self._retried = []
+            self._is_thorough = True
             self.race_retries()
             self.is_partial = False
-        self._retries, self._is_thorough = deque(), False
+        self._retries = deque()
+        self._is_thorough = False
 
     def _race_retry(self, plan: Plan, record: CallRecord) -> None:
-        first, point = record.entry, record.stops[0].stop.point
+        first = record.entry
+        point = record.stops[0].stop.point
         assert isinstance(first, Overlap) and point is not None
         later = record.points[record.points.index(point) + 1 :]
         for key, second in self.second_phases(plan, first) if later else ():
@@ -132,7 +137,8 @@ class Racer(ABC):
 
     def note_last_stop(self, record: CallRecord) -> None:
         """Note that a call's action was paused, or that one of its interruptions was reached."""
-        action, last = record.input.action, record.stops[-1]
+        action = record.input.action
+        last = record.stops[-1]
         if (interruption := last.stop.interruption) is None:
             self._paused.add(action)
         else:
@@ -141,7 +147,8 @@ class Racer(ABC):
 
     def caveats_of_calls(self, requests: Sequence[str], *, has_faults: bool) -> Caveats:
         """Return what was not tested of the calls of these actions, and the bound on pauses."""
-        interface, overlapper = self.system.interface, self.system.overlapper
+        interface = self.system.interface
+        overlapper = self.system.overlapper
         tested = [name for name in requests if name not in interface.atomic]
         unpaused = [n for n in tested if n in overlapper.pausable and n not in self._paused]
         lists = {
@@ -170,7 +177,8 @@ class Racer(ABC):
         return Caveats(gaps, (*assumptions, *theirs.assumptions))
 
     def _gaps(self, tested: Sequence[str], *, has_faults: bool) -> Iterator[Gap]:
-        interface, overlapper = self.system.interface, self.system.overlapper
+        interface = self.system.interface
+        overlapper = self.system.overlapper
         # Any code may read a file, such as a template, so that does not show the right connection.
         if tested and overlapper.paused_at <= {Contact.READ}:
             yield Gap(
@@ -211,7 +219,8 @@ class Racer(ABC):
 
         So no contact is skipped if other traffic, such as that of a new connection, shifts it.
         """
-        stopped, interruption = plan.overlap.stopped, phase.stop.interruption
+        stopped = plan.overlap.stopped
+        interruption = phase.stop.interruption
         passed: frozenset[Point] = frozenset()
         while not passed.issuperset(each for each in expected if phase.stop.counts(each)):
             stop = Stop(1 + len(passed) // _STOPS_PER_NUMBER, interruption, passed=passed)

@@ -73,7 +73,8 @@ def timeline_picture(failure: FailedRun, finding: Finding) -> Picture:
             paused = paused or (lane, number)
         elif event.role is Role.CONTINUES and paused is not None:
             operations.append(Operation(lane, event.call, paused[1], number, event.detail, False))
-            paused, texts = None, []
+            paused = None
+            texts = []
         cells = {lane: tuple(visible(each) for each in texts if each)}
         named = {lane: ", ".join(cells[lane])}
         is_fault = event.is_fault or event.role is Role.CUT_SHORT

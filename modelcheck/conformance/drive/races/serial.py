@@ -88,7 +88,8 @@ class SerialSearch(Racer):
 
     def run(self, name: str) -> DriveResult:
         """Make all runs. The result has this name."""
-        reason, hung = "", None
+        reason = ""
+        hung = None
         self.must_stop = self._is_over_budget
         try:
             if self._options.schedule is None:
@@ -200,7 +201,8 @@ class SerialSearch(Racer):
 
         One call repeats a kind of pair that was tried. Two may undo each other, which is new.
         """
-        stopped, others = plan.overlap.stopped, plan.overlap.others
+        stopped = plan.overlap.stopped
+        others = plan.overlap.others
         prefix = tuple(each for each in plan.prefix if isinstance(each, Input))  # all are, here
         kinds = (*self._kinds(prefix, [stopped]), *self._kinds(prefix, others))
         return sum(is_idle for _, is_idle in kinds), -len(others)

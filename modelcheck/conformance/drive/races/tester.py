@@ -91,7 +91,8 @@ class OverlapTester(Racer):
 
     def second_phases(self, plan: Plan, first: Overlap) -> Iterator[tuple[Hashable, Phase]]:
         """See `Racer`."""
-        graph, source = self._graph, self._sources[plan]
+        graph = self._graph
+        source = self._sources[plan]
         paused = graph.edges(source)[first.stopped]
         nodes = [source, *(node for layer in graph.passed(paused) for node in layer)]
         for other in first.others:
@@ -119,7 +120,8 @@ class OverlapTester(Racer):
 
     def _learn_start(self, run: Run, stopped: Input) -> None:
         """Have plans start from a state that only half of a call leads to, to test the recovery."""
-        graph, (node, *others) = self._graph, run.settled
+        graph = self._graph
+        (node, *others) = run.settled
         is_new = node not in self._plans.nodes and node not in graph.starts
         if is_new and not others and graph.interface.later_steps(stopped.action):
             graph.ways[node] = run.start, run.entries
@@ -146,7 +148,9 @@ class OverlapTester(Racer):
 
     def caveats(self) -> Caveats:
         """Return what was not tested, and the calls that were taken to be atomic."""
-        interface, plans, actions = self._graph.interface, self._plans, self._graph.stepper.actions
+        interface = self._graph.interface
+        plans = self._plans
+        actions = self._graph.stepper.actions
         taken = {interface.inputs.get(name) for name in self._session.taken}
         inputs = dict.fromkeys(interface.inputs.values())
         requests = [name for name in inputs if name in taken and not actions[name].fault]

@@ -147,7 +147,8 @@ def _masked(c: Context, condition: Flag, value: Value) -> Value:
 def _append(c: Context, target: Target, value: Value, step: Step, misfit: Misfit) -> None:
     """Emit an in-place append to the sequence at the target."""
     f = c.f
-    type_, offset = target.type, target.offset
+    type_ = target.type
+    offset = target.offset
     assert isinstance(type_, Seq)
     length = length_of(c, read_value(c, step.out, offset, type_))
     element = coerce(c, value, type_.element, misfit)

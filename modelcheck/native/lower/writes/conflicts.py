@@ -98,7 +98,8 @@ def defer_clash(c: Context, a: Update, b: Update, step: Step, against: Operand =
 def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
     """Emit a test that an assignment to a whole value agrees with an assignment to a part of it."""
     f = c.f
-    no, end = f.label("no"), f.label("agree")
+    no = f.label("no")
+    end = f.label("agree")
     value = outer.value
     type_ = outer.place.type
     covered = len(outer.keys)

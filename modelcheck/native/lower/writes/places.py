@@ -130,7 +130,8 @@ def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target
         here = read_value(c, step.out, offset, type_)
         if isinstance(key, Field):
             assert isinstance(part, AtField)
-            at, type_ = _field_place(c, here, part, key, scope, span, missing), key.type
+            at = _field_place(c, here, part, key, scope, span, missing)
+            type_ = key.type
             positions.append(key)
         else:
             assert isinstance(here.type, Map | Seq)

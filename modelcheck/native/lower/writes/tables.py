@@ -139,7 +139,8 @@ def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
         words += storage.words
     if rows * words > _MOST_WORDS:
         raise Unsupported(f"a loop that may write {rows} elements of a variable more than once")
-    order, who = f.alloca(rows, "order"), f.alloca(rows, "who")
+    order = f.alloca(rows, "order")
+    who = f.alloca(rows, "who")
     zero_words(c, order, rows)
     numbers = {chain: number for number, chain in enumerate(chains)}
     return Table(path, writes, numbers, rows, order, who, written)
@@ -242,7 +243,8 @@ def _meet_rows(
         f.when(f.icmp("ne", f.fetch(other.order, at), 0), lambda: check_row(at))
 
     def check_row(at: Operand) -> None:
-        clash, end = f.label("clash"), f.label("apart")
+        clash = f.label("clash")
+        end = f.label("apart")
         if write.operator == ":=" and other.assignments:
             f.leave_unless(_is_assigned(c, other, at), clash)
             met = _recalled(c, other, at, ":=")
@@ -272,7 +274,8 @@ def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Ste
 def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None) -> Update:
     """Rebuild a row's first write as an update, with the value accumulated for `operator`."""
     f = c.f
-    order, who = f.fetch(table.order, row), f.fetch(table.who, row)
+    order = f.fetch(table.order, row)
+    who = f.fetch(table.who, row)
     span = OneOf(who, tuple(write.span for write in table.writes))
     value: Value = Word(NOTHING, 0) if operator is None else table.written[operator].get(row)
     keys: list[Value | Field] = []

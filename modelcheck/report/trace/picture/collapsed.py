@@ -52,11 +52,13 @@ def _changes(name: str, term: Term, states: Sequence[State], repeats_last: bool)
     evaluator = Evaluators().of(term)
     before: Value | None = None
     for number, state in enumerate(states, 1):
-        type_, value = term.type, before
+        type_ = term.type
+        value = before
         with suppress(Failed):
             value = evaluator(Frame(state, {}))
             if isinstance(type_, Option) and isinstance(value, tuple):
-                type_, value = type_.item, value[0] if value else before
+                type_ = type_.item
+                value = value[0] if value else before
         is_whole = before is None or (repeats_last and number == len(states))
         has_changed = before is not None and value != before
         if value is not None and (has_changed or (is_whole and value)):

@@ -65,7 +65,8 @@ class Layout:
 
     def is_obstructed(self, start: Point, end: Point, steps: range) -> bool:
         """Return true if a downward line runs through a dot or a text in the rows of `steps`."""
-        (start_x, start_y), (end_x, end_y) = start, end
+        (start_x, start_y) = start
+        (end_x, end_y) = end
         slope = (end_x - start_x) / max(end_y - start_y, 1)
         for row in (each for each in self.rows if each.number in steps):
             for name, lines in self.cells[row.number].items():

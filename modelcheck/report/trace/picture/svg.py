@@ -129,7 +129,8 @@ class _Drawing:
     ) -> None:
         (x, y) = end
         length = hypot(end[0] - start[0], end[1] - start[1])
-        dx, dy = (x - start[0]) / length, (y - start[1]) / length
+        dx = (x - start[0]) / length
+        dy = (y - start[1]) / length
         base_x = x - 9 * dx
         base_y = y - 9 * dy
         half = 7 if bar else 4
@@ -270,7 +271,8 @@ class _Drawing:
         A detour crosses lanes between two rows, and runs down a track beside the rightmost of its
         two lanes. If other arrows occupy all tracks there, the line stays straight.
         """
-        (x, top), (goal, bottom) = start, end
+        (x, top) = start
+        (goal, bottom) = end
         tracks = (max(x, goal) - distance for distance in _TRACKS)
         track = next((each for each in tracks if self._busy_until.get(each, 0) <= sent), None)
         if track is None or not self.at.is_obstructed(start, end, range(sent + 1, ended)):

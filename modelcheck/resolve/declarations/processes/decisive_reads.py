@@ -40,7 +40,8 @@ class DecisiveReads:
 
     def add_block(self, block: Sequence[stmt.Statement]) -> _Slice:
         """Record the decisive reads of a block."""
-        needed, acts = set[str](), False
+        needed = set[str]()
+        acts = False
         for line in reversed(block):
             if not isinstance(line, stmt.Bind):
                 own = self._add_line(line)

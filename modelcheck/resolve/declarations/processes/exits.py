@@ -33,7 +33,8 @@ def replaced(block: Block, statements: Callable[[int], Block]) -> Block:
     *above, last = block
     if not isinstance(last, stmt.Choice):
         return *above, *statements(_number(last))
-    then, otherwise = replaced(last.then, statements), replaced(last.otherwise, statements)
+    then = replaced(last.then, statements)
+    otherwise = replaced(last.otherwise, statements)
     if not then and not otherwise:
         return tuple(above)
     return *above, evolve(last, then=then, otherwise=otherwise)

@@ -145,7 +145,8 @@ class Graph:
             edge.target = definition
             self.entries[definition] = [edge]
             self.nodes.insert(self.nodes.index(source) + 1, definition)
-            source, edge = definition, definition.next
+            source = definition
+            edge = definition.next
 
 
 def stepless_edges(node: Node) -> tuple[Edge, ...]:
@@ -366,7 +367,8 @@ class _Builder:
         for argument in call.values:
             edges = self._pass(Define(argument), edges)
         edges = self._pass(Rename(call.on_entry), edges)
-        caller, self.frame = self.frame, _Frame(call.body, call.parameters)
+        caller = self.frame
+        self.frame = _Frame(call.body, call.parameters)
         ends = self.block(call.body, edges)
         if ends and call.result is not None:
             self.is_valid = False

@@ -35,7 +35,8 @@ def as_while(
     fresh  returns a name that the file does not use, given a prefix and the name of a local
     """
     _reject_rebinding(loop, collector)
-    binder, span = loop.binder, loop.binder.span
+    binder = loop.binder
+    span = loop.binder.span
     variable = binder.name
     domain = binder.domain
     if not isinstance(domain, tree.InRange) or binder.where or _is_of_enum(domain, module):
@@ -80,8 +81,10 @@ def _reject_rebinding(loop: tree.ForLoop, collector: Collector) -> None:
 
 def complete(graph: Graph, start: ForStart, domain: core.Domain, collector: Collector) -> None:
     """Give a loop over a collection its values, and the lines that take the next one."""
-    binder, remaining = start.loop.binder, start.let.name
-    variable, span = binder.name, binder.domain.span
+    binder = start.loop.binder
+    remaining = start.let.name
+    variable = binder.name
+    span = binder.domain.span
     type_ = domain.term.type if isinstance(domain, core.Values) else None
     # After an error in the domain, it is taken for a sequence, which adds no further rules.
     is_ordered = isinstance(domain, core.Interval) or isinstance(type_, Seq | Nothing)

@@ -329,7 +329,8 @@ class LocalTypes:
 
     def _with_inferred_bounds(self, here: Locals) -> Locals:
         """Add inferred bounds to the types that need them to be stored in a state."""
-        types, process = self.terms.types, self.entity.name
+        types = self.terms.types
+        process = self.entity.name
         names = {}
         for name, bound in here.scope.names.items():
             is_unbounded = (process, name) in types.unbounded_locals
