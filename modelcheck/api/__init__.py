@@ -192,11 +192,12 @@ class File:
 
         self._info(name)
         overrides = as_overrides(Settings.of(settings))
-        for part in () if change is None else change.parts:
-            value = parse_term(part.value, str(change))
-            setting = tree.Identifier(part.setting, span=value.span)
-            argument = tree.ValueBinding(setting, None, value, span=value.span)
-            overrides = evolve(overrides, changed=(*overrides.changed, (part.module, argument)))
+        if change is not None:
+            for part in change.parts:
+                value = parse_term(part.value, str(change))
+                setting = tree.Identifier(part.setting, span=value.span)
+                argument = tree.ValueBinding(setting, None, value, span=value.span)
+                overrides = evolve(overrides, changed=(*overrides.changed, (part.module, argument)))
         terms = tuple((text, parse_term(text, f"--show {text}")) for text in as_names(shown))
         check = instantiate(self.resolved, name, evolve(overrides, shown=terms, private=private))
         if change is not None:  # the settings alone would not give this check again

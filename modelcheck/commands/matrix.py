@@ -77,12 +77,13 @@ class MatrixSearch:
                         for cell in file.cells(name, place, options.settings):
                             cells.append((cell, self._searched(cell)))
                 # Without any cell the command has already failed, and there is no table to show.
-                for other in self._outside_table(file, cells) if cells else ():
-                    interruption.leave()
-                    self.out.start_item()
-                    with self.out.guarded(f"search of {other} of {file.path}"):
-                        others.append(self._search(file[other], other))
-                        self.out.count(others[-1])
+                if cells:
+                    for other in self._outside_table(file, cells):
+                        interruption.leave()
+                        self.out.start_item()
+                        with self.out.guarded(f"search of {other} of {file.path}"):
+                            others.append(self._search(file[other], other))
+                            self.out.count(others[-1])
             finally:
                 if cells:
                     self._show(file, name, Matrix.of(axes, cells, others, self.waivers))

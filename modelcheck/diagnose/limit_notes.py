@@ -78,10 +78,11 @@ def _behind(result: PropertyResult, model: Model, reached: Collection[str]) -> l
     for state in states:  # breadth-first search: the list grows during the loop
         if limits := semantics.limits_at(state):
             return sorted(limits)
-        for step in () if loops else semantics.successors(state):
-            if step.after is not None and step.after not in seen:
-                seen.add(step.after)
-                states.append(step.after)
+        if not loops:
+            for step in semantics.successors(state):
+                if step.after is not None and step.after not in seen:
+                    seen.add(step.after)
+                    states.append(step.after)
         if not loops and len(states) > _MOST_STATES:
             return [each for each in reached if each in semantics.model.limits]
     return []

@@ -98,11 +98,12 @@ def _false_guards(name: str, outcomes: Sequence[Outcome]) -> list[str]:
     checks_of: dict[str, list[str]] = {}
     for outcome in outcomes:
         action = _action(outcome, name)
-        for statement in () if action is None else action.body:
-            if isinstance(statement, Guard) and _is_false(statement):
-                assert statement.condition.span is not None
-                text = " ".join(statement.condition.span.text.split())
-                checks_of.setdefault(text, []).append(outcome.check.name)
+        if action is not None:
+            for statement in action.body:
+                if isinstance(statement, Guard) and _is_false(statement):
+                    assert statement.condition.span is not None
+                    text = " ".join(statement.condition.span.text.split())
+                    checks_of.setdefault(text, []).append(outcome.check.name)
     return [f"its guard `{text}` is false in {listing(names)}" for text, names in checks_of.items()]
 
 

@@ -251,18 +251,21 @@ def _in_term(
             yield Item(variable.name.name, "variable", variable.type.span.text)
         yield from _after(f"{subject.name.removeprefix(f'{module.instance}.')}.", _names(module))
     elif subject is not None:
-        for form in subject.forms if isinstance(subject, Union) and not subject.is_fresh else ():
-            yield from (Item(each.name, "field", written(each.type)) for each in form.fields)
+        if isinstance(subject, Union) and not subject.is_fresh:
+            for form in subject.forms:
+                yield from (Item(each.name, "field", written(each.type)) for each in form.fields)
         for name, each in readable_variables(module, subject).items():
             yield Item(name, "variable", written(each.type))
-        for process in processes_of_member(scope, subject) if scope else ():
-            yield from (Item(name, "bound name") for name in process.locals)
+        if scope:
+            for process in processes_of_member(scope, subject):
+                yield from (Item(name, "bound name") for name in process.locals)
     elif re.search(r"\bis (not )?$", head):
         yield from (each for each in _names(module) if each.kind == "form")
         yield from _keywords(words("some none not"))
     elif not re.search(r"[^.]\.$", head):
-        for name, bound in scope.names.items() if scope else ():
-            yield Item(name, "bound name", written(bound.type))
+        if scope:
+            for name, bound in scope.names.items():
+                yield Item(name, "bound name", written(bound.type))
         for name, each in module.object_variables.items():
             yield Item(name, "variable", written(each.type))
         yield from (each for each in _names(module) if "." not in each.text)

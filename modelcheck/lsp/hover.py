@@ -77,24 +77,25 @@ def _comment(declared: Declared) -> str:
 def _values(analysis: Analysis, symbol: Symbol, kind: str) -> Iterator[tuple[str, str]]:
     """Yield each check's name with the symbol's value, or its integer range, in that check."""
     name = symbol.name.text
-    for check in analysis.file.checks if analysis.file else ():
-        if kind in ("parameter", "sort"):
-            if name in check.settings.values:
-                yield check.name, check.settings.phrases()[name]
-        elif model := analysis.models.get(check.name):
-            starts = {at for _, at in symbol.places}
-            found = {
-                type_: None
-                for _, to, type_ in analysis.uses.checks[check.name].found
-                if to.start in starts and type_ and (to.source.path, to.start) in symbol.places
-            }
-            whole: types.Type = types.NOTHING
-            for type_ in found:  # a `let` is made for each kind of argument
-                whole = join(whole, type_) or whole
-            # The range of an `int` is a guess that the search corrects.
-            guessed = any(each.kind == "range" for each in model.inferred)
-            if ".." in (text := written(whole, "declared" if guessed else "all")):
-                yield check.name, text
+    if analysis.file:
+        for check in analysis.file.checks:
+            if kind in ("parameter", "sort"):
+                if name in check.settings.values:
+                    yield check.name, check.settings.phrases()[name]
+            elif model := analysis.models.get(check.name):
+                starts = {at for _, at in symbol.places}
+                found = {
+                    type_: None
+                    for _, to, type_ in analysis.uses.checks[check.name].found
+                    if to.start in starts and type_ and (to.source.path, to.start) in symbol.places
+                }
+                whole: types.Type = types.NOTHING
+                for type_ in found:  # a `let` is made for each kind of argument
+                    whole = join(whole, type_) or whole
+                # The range of an `int` is a guess that the search corrects.
+                guessed = any(each.kind == "range" for each in model.inferred)
+                if ".." in (text := written(whole, "declared" if guessed else "all")):
+                    yield check.name, text
 
 
 def _some(names: list[str]) -> str:

@@ -268,8 +268,9 @@ class _Tables:
                     self._among(each, (binder.name for binder in node.binders))
             case tree.FairGroup(fairness, actions):
                 for action in (self._named(each, "action", names) for each in actions):
-                    for each in fairness.per or () if isinstance(action, tree.Action) else ():
-                        self._among(each, (e.name for e in getattr(action, "binders", ())))
+                    if isinstance(action, tree.Action):
+                        for each in fairness.per or ():
+                            self._among(each, (e.name for e in getattr(action, "binders", ())))
             case tree.Step(_, events):
                 bound = [each for event in events or () for each in event.names or ()]
                 for each in bound:
@@ -375,11 +376,12 @@ class _Tables:
                 if written is path[-2]:
                     self._among(path[-1], (each.name for each in template.properties))
             return
-        for each in self.module.file.declarations if self.module.file else ():
-            if isinstance(each, tree.Refines):
-                self._among(path[0], [each.protocol])
-            elif isinstance(each, tree.Property | tree.Claim | tree.Axiom):
-                self._among(path[0], [each.name])
+        if self.module.file:
+            for each in self.module.file.declarations:
+                if isinstance(each, tree.Refines):
+                    self._among(path[0], [each.protocol])
+                elif isinstance(each, tree.Property | tree.Claim | tree.Axiom):
+                    self._among(path[0], [each.name])
 
 
 def _words(name: tree.Identifier) -> tuple[tree.Identifier, ...]:

@@ -221,11 +221,14 @@ class _Run:
 
     def _persist(self) -> None:
         """Examine the open queries, and then give them more time while the proof may succeed."""
-        for effort in (Effort.MORE, Effort.REST, Effort.ALL) if self.task.settings.suggest else ():
-            for table in self.tables.values():
-                fails = bool(self.violations.found) or any(e.fails for e in self.tables.values())
-                if effort is Effort.MORE or not fails:
-                    table.go_on(effort, fails)
+        if self.task.settings.suggest:
+            for effort in (Effort.MORE, Effort.REST, Effort.ALL):
+                for table in self.tables.values():
+                    fails = bool(self.violations.found) or any(
+                        e.fails for e in self.tables.values()
+                    )
+                    if effort is Effort.MORE or not fails:
+                        table.go_on(effort, fails)
 
     def _assumptions_are_proved(self) -> bool:
         """Settle the tables so far. If one fails, no long work on later lines may delay it."""

@@ -65,8 +65,9 @@ class CheckTable:
             for each in check.expectations:
                 if isinstance(each, tree.ExpectProperty):
                     self._expected_property(each)
-        for check in () if self.collector.errors else self.checks.values():
-            self.validate_left_out(check, self.settings(check), self.collector)
+        if not self.collector.errors:
+            for check in self.checks.values():
+                self.validate_left_out(check, self.settings(check), self.collector)
 
     def _like(self, check: tree.Check, circles: set[str]) -> None:
         seen = [check.name.name]
@@ -165,9 +166,10 @@ class CheckTable:
             each.name.name for each in self.module.declarations if isinstance(each, tree.Claim)
         ]
         kept = [name for name in claims if name not in left_out]
-        for name in left_out.keys() & claims if kept else ():
-            reason = f"it shares its history of calls with `{kept[0]}`"
-            _reject_left_out(left_out[name], reason, "leave out both, or neither", collector)
+        if kept:
+            for name in left_out.keys() & claims:
+                reason = f"it shares its history of calls with `{kept[0]}`"
+                _reject_left_out(left_out[name], reason, "leave out both, or neither", collector)
 
     def validate_conditions(
         self, check: tree.Check, present: Container[str], collector: Collector

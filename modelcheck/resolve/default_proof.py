@@ -373,10 +373,11 @@ def _lower_bounds(file: ResolvedFile, numbers: Sequence[str]) -> Iterator[str]:
     """
     described = names_in(list(file.proof_table.axioms.values()))
     least = {name: 1 for name in numbers if name not in described}
-    for check in file.checks if least else ():
-        with suppress(SpecError):
-            values, _ = sizes_and_budgets(file, check.name)
-            least = {name: min(bound, values[name]) for name, bound in least.items()}
+    if least:
+        for check in file.checks:
+            with suppress(SpecError):
+                values, _ = sizes_and_budgets(file, check.name)
+                least = {name: min(bound, values[name]) for name, bound in least.items()}
     return (f"{name} >= {bound}" for name, bound in least.items())
 
 

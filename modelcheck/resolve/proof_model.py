@@ -236,10 +236,11 @@ class _Proving:
     def _argument(self, goal: tree.Goal, model: Model, protocol: Protocol) -> Argument:
         found = {each.name: each for each in model.properties}
         goals: list[Goal] = []
-        for path in goal.names if goal.rank is None else ():
-            each = found[".".join(part.name for part in path)]
-            assert isinstance(each, Invariant | StepProperty), "validated by the table"
-            goals.append(each)
+        if goal.rank is None:
+            for path in goal.names:
+                each = found[".".join(part.name for part in path)]
+                assert isinstance(each, Invariant | StepProperty), "validated by the table"
+                goals.append(each)
         lemmas: list[Invariant] = []
         for used in self.table.lemmas(goal):
             lemma = found[used.name]

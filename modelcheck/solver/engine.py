@@ -51,9 +51,10 @@ def try_induction(
     try:
         for query in task.induction(argument, known).queries():
             answer = solve(query, task.settings)
-            for limits in retries(query) if answer.status != "unsat" else ():
-                if (answer := ask(query, limits)).status == "unsat":
-                    break
+            if answer.status != "unsat":
+                for limits in retries(query):
+                    if (answer := ask(query, limits)).status == "unsat":
+                        break
             if answer.status != "unsat":
                 return None
             answered.append((query, answer))

@@ -305,12 +305,13 @@ def _never_enabled(graph: Graph, suspects: list[str], handled: list[str]) -> set
     for state in states:
         if not left or len(states) > _MOST_STATES_TO_SCAN:
             return set()
-        for name in handled if graph.stepper.semantics.is_within_constraint(state) else ():
-            for move in graph.taken(name, state):
-                left.discard(name)
-                if move.after is not None and move.after not in seen:
-                    seen.add(move.after)
-                    states.append(move.after)
+        if graph.stepper.semantics.is_within_constraint(state):
+            for name in handled:
+                for move in graph.taken(name, state):
+                    left.discard(name)
+                    if move.after is not None and move.after not in seen:
+                        seen.add(move.after)
+                        states.append(move.after)
     return left
 
 

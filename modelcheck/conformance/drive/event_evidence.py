@@ -93,8 +93,9 @@ class Evidence:
 
         enabled = [[n for n in self._owed if is_enabled(n, state)] for state in run.candidates]
         schedule = tuple(map(str, run.entries))
-        for name in enabled[0] if all(enabled) else ():
-            self._overdue[name] = min(self._overdue.get(name, schedule), schedule, key=len)
+        if all(enabled):
+            for name in enabled[0]:
+                self._overdue[name] = min(self._overdue.get(name, schedule), schedule, key=len)
 
     def _note_effects(self, prefixes: Sequence[History], known: Sequence[Sequence[Fact]]) -> None:
         for before, after in pairwise(prefixes):

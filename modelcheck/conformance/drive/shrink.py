@@ -133,8 +133,9 @@ def _shortest_way(graph: Graph, start: Node, goal: Node) -> tuple[Input, ...] | 
     queue = deque(ways)
     while queue and goal not in ways:
         node = queue.popleft()
-        for edge in graph.edges(node).values() if graph.may_expand(node) else ():
-            if (target := graph.target(edge)) not in ways:
-                ways[target] = (*ways[node], edge.input)
-                queue.append(target)
+        if graph.may_expand(node):
+            for edge in graph.edges(node).values():
+                if (target := graph.target(edge)) not in ways:
+                    ways[target] = (*ways[node], edge.input)
+                    queue.append(target)
     return ways.get(goal)

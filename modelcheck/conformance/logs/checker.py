@@ -356,8 +356,9 @@ class _Checker:
                 self._disabled_within |= search.problem.transitions.disabled_within
                 return None
             end = dead_end(search)
-            for event in () if end is None else (end.event, *end.others):
-                obstacles += tuple(beyond_types(event, search.problem.transitions.actions))
+            if end is not None:
+                for event in (end.event, *end.others):
+                    obstacles += tuple(beyond_types(event, search.problem.transitions.actions))
             obstacles = tuple(
                 each for each in dict.fromkeys(obstacles) if not self._is_wrong_number(each)
             )

@@ -133,8 +133,9 @@ class Survey:
         self.names.members = run.members
         events = self._parser.parse(line)
         self._stray.check_event(line.data)
-        for event in events if self._picked else ():
-            _reject_opaque_condition(line, event)
+        if self._picked:
+            for event in events:
+                _reject_opaque_condition(line, event)
         try:
             process = self._process(log, line, run.key, self._parser.stamp)
         except BadValue as error:

@@ -239,9 +239,10 @@ def _matching(wanted: Pattern, binder: Binder, values: Iterable[Value]) -> Itera
 
 def beyond_types(event: Event, actions: Mapping[str, Action]) -> Iterator[BeyondType]:
     """Yield the numbers and sizes in an event that exceed the types of their places."""
-    for binder in () if event.action is None else actions[event.action].binders:
-        if binder.name in event.arguments:
-            yield from beyond_type(binder.type, event.arguments[binder.name])
+    if event.action is not None:
+        for binder in actions[event.action].binders:
+            if binder.name in event.arguments:
+                yield from beyond_type(binder.type, event.arguments[binder.name])
     for fact in event.facts:
         yield from beyond_type(fact.type, fact.pattern)
     for type_, pattern in event.returned:

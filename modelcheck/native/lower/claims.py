@@ -61,14 +61,15 @@ def field_bytes(model: Model) -> int:
     """Return the bytes that suffice for any word of a step's label: see `kernel/components.c`."""
     bits = (2 * len(model.actions) + 1).bit_length()
     for action in model.actions:
-        for position in action.fairness.per if action.fairness else ():
-            match action.binders[position].type:
-                case Range(low, high) if low >= 0:  # a key holds the number, not its offset
-                    bits = max(bits, high.bit_length())
-                case Int() | Range():
-                    bits = WORD
-                case type_:
-                    bits = max(bits, width(type_))
+        if action.fairness:
+            for position in action.fairness.per:
+                match action.binders[position].type:
+                    case Range(low, high) if low >= 0:  # a key holds the number, not its offset
+                        bits = max(bits, high.bit_length())
+                    case Int() | Range():
+                        bits = WORD
+                    case type_:
+                        bits = max(bits, width(type_))
     return -(-min(bits, WORD) // 8)
 
 

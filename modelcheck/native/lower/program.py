@@ -205,8 +205,9 @@ def _reject_oversized_code(c: Context) -> None:
     model = c.model
     weights = Weights(unrolled=False, shared=False)
     parts: list[object] = [*model.init, model.stops, model.constraint]
-    for action in model.actions if c.lender is None else ():
-        parts += [*action.binders, *action.body]
+    if c.lender is None:
+        for action in model.actions:
+            parts += [*action.binders, *action.body]
     for each in model.properties:
         if isinstance(each, Invariant | Reachable | StepProperty):
             parts += each.parts

@@ -140,10 +140,12 @@ class Store:
     def use_latest_code(self) -> None:
         """Point the kernel at the program's best functions. Threads may be running meanwhile."""
         native = self.program.native
-        for name in ("canonical", "orbit", "rename_process") if self.shape.symmetry else ():
-            setattr(self.group.c, name, native.address(name))
-        for name in ("compress", "flush", "decompress") if self.shape.compressed else ():
-            setattr(self.c, name, native.address(name))
+        if self.shape.symmetry:
+            for name in ("canonical", "orbit", "rename_process"):
+                setattr(self.group.c, name, native.address(name))
+        if self.shape.compressed:
+            for name in ("compress", "flush", "decompress"):
+                setattr(self.c, name, native.address(name))
 
     def tier_up(self, *codes: TieredCode) -> TierUp:
         """Return the tier-up of a pass over the stored states that runs `codes`.

@@ -49,12 +49,15 @@ def equations(
     measures  numbers without guards. Later ones are expressed by earlier ones
     """
     rows = dict.fromkeys((1, *row) for row in observer.in_states(places, measures))
-    for constant, *factors in null_space(rows, 1 + len(measures)) if rows else ():
-        used = [(factor, each) for factor, each in zip(factors, measures, strict=True) if factor]
-        if max(map(abs, factors)) <= _MOST_FACTOR and is_informative(places, used, constant):
-            terms = merged(used)
-            if len(terms) <= _MOST_TERMS:
-                yield Operand(Equal(*sides(terms, constant)), uses=position_mask(places))
+    if rows:
+        for constant, *factors in null_space(rows, 1 + len(measures)):
+            used = [
+                (factor, each) for factor, each in zip(factors, measures, strict=True) if factor
+            ]
+            if max(map(abs, factors)) <= _MOST_FACTOR and is_informative(places, used, constant):
+                terms = merged(used)
+                if len(terms) <= _MOST_TERMS:
+                    yield Operand(Equal(*sides(terms, constant)), uses=position_mask(places))
 
 
 def null_space(rows: Iterable[Sequence[int]], width: int) -> list[list[int]]:

@@ -246,10 +246,11 @@ class Search:
 
     def _refuted_by_samples(self, chosen: Sequence[Clause]) -> bool:
         """Look at more reachable states until one of the clauses is refuted; false if none is."""
-        for sizes in self.samples.sizes.additional if chosen else ():
-            self._sample([sizes])
-            if not set(self.candidates).issuperset(chosen):
-                return True
+        if chosen:
+            for sizes in self.samples.sizes.additional:
+                self._sample([sizes])
+                if not set(self.candidates).issuperset(chosen):
+                    return True
         return False
 
     def _solve_in(self, instance: Instance | None) -> bool:

@@ -56,8 +56,9 @@ def _unused(fresh: Union, variables: Sequence[Variable]) -> core.Term:
     taken: core.Term = core.SetOf((core.literal(0),), type=Set(numbers))
     # Ghosts count, since properties compare them. A `proof` variable must not change the steps.
     for each in variables:
-        for found in () if each.for_proofs else _numbers_in_variable(each, fresh):
-            taken = core.Combine("union", taken, found, type=Set(numbers))
+        if not each.for_proofs:
+            for found in _numbers_in_variable(each, fresh):
+                taken = core.Combine("union", taken, found, type=Set(numbers))
     if isinstance(numbers, Range):
         number = _first_gap(taken, numbers)
     else:

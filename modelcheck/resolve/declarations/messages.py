@@ -78,8 +78,9 @@ def _ways(
                 value, scope = e.local(line, scope)
                 lets = (*lets, (line.name.name, value))
                 continue
-            for term, inner in _having(e, line, False, scope, needed) if number in covered else ():
-                yield len(above), (core.And((*above, wrap(lets, term))), inner)
+            if number in covered:
+                for term, inner in _having(e, line, False, scope, needed):
+                    yield len(above), (core.And((*above, wrap(lets, term))), inner)
             if number + 1 < covered.stop:
                 condition = e.condition(line, scope)
                 above.append(wrap(lets, condition.term))

@@ -103,9 +103,10 @@ class Part:
 
     def _descend(self) -> Iterator[Part]:
         yield self
-        for each in () if self.is_recursive else self.members:
-            if part := self.inner(each):
-                yield from part._descend()
+        if not self.is_recursive:
+            for each in self.members:
+                if part := self.inner(each):
+                    yield from part._descend()
 
     def outside(self, name: tree.Identifier) -> tree.Identifier:
         """Qualify a name declared in the module with the instance name, as in `votes.send`."""

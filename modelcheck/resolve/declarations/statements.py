@@ -177,8 +177,9 @@ class Statements:
             condition = self.terms.condition(tested, scope.at(site))
         inner = self.terms.after(condition, scope, tested.span)
         # What a pattern takes from a ghost must not reach the updates of ordinary variables.
-        for name, _ in condition.lets if guard.limit and reads.ghost else ():
-            inner = inner.bind(name, evolve(inner.names[name], ghost=True))
+        if guard.limit and reads.ghost:
+            for name, _ in condition.lets:
+                inner = inner.bind(name, evolve(inner.names[name], ghost=True))
         binds = [stmt.Bind(name, value, span=span) for name, value in condition.lets]
         limit = " ".join(tested.span.text.split()) if guard.limit else None
         return [stmt.Guard(condition.term, limit, span=span), *binds], inner

@@ -49,9 +49,10 @@ class Importer:
             upper = ProtocolEntity(name.name, name.span, imported)
         if upper is not None:
             self._put_upper(upper, name.span)
-            for each in imported.upper.values() if isinstance(upper, TypeEntity) else ():
-                if isinstance(each, FormEntity) and upper in each.types:
-                    self._put_upper(each, name.span)
+            if isinstance(upper, TypeEntity):
+                for each in imported.upper.values():
+                    if isinstance(each, FormEntity) and upper in each.types:
+                        self._put_upper(each, name.span)
         elif lower is not None and not isinstance(lower, GroupEntity):
             self._put(self.module.lower, lower, name.span)
         else:

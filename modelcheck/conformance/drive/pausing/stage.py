@@ -57,8 +57,9 @@ def closing_new_proxies() -> Iterator[None]:
     finally:
         with _proxies_lock:
             older = _older_than_tests.pop()
-            for name in () if _older_than_tests else _proxies.keys() - older:
-                _proxies.pop(name).close()
+            if not _older_than_tests:
+                for name in _proxies.keys() - older:
+                    _proxies.pop(name).close()
 
 
 @contextmanager

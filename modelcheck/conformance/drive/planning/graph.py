@@ -282,8 +282,9 @@ class Graph:
         if any(move.action.fault for move in moves):
             return False
         exempt = any(move.action.name in self.interface.only_if_enabled for move in moves)
-        for move in moves if exempt else ():
-            self.withheld.setdefault((move.action.name, self._when_truths(move)), move)
+        if exempt:
+            for move in moves:
+                self.withheld.setdefault((move.action.name, self._when_truths(move)), move)
         return not exempt
 
     def _forced(self, node: Node, action: str, arguments: tuple[Value, ...]) -> State | None:

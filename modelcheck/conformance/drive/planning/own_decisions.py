@@ -79,8 +79,9 @@ class OwnDecisions(Decisions):
             for frame in graph.stepper.semantics.argument_choices(name, state):
                 outcome, mutants = mutator.original(state, frame.names)
                 is_forced = (is_fair and outcome.after == state) or (name, outcome.after) in due
-                for mutant in mutants if is_forced or not outcome.enabled else ():
-                    found.setdefault(mutant, []).append(Attempt(frame.names, outcome, mutants))
+                if is_forced or not outcome.enabled:
+                    for mutant in mutants:
+                        found.setdefault(mutant, []).append(Attempt(frame.names, outcome, mutants))
         return found
 
     def _compute_wrong_in(self, node: Node, mutant: Mutant) -> list[Outcome]:

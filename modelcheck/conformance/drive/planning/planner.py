@@ -199,9 +199,10 @@ class Planner:
             self.complete = False
             return
         is_settled = graph.is_settled(node)
-        for edge in graph.edges(node).values() if is_settled else ():
-            for end in graph.passed(edge)[-1]:
-                yield (end, self.criterion.remember(memory, edge)), ""
+        if is_settled:
+            for edge in graph.edges(node).values():
+                for end in graph.passed(edge)[-1]:
+                    yield (end, self.criterion.remember(memory, edge)), ""
         for move, target in graph.own_steps(node):
             if not is_settled or move.action.name not in graph.interface.inputs:
                 yield (target, memory), move.action.name

@@ -206,15 +206,16 @@ class Plans:
         graph = self._graph
         caller = paused.input.caller
         faults = [each.fault for each in graph.interface.interrupts.get(paused.input.action, ())]
-        for edge in graph.edges(node).values() if graph.may_expand(node) else ():
-            self._combinations += 1
-            has_same_caller = caller is not None and edge.input.caller == caller
-            if has_same_caller and not graph.interface.shared:
-                self.kept_apart[paused.input.action] = None
-            elif edge.fault and any(self._is_fault_of(each, paused, edge) for each in faults):
-                self.fatal_faults[edge.input.action] = None  # a dead call cannot continue
-            else:
-                yield edge, (edge.kind, has_same_caller, bool(edge.members & paused.members))
+        if graph.may_expand(node):
+            for edge in graph.edges(node).values():
+                self._combinations += 1
+                has_same_caller = caller is not None and edge.input.caller == caller
+                if has_same_caller and not graph.interface.shared:
+                    self.kept_apart[paused.input.action] = None
+                elif edge.fault and any(self._is_fault_of(each, paused, edge) for each in faults):
+                    self.fatal_faults[edge.input.action] = None  # a dead call cannot continue
+                else:
+                    yield edge, (edge.kind, has_same_caller, bool(edge.members & paused.members))
 
     def _require(
         self, group: _Group, goal: Hashable, call: _Call, phase: Phase, other: Route | None

@@ -125,15 +125,16 @@ class Racer(ABC):
         point = record.stops[0].stop.point
         assert isinstance(first, Overlap) and point is not None
         later = record.points[record.points.index(point) + 1 :]
-        for key, second in self.second_phases(plan, first) if later else ():
-            goal = (
-                record.input.action,
-                (plan, first) if self._is_thorough else route_of(record.points),
-                key,
-            )
-            is_new = goal not in self._second_goals
-            if is_new and list(self._at_each_stop(plan, first.phases, second, later)):
-                self._second_goals.add(goal)
+        if later:
+            for key, second in self.second_phases(plan, first):
+                goal = (
+                    record.input.action,
+                    (plan, first) if self._is_thorough else route_of(record.points),
+                    key,
+                )
+                is_new = goal not in self._second_goals
+                if is_new and list(self._at_each_stop(plan, first.phases, second, later)):
+                    self._second_goals.add(goal)
 
     def note_last_stop(self, record: CallRecord) -> None:
         """Note that a call's action was paused, or that one of its interruptions was reached."""
@@ -194,12 +195,17 @@ class Racer(ABC):
                     f"`{name}` has no contact at which it can be paused, so its races cannot show",
                     f"{CONNECT}; if nothing can come between its steps, list it in `atomic`",
                 )
-        for name, proxy in overlapper.stage.proxies.items() if overlapper.stage else ():
-            if proxy.error is not None and not has_faults:  # a fault may stop a server
-                yield Gap(f"{name}.proxy", f"the proxy {proxy.error}", "keep the server running")
-            elif proxy.is_required and not proxy.has_connected:
-                description = f"the adapter never connected to the proxy `{name}`"
-                yield Gap(f"{name}.proxy", description, "use the port that `start` gives for it")
+        if overlapper.stage:
+            for name, proxy in overlapper.stage.proxies.items():
+                if proxy.error is not None and not has_faults:  # a fault may stop a server
+                    yield Gap(
+                        f"{name}.proxy", f"the proxy {proxy.error}", "keep the server running"
+                    )
+                elif proxy.is_required and not proxy.has_connected:
+                    description = f"the adapter never connected to the proxy `{name}`"
+                    yield Gap(
+                        f"{name}.proxy", description, "use the port that `start` gives for it"
+                    )
         for action, interrupts in interface.interrupts.items():
             for interruption, fault in interrupts:
                 kind = interruption if fault is None else interface.inputs[fault]

@@ -143,11 +143,10 @@ class SerialSearch(Racer):
         goals: dict[Hashable, Plan] = {}
         plans = []
         for prefix, call in product(self._prefixes.values(), self._calls):
-            for phase in (
-                self._phases(call) if self._serial((*prefix, call)).records[-1].points else ()
-            ):
-                plans.append(Plan(None, prefix, Overlap(call, (phase,))))
-                goals.setdefault(self._goal(prefix, call, phase), plans[-1])
+            if self._serial((*prefix, call)).records[-1].points:
+                for phase in self._phases(call):
+                    plans.append(Plan(None, prefix, Overlap(call, (phase,))))
+                    goals.setdefault(self._goal(prefix, call, phase), plans[-1])
         for name, is_cut in ("overlapping pairs", False), ("interrupted calls", True):
             if group := [each for each in goals.values() if each.overlap.is_interrupted == is_cut]:
                 self._race_all(name, group, is_required=True)
@@ -187,9 +186,10 @@ class SerialSearch(Racer):
         interface = self.system.interface
         for interrupt in interface.interrupts.get(call.action, ()):
             yield Phase(Stop(1, interrupt.interruption))
-        for other in self._calls if call.action not in interface.atomic else ():
-            if interface.shared or call.caller is None or call.caller != other.caller:
-                yield Phase(Stop(), (other,))
+        if call.action not in interface.atomic:
+            for other in self._calls:
+                if interface.shared or call.caller is None or call.caller != other.caller:
+                    yield Phase(Stop(), (other,))
 
     def _goal(self, prefix: tuple[Input, ...], call: Input, phase: Phase) -> Hashable:
         """Return a key of the replies, routes and effects that the calls have in both orders."""

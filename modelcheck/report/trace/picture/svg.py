@@ -352,9 +352,10 @@ class _Drawing:
 
     def _paragraph(self, y: float, text: str, classes: str) -> float:
         letters = min(120, int((self.width - LABELS - PAD) / LETTER))
-        for line in wrap(truncated(text, 600), letters, "  ") if text else ():
-            y += 16
-            self.text(LABELS, y, line, classes)
+        if text:
+            for line in wrap(truncated(text, 600), letters, "  "):
+                y += 16
+                self.text(LABELS, y, line, classes)
         return y
 
     def legend(self, y: float) -> float:
