@@ -378,7 +378,7 @@ def _within_time_limit(config: pytest.Config, stage: str) -> Iterator[None]:
         with stopping_when(deadline.is_over, TRACE_GRACE_SECONDS):
             yield
     except OutOfTime:
-        pytest.fail(f"--modelcheck-seconds stopped {stage}", False)
+        pytest.fail(f"--modelcheck-seconds stopped {stage}", pytrace=False)
 
 
 def _part_of_report(_stage: str) -> AbstractContextManager[None]:

@@ -32,7 +32,7 @@ def _set_timeout(solver: Any, seconds: float | None) -> None:
 
 
 def _check(solver: Any, *assumptions: Any, cancelled: object = None) -> Any:
-    solver.set("ctrl_c", False)
+    solver.set(ctrl_c=False)
     end = time.process_time() + getattr(solver, "processor_seconds", inf)
     answers = []
     thread = Thread(target=lambda: answers.append(solver.check(*assumptions)), daemon=True)

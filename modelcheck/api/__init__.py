@@ -298,9 +298,9 @@ class File:
         replaced = values | overrides
         if own and not given.sets_faults:
             own.sort(key=lambda each: each != name)
-            return tuple(Cell(place, self.instance(each, replaced), True) for each in own)
+            return tuple(Cell(place, self.instance(each, replaced), named=True) for each in own)
         check = evolve(self.instance(name, replaced), expectations=(ExpectHolds(),))
-        return (Cell(place, check, False),)
+        return (Cell(place, check, named=False),)
 
     @deep_recursion()
     def unchanged_checks(self, settings: SettingsLike = None) -> tuple[str, ...]:

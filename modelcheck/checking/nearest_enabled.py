@@ -61,13 +61,13 @@ def first_taken(
         with rejecting_uncompiled():
             run = Run(step_check, options, progress)
     except NotCompiled as stopped:
-        return Enabling(None, why_open(False, (stopped.limit,)), ())
+        return Enabling(None, why_open(complete=False, limits=(stopped.limit,)), ())
     with closing(run):
         (result,) = run.property_results()
     depths = range(len(run.explored.levels)) if run.explored.store is not None else range(0)
     levels = [map(run.unpack, run.codes(depth)) for depth in depths]
     # Without time for its trace, a step that was found must not look like one that is never taken.
-    reason = why_open(False, run.trace_cut) if run.trace_cut else run.why_open
+    reason = why_open(complete=False, limits=run.trace_cut) if run.trace_cut else run.why_open
     return Enabling(None if result is None else result.trace, reason, chain(*levels))
 
 

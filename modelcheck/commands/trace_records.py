@@ -124,7 +124,14 @@ class TracingRecords(Tracing):
                 table(check.model, result.trace, width=width, full=self.full, only=self.only)
             )
         else:
-            outcome = Outcome(check, Stats(0, 0, 0, ()), False, (), (result,), None)
+            outcome = Outcome(
+                check,
+                Stats(0, 0, 0, ()),
+                complete=False,
+                limits=(),
+                results=(result,),
+                as_expected=None,
+            )
             for text in traces(
                 outcome, [result], lambda _: "", width, full=self.full, only=self.only
             ):

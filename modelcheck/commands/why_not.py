@@ -119,7 +119,7 @@ class WhyNot:
                 raise SpecError([no_state_to_ask_about(check)])
             more = next((True for _, failure in states if failure is None), False)
             heading = "in the first of the initial states" if more else "in the initial state"
-            return _Place(first, heading, True)
+            return _Place(first, heading, initial=True)
         # Not `run`: whether the check comes out as expected is not what is asked.
         outcome = search(self.options, check, check.name)
         if interruption.came:

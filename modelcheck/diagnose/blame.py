@@ -149,11 +149,11 @@ class _Search:
                 written_as_one = operand.span == term.span == why.span  # `!=`, `not in`, `is not`
                 return evolve(why, value=value) if written_as_one else why
             case And(operands) if not value:
-                return self.explain(self._first(operands, frame, False), frame, False)
+                return self.explain(self._first(operands, frame, value=False), frame, value=False)
             case Or(operands) if value:
-                return self.explain(self._first(operands, frame, True), frame, True)
+                return self.explain(self._first(operands, frame, value=True), frame, value=True)
             case Implies(_, right) if not value:
-                return self.explain(right, frame, False)
+                return self.explain(right, frame, value=False)
             case Forall(_, body) if not value:
                 return self._choose(term, body, frame, value)
             case Exists(_, body) if value:
@@ -238,7 +238,7 @@ class _Search:
                 yield from self._parts(inner, _after(frame))
             case Forall() | Exists():
                 for part in self._values((term,), frame):
-                    value = part.value == _word(True)
+                    value = part.value == _word(value=True)
                     if not (value and isinstance(term, Forall)):
                         self.choices += self._go_through(term, frame, value)
                     yield part

@@ -72,7 +72,7 @@ def selected_values(binder: Binder, of: Of) -> Callable[[Frame, Selector | None]
     Without a selector it gives all values. Like `domain_values`, it can raise OutOfTime.
     """
     everything = domain_values(binder.domain, of)
-    unpolled = _domain_values(binder.domain, of, True)
+    unpolled = _domain_values(binder.domain, of, occurrences=True)
     repeats = isinstance(binder.domain, Values) and isinstance(binder.domain.term.type, Bag | Seq)
 
     def values(frame: Frame, select: Selector | None) -> Iterable[Value]:
@@ -178,10 +178,10 @@ def quantified_evaluator(term: Quantified, of: Of) -> Evaluator:
     """Build the evaluator of a quantifier, count, sum, comprehension or `the`."""
     match term:
         case Forall():
-            refuted = decider(term.binders, of(term.body), False, of)
+            refuted = decider(term.binders, of(term.body), deciding=False, of=of)
             return lambda frame: not refuted(frame)
         case Exists():
-            return decider(term.binders, of(term.body), True, of)
+            return decider(term.binders, of(term.body), deciding=True, of=of)
         case Count() | Sum():  # true counts as 1
             walk, body = choices(term.binders, of, occurrences=True), of(term.body)
             return lambda frame: sum(body(frame) for _ in walk(frame))

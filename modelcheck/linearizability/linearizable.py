@@ -135,8 +135,8 @@ class Orders:
             after = at + 1
         else:
             at = after = sum(each < caller for each in callers)
-            lane = Lane(caller, (), False)
-        lane = Lane(caller, (*lane.queue, call), True)
+            lane = Lane(caller, (), is_open=False)
+        lane = Lane(caller, (*lane.queue, call), is_open=True)
         found = []
         for each in before.configurations:
             left = sum(map(_left, each.progress[at:after]))
@@ -162,7 +162,7 @@ class Orders:
             ]
             return self._settled(_without(before.lanes, at), kept)
         last = lane.queue[-1]._replace(answer=wanted)
-        lane = Lane(lane.caller, (*lane.queue[:-1], last), False)
+        lane = Lane(lane.caller, (*lane.queue[:-1], last), is_open=False)
         kept = []
         for each in before.configurations:
             progress = each.progress[at]
@@ -192,7 +192,7 @@ class Orders:
             return Possible(_without(before.lanes, at), frozenset())
         # An abandoned read-only operation has no observable effect, so it can be dropped.
         matters = self._sequential.writes[lane.queue[-1].operation]
-        lane = Lane(lane.caller, lane.queue if matters else lane.queue[:-1], False)
+        lane = Lane(lane.caller, lane.queue if matters else lane.queue[:-1], is_open=False)
 
         def without(each: Configuration) -> Configuration:
             left = _left(each.progress[at])
@@ -283,7 +283,7 @@ class Orders:
         kept = self._undominated(lanes, frozenset(configurations))
         if not any(_explains(lanes, each) for each in kept):
             # A history without an explanation stays a violation, whatever events follow.
-            open_ = tuple(Lane(lane.caller, (), True) for lane in lanes if lane.is_open)
+            open_ = tuple(Lane(lane.caller, (), is_open=True) for lane in lanes if lane.is_open)
             return Possible(open_, frozenset())
         needed = []
         short = []

@@ -315,13 +315,13 @@ def _spaced(rows: list[_Row], layout: Layout) -> Iterator[str]:
             after_header = above is piece_above and row.line is not above
             while after_header and gap and gap[0].empty:
                 gap.pop(0)
-            yield from _gap(gap, True, False)
+            yield from _gap(gap, code_above=True, apart=False)
         gap = []
         above = row.line
         yield _text(row)
     while gap and gap[-1].empty:
         gap.pop()
-    yield from _gap(gap, above is not None, False)
+    yield from _gap(gap, above is not None, apart=False)
 
 
 def _separated(layout: Layout) -> set[int]:

@@ -151,13 +151,22 @@ def as_counterexample(
     if result.failure is not None:
         name = NO_RUNTIME_ERRORS.name
         return Counterexample(
-            instance, model, result.trace, name, 0, True, Reach.REACHABLE, result=result
+            instance,
+            model,
+            result.trace,
+            name,
+            0,
+            initial=True,
+            reach=Reach.REACHABLE,
+            result=result,
         )
     each = model.property(result.name)
     assert isinstance(each, Invariant | StepProperty | Liveness)
     parts = each.obligations if isinstance(each, Liveness) else each.parts
     line = next((i for i, part in enumerate(parts) if part is result.part), 0)
-    met = Counterexample(instance, model, result.trace, result.name, line, True, Reach.REACHABLE)
+    met = Counterexample(
+        instance, model, result.trace, result.name, line, initial=True, reach=Reach.REACHABLE
+    )
     return evolve(met, result=result) if isinstance(each, Liveness) else met
 
 

@@ -135,9 +135,9 @@ def _confirmed(
         trace,
         ranking.name,
         ranking.line,
-        False,
-        reach,
-        path and _ended(path, breach),
+        initial=False,
+        reach=reach,
+        witness=path and _ended(path, breach),
         failed_condition=breach.failed_condition,
     )
 

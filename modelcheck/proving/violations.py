@@ -240,7 +240,9 @@ def _runs(
         # A line may rely on the lines above it to be defined.
         is_real = name not in false and error.failure and not error.failure.exceeds_inferred_bound
         if is_real and error.trace is not None:
-            met = Counterexample(shown, model, error.trace, name, line or 0, True, Reach.REACHABLE)
+            met = Counterexample(
+                shown, model, error.trace, name, line or 0, initial=True, reach=Reach.REACHABLE
+            )
             yield evolve(met, result=evolve(error, reason=evolve(error.reason, name=name)))
 
 

@@ -42,10 +42,14 @@ def pending_graph(
         case "eventually always":
             return PendingGraph(graph, range(len(goal)), [True] * len(goal))
         case "eventually":
-            return _with_bit(graph, True, lambda pending, state: pending and not goal[state])
+            return _with_bit(
+                graph, first=True, arrive=lambda pending, state: pending and not goal[state]
+            )
         case "leads to":
             return _with_bit(
-                graph, False, lambda pending, state: (pending or premise[state]) and not goal[state]
+                graph,
+                first=False,
+                arrive=lambda pending, state: (pending or premise[state]) and not goal[state],
             )
 
 

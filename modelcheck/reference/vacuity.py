@@ -33,14 +33,14 @@ def coverage_of(run: Exploration, each: Property) -> tuple[Coverage, ...]:
 
 
 def _line_coverage(run: Exploration, line: Line, frames: _Frames) -> Coverage:
-    chosen = line.chosen is None or _ever(run, line.chosen, True, frames)
+    chosen = line.chosen is None or _ever(run, line.chosen, wanted=True, frames=frames)
     if line.triggered is not None:
-        triggered = _ever(run, line.triggered, True, frames)
+        triggered = _ever(run, line.triggered, wanted=True, frames=frames)
     elif line.chosen is not None:
         triggered = chosen
     else:  # an unconditional line is triggered by any state or step that it applies to
         triggered = next((True for _ in frames()), False)
-    needed = line.stronger is None or _ever(run, line.stronger, False, frames)
+    needed = line.stronger is None or _ever(run, line.stronger, wanted=False, frames=frames)
     return Coverage(chosen, triggered, needed)
 
 

@@ -85,7 +85,7 @@ def find_in_time(
         except OutOfTime:
             cut = (deadline.reason,)
             # What was not evaluated may hide a runtime error, so nothing more is known to hold.
-            case = Case(case.run, case.why_open or why_open(False, cut))
+            case = Case(case.run, case.why_open or why_open(complete=False, limits=cut))
             results.append(_without_time(case, name, kind))
     return tuple(results), cut
 

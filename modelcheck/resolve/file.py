@@ -230,7 +230,13 @@ def open_elaborator(collector: Collector, uses: Uses = UNWANTED) -> Elaborator:
         return core.Parameter(entity.name, type=type_, span=span)
 
     validated: set[ParameterEntity] = set()
-    elaborator = Elaborator(collector, False, sort, parameter, lambda term: None)
+    elaborator = Elaborator(
+        collector,
+        closed=False,
+        sort=sort,
+        parameter_term=parameter,
+        constant_value=lambda term: None,
+    )
     elaborator.types.uses = uses
     return elaborator
 

@@ -77,12 +77,12 @@ class Closing:
         )
         self.terms = Elaborator(
             self.collector,
-            True,
-            self.sort,
-            self.parameter,
-            self.constant_value,
-            bool(self.general),
-            isinstance(self.declared, tree.Proof),
+            closed=True,
+            sort=self.sort,
+            parameter_term=self.parameter,
+            constant_value=self.constant_value,
+            general=bool(self.general),
+            for_proof=isinstance(self.declared, tree.Proof),
         )
         self.terms.without = settings_of(self.settings.values()).removed_rules
         defer_instances(self.module, self.terms, self.changed)

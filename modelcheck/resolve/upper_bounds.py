@@ -29,10 +29,10 @@ def upper_bounds(
 
     def analyse(roots: Callable[[Sequence[tree.Node]], Iterator[tree.Node]]) -> _Polarity:
         protocol = _Polarity(declarations, derived)
-        protocol.visit_all(roots(declarations), True)
+        protocol.visit_all(roots(declarations), up=True)
         templates = {part: _Polarity(part.members, {}) for part in parts}
         for part in reversed(parts):  # inner modules pass arguments on to outer ones
-            templates[part].visit_all(roots(part.members), True)
+            templates[part].visit_all(roots(part.members), up=True)
             # A default can name the parameters before it, so the last one is visited first.
             templates[part].visit_arguments(reversed(part.defaults), templates[part])
             user = templates[part.outer] if part.outer else protocol
@@ -134,7 +134,7 @@ class _Polarity:
             case tree.Compare(operator=operator, left=left, right=right):
                 # `term != MAX` stops a counter at MAX. `term == START` bounds nothing.
                 if (operator == "!=") == up:
-                    self.visit_all((left, right), True)
+                    self.visit_all((left, right), up=True)
             case tree.In(collection=collection, negated=negated):
                 self._visit(collection, up != negated)
             case tree.Quantified(quantifier=quantifier, binders=binders, body=body):

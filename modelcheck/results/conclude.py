@@ -57,20 +57,36 @@ def broken_off(check: Check, so_far: Snapshot, limit: Stop = INTERRUPTION) -> Ou
     so_far  the last progress report; its violations have no trace
     limit   the limit or event that stopped the search
     """
-    reason = why_open(False, (limit,))
+    reason = why_open(complete=False, limits=(limit,))
     violated = {result.name: result for result in so_far.violated}
     results = tuple(violated.get(each.name, each) for each in all_undecided(check.model, reason))
     stats = Stats(so_far.distinct, so_far.generated, so_far.depth, (), so_far.seconds)
     as_expected, unmet = check_expectations(check, results, stats, complete=False)
-    return Outcome(check, stats, False, (limit,), results, as_expected, unmet)
+    return Outcome(
+        check,
+        stats,
+        complete=False,
+        limits=(limit,),
+        results=results,
+        as_expected=as_expected,
+        unmet_expectations=unmet,
+    )
 
 
 def outgrown(
     check: Check, stats: Stats, limits: tuple[Stop, ...], exceeded: tuple[Inferred, ...]
 ) -> Outcome:
     """Build the outcome of a search in which values did not fit these inferred bounds."""
-    results = tuple(all_undecided(check.model, why_open(False, limits)))
-    return Outcome(check, stats, False, limits, results, None, exceeded=exceeded)
+    results = tuple(all_undecided(check.model, why_open(complete=False, limits=limits)))
+    return Outcome(
+        check,
+        stats,
+        complete=False,
+        limits=limits,
+        results=results,
+        as_expected=None,
+        exceeded=exceeded,
+    )
 
 
 def all_undecided(model: Model, reason: Reason | None) -> list[PropertyResult]:

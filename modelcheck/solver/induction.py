@@ -266,7 +266,9 @@ def _assume_after(run: Encoder, chosen: dict[Step, Expr], lines: Iterable[Term])
     """Assert that lines, which are asserted before the steps, hold after a chosen one."""
     for line in lines:
         changing = (each for each in chosen if run.may_change(each, line))
-        run.add([every(implied(chosen[e], run.holds(line, e.after, True)) for e in changing)])
+        run.add(
+            [every(implied(chosen[e], run.holds(line, e.after, assumed=True)) for e in changing)]
+        )
 
 
 def _violates(run: Encoder, step: Step, each: Invariant | StepProperty, line: int) -> Expr:

@@ -23,7 +23,7 @@ def check(solver: Any, *assumptions: Any, cancelled: Callable[[], bool] = bool) 
     is passed on.
     """
     # Z3's own handler would swallow Ctrl-C, and report it only as the reason for `unknown`.
-    solver.set("ctrl_c", False)
+    solver.set(ctrl_c=False)
     answer: Future[Any] = Future()
 
     def run() -> None:

@@ -136,7 +136,14 @@ class _Places:
 
         patterns = [list(map(read, term.pattern(i).children())) for i in range(term.num_patterns())]
         return _Node(
-            term, _QUANTIFIER, 0, [read(term.body()), *variables], False, True, (), patterns
+            term,
+            _QUANTIFIER,
+            0,
+            [read(term.body()), *variables],
+            is_number=False,
+            bound=True,
+            places=(),
+            patterns=patterns,
         )
 
     def _application(self, term: Any) -> _Node:

@@ -148,8 +148,8 @@ class Steps:
 
         Raises OutOfTime, Unsupported.
         """
-        switches = [self._switch(each, False) for each in assumed]
-        self._assumptions = [self._switch(goal, True), *switches]
+        switches = [self._switch(each, broken=False) for each in assumed]
+        self._assumptions = [self._switch(goal, broken=True), *switches]
         status = self._solver.check(*self._assumptions)
         if status == z3.sat:
             return None

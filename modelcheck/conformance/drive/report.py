@@ -218,7 +218,9 @@ def picture(result: DriveResult) -> str:
         notes.append(failure.diagnostic.headline)
     if failure.false_guard:
         notes.append(failure.false_guard)
-    finding = Finding(_headline(failure), True, notes=tuple(map(visible, (*notes, *failure.notes))))
+    finding = Finding(
+        _headline(failure), violated=True, notes=tuple(map(visible, (*notes, *failure.notes)))
+    )
     if failure.timeline or failure.model is None or failure.trace is None:
         drawn = overlaps.timeline_picture(failure, finding)
     else:

@@ -147,7 +147,7 @@ def picture(result: HistoryResult) -> str:
     violation = result.violation
     assert violation is not None
     sentences = tuple(visible(sentence) for _, sentence in notes(result))
-    finding = Finding(visible(verdict_text(result)), True, notes=sentences)
+    finding = Finding(visible(verdict_text(result)), violated=True, notes=sentences)
     with timeline(result, around(violation, _CONTEXT)) as drawn:
         return svg(picture_of_history(drawn, finding), name(result))
 

@@ -174,7 +174,7 @@ class Search:
                 pending[position] = _Candidate(position, operation, bit, writes[operation.kind])
             elif writes[operation.kind]:  # a read that never returns cannot be observed
                 bit = 1 << len(self._unfinished)
-                self._unfinished.append(_Candidate(position, operation, bit, True))
+                self._unfinished.append(_Candidate(position, operation, bit, writes=True))
 
     def _advanced(self, node: _Node) -> _Node:
         """Let matching reads take effect, and pass the returns of operations that have done so."""

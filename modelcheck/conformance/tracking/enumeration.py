@@ -29,11 +29,11 @@ def depending_on_size(model: Model, grown: Collection[Type]) -> Iterator[str]:
         if search.depends((action.binders, action.body), None):
             yield action.name
     for each in model.properties:
-        if isinstance(each, Invariant | StepProperty) and search.depends(each.parts, True):
+        if isinstance(each, Invariant | StepProperty) and search.depends(each.parts, wanted=True):
             yield each.name
-    if search.depends(model.stops, True):
+    if search.depends(model.stops, wanted=True):
         yield "stops when"
-    if search.depends(model.init, True) or any(
+    if search.depends(model.init, wanted=True) or any(
         search.depends(each.value, None) for each in model.initial
     ):
         yield "init"
@@ -59,7 +59,7 @@ class _Search:
         opposite = None if wanted is None else not wanted
         match node:
             case statements.Guard(condition, limit):
-                return limit is None and self.depends(condition, True)
+                return limit is None and self.depends(condition, wanted=True)
             case terms.Not(operand):
                 return self.depends(operand, opposite)
             case terms.Implies(left, right):
@@ -72,15 +72,15 @@ class _Search:
                 if wanted is not neutral and self._matters(binders, body, neutral):
                     return True
                 return self.depends(binders, None) or self.depends(body, wanted)
-            case terms.Count(binders, body) if self._matters(binders, body, False):
+            case terms.Count(binders, body) if self._matters(binders, body, neutral=False):
                 return True
             case terms.Sum(binders=binders) | terms.Collect(binders=binders):
-                if self._matters(binders, None, False):
+                if self._matters(binders, body=None, neutral=False):
                     return True
-            case statements.Repeat(binders) if self._matters(binders, None, False):
+            case statements.Repeat(binders) if self._matters(binders, body=None, neutral=False):
                 return True
             case terms.The(binder=binder) | terms.Fold(binder=binder):
-                if self._matters((binder,), None, False):
+                if self._matters((binder,), body=None, neutral=False):
                     return True
         inner = wanted if isinstance(node, terms.And | terms.Or) else None
         return any(self.depends(each, inner) for each in children(node))

@@ -314,7 +314,7 @@ def placeholder(c: Context, type_: Type) -> Value:
     """Return a dummy value of the type, for use in unreachable code."""
     type_ = _closed(type_)
     if isinstance(type_, Bool):
-        return Word(BOOL, False)
+        return Word(BOOL, code=False)
     if isinstance(type_, Int) or is_small(type_):
         return Word(type_, 0)
     return Memory(type_, "null", 0)

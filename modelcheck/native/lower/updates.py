@@ -243,7 +243,17 @@ def _write(c: Context, statement: Assign | Change, chain: Chain, scope: Scope, s
     _touch(c, owner, slot, step)
     order = _next_order(c, step)
     for number, path in enumerate(_paths(place.variable.type, place.path, keys)):
-        write = Update(order, operator, place, span, True, member, slot, path, value)
+        write = Update(
+            order,
+            operator,
+            place,
+            span,
+            executed=True,
+            member=member,
+            slot=slot,
+            keys=path,
+            value=value,
+        )
         if chain not in step.plan.together:
             apply_update(c, [write], step)
         elif repeated:
@@ -301,11 +311,11 @@ def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | Non
     f.leave_unless(write.executed, skipped)
     target = resolve_place(c, write, step, missing)
     flags: list[tuple[Flag, str]] = []
-    f.leave_with(True, flags, end)
+    f.leave_with(value=True, arms=flags, label=end)
     is_found = bool(flags)
     for label in (missing, skipped):
         f.begin(label)
-        f.leave_with(False, flags, end)
+        f.leave_with(value=False, arms=flags, label=end)
     f.begin(end)
 
     def met(value: Operand | Field) -> Any:

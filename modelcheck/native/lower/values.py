@@ -205,7 +205,7 @@ def precedes(c: Context, a: Value, b: Value) -> Flag:
         case Seq() | Set() | Bag():
             return _list_before(c, a, b)
         case Map():
-            return _parts_before(c, a, b, entry_at, cardinality(type_.key), False)
+            return _parts_before(c, a, b, entry_at, cardinality(type_.key), equal=False)
         case _:
             raise AssertionError(type_)
 
@@ -337,7 +337,7 @@ def coerce(c: Context, value: Value, to: Type, misfit: Misfit) -> Value:
         case Union():
             return _to_union(c, value, to, misfit)
         case Nothing():  # the item type of `none` or `{}`, which no value fits
-            bail_out_if(c, True, lambda: misfit("range", 0, Exceeded(to)))
+            bail_out_if(c, wrong=True, happens=lambda: misfit("range", 0, Exceeded(to)))
             return placeholder(c, to)
         case Bool() | Sort() | Int():
             return value

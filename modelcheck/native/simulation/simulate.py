@@ -231,7 +231,7 @@ class Simulation:
 
         def resume(walker: Walker) -> None:
             if self._is_needed(walker):
-                walker.stop(False)
+                walker.stop(wanted=False)
                 working[pool.submit(self._cancellation.run, walker.walk)] = walker
 
         for walker in self._busy:

@@ -101,7 +101,14 @@ class Verdicts:
         stats = Stats(0, generated, 0, enabled, simulation.seconds)
         as_expected, unmet = check_expectations(self._check, results, stats, complete=False)
         outcome = Outcome(
-            self._check, stats, False, self._limits(), results, as_expected, unmet, self._warnings()
+            self._check,
+            stats,
+            complete=False,
+            limits=self._limits(),
+            results=results,
+            as_expected=as_expected,
+            unmet_expectations=unmet,
+            warnings=self._warnings(),
         )
         settings = simulation.settings
         return SimulationResult(

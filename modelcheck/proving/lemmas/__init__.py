@@ -129,7 +129,7 @@ def suggest_lemma(
         for line in search().against(example):
             if (result := search(Invariant("#first", (line,))).prove(name)) is not None:
                 lines = [line, *(result.lemma.parts if result.lemma else ())]
-                return suggestion(lines, False), is_cut_off
+                return suggestion(lines, proves=False), is_cut_off
     return None, is_cut_off
 
 

@@ -445,21 +445,21 @@ def _member_types(proof: Proof) -> list[Type]:
                 if (key and type_.is_enum) or type_ in keys:
                     found.append(type_)
                 for field in (field for form in forms for field in form.fields):
-                    visit(field.type, False)
+                    visit(field.type, key=False)
             case Option(inner) | Seq(inner):
-                visit(inner, False)
+                visit(inner, key=False)
             case Set(element) | Bag(element):
-                visit(element, True)
+                visit(element, key=True)
             case Map(index, value):
-                visit(index, True)
-                visit(value, False)
+                visit(index, key=True)
+                visit(value, key=False)
 
     for variable in proof.model.variables:
-        visit(variable.owner.key, True)
-        visit(variable.type, False)
+        visit(variable.owner.key, key=True)
+        visit(variable.type, key=False)
     for let in proof.lets:
         for _, type_ in let.parameters:
-            visit(type_, True)
+            visit(type_, key=True)
     return list({(each, _range_name(each)): each for each in found}.values())
 
 

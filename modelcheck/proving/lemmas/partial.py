@@ -166,7 +166,14 @@ def _sliced_step(search: Search, cti: Cti) -> Counterexample | None:
             shown = search.task.proof.shown(cti.instance.sizes)
             trace = Trace(states, (each.step,))
             return Counterexample(
-                shown, model, trace, goal.name, line, False, Reach.UNKNOWN, variables=variables
+                shown,
+                model,
+                trace,
+                goal.name,
+                line,
+                initial=False,
+                reach=Reach.UNKNOWN,
+                variables=variables,
             )
     return None
 

@@ -58,7 +58,7 @@ class InstanceSizes:
     @cached_property
     def medium(self) -> Sizes:
         """An instance that is too large to search, but small enough for random runs to cover."""
-        return self._least_quorums(self._sized([3], 3, 4, [2, 3], False))
+        return self._least_quorums(self._sized([3], 3, 4, [2, 3], truth=False))
 
     def first(self) -> Iterator[Sizes]:
         """Yield the instances whose reachable states are looked at before any lemma is guessed."""
@@ -68,17 +68,17 @@ class InstanceSizes:
         yield self.additional[0]
         if counted := self._counted.intersection(self._names):
             # Up to four members, at most one is outside a majority.
-            many = self._sized([2], 2, 2, [3, 2], True)
+            many = self._sized([2], 2, 2, [3, 2], truth=True)
             yield self._least_quorums(self._allowed({**many, **dict.fromkeys(counted, 5)}))
 
     @cached_property
     def additional(self) -> list[Sizes]:
         """The instances that are added when the search turns out to be hard."""
         has_numbers = self._keys or self._bounds or self._others
-        wanted = [self._sized([2], 4, 9, [3, 4], True) if has_numbers else self.uniform(2)]
-        wanted.append(self._sized([4, 3], 3, 3, [4, 3], True))
+        wanted = [self._sized([2], 4, 9, [3, 4], truth=True) if has_numbers else self.uniform(2)]
+        wanted.append(self._sized([4, 3], 3, 3, [4, 3], truth=True))
         if len(self._proof.sorts) > 1:
-            wanted.append(self._sized([2, 4], 2, 3, [3, 1], False))
+            wanted.append(self._sized([2, 4], 2, 3, [3, 1], truth=False))
         return list(map(self._least_quorums, wanted))
 
     def tested(self, solved: Sizes) -> list[Sizes]:

@@ -231,9 +231,9 @@ class _Printer:
             case Not(IsForm(Read(variable) as state, form)) if variable.is_process:
                 return self._at(state, form, positive=False)
             case Equal() | In() | IsForm() | IsPresent() | Compare() | Subset():
-                return self._relation(term, True), _RELATION
+                return self._relation(term, positive=True), _RELATION
             case Not(Equal() | In() | IsForm() | IsPresent() as relation):
-                return self._relation(relation, False), _RELATION
+                return self._relation(relation, positive=False), _RELATION
             case Not(operand):
                 return f"not {self.format(_ATOM, operand)}", _NOT
             case And(operands):

@@ -95,7 +95,7 @@ def _operations(line: Timeline) -> Iterator[Operation]:
 def _finding(model: Model, result: PropertyResult) -> Finding:
     doc = prose(next((each.doc for each in model.properties if each.name == result.name), None))
     if result.verdict not in VIOLATED:
-        return Finding(words.finding(result), False, doc)
+        return Finding(words.finding(result), violated=False, doc=doc)
     explanation = explained(model, result)
     if explanation.message and not explanation.marks and explanation.use:
         doc = ""  # without the property's source below it, it would read as a claim about this run
@@ -104,7 +104,15 @@ def _finding(model: Model, result: PropertyResult) -> Finding:
     notes = [*filter(None, reasons), *inner, *explanation.notes]
     kept = tuple(visible(note) for note in notes)
     fair = tuple(fair_loop(result, most=24))
-    return Finding(words.finding(result), True, doc, lines, kept, fair, explanation.message or "")
+    return Finding(
+        words.finding(result),
+        violated=True,
+        doc=doc,
+        lines=lines,
+        notes=kept,
+        fairness=fair,
+        message=explanation.message or "",
+    )
 
 
 def _lines(marks: Sequence[Mark]) -> tuple[tuple[SourceLine, ...], list[str]]:

@@ -27,7 +27,7 @@ def picture_of_departure(model: Model, departure: Departure, only: Collection[st
     if (disabled := departure.disabled) is not None:
         notes.append(obstacle(furthest(disabled.attempts), disabled.state))
     finding = Finding(
-        "The record no longer fits the model", False, notes=tuple(map(visible, notes))
+        "The record no longer fits the model", violated=False, notes=tuple(map(visible, notes))
     )
     return evolve(drawn_picture_of(model, departure.trace, only=only), finding=finding)
 

@@ -63,14 +63,16 @@ class _Checker:
                     above = first
                 case stmt.Invoke(effect, arguments):
                     for values in (_fresh_in(arguments), _fresh_in_call(effect)):
-                        above = self._add((_Made(e, line.span, True) for e in values), above)
+                        above = self._add(
+                            (_Made(e, line.span, is_in_call=True) for e in values), above
+                        )
                 case _:
                     above = self._add(self._direct(line, line.span), above)
         return above
 
     def _direct(self, part: object, line: Span | None) -> Iterator[_Made]:
         values = (each for each in _fresh_in(part) if id(each) not in self.arguments)
-        return (_Made(each, line, False) for each in values)
+        return (_Made(each, line, is_in_call=False) for each in values)
 
     def _add(self, made: Iterable[_Made], above: list[_Made]) -> list[_Made]:
         """Check the values of one place against those above it, and return them all."""

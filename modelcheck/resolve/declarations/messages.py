@@ -79,7 +79,7 @@ def _ways(
                 lets = (*lets, (line.name.name, value))
                 continue
             if number in covered:
-                for term, inner in _having(e, line, False, scope, needed):
+                for term, inner in _having(e, line, value=False, scope=scope, needed=needed):
                     yield len(above), (core.And((*above, wrap(lets, term))), inner)
             if number + 1 < covered.stop:
                 condition = e.condition(line, scope)
@@ -112,17 +112,17 @@ def _having(
             for each, inner in _having(e, term.body, value, bound, needed):
                 yield wrap(((term.name.name, named),), each), inner
         case tree.Implies(left, right) if not value:
-            yield from given(left, True, right)
+            yield from given(left, truth=True, rest=right)
         case tree.Not(operand):
             yield from _having(e, operand, not value, scope, needed)
         case tree.Or(left, right) if has_more and not value:
-            yield from given(left, False, right)
+            yield from given(left, truth=False, rest=right)
         case tree.And(left, right) if has_more and not value:
-            yield from _having(e, left, False, scope, needed)
-            yield from given(left, True, right)
+            yield from _having(e, left, value=False, scope=scope, needed=needed)
+            yield from given(left, truth=True, rest=right)
         case tree.If(test, then, otherwise) if has_more:
-            yield from given(test, True, then)
-            yield from given(test, False, otherwise)
+            yield from given(test, truth=True, rest=then)
+            yield from given(test, truth=False, rest=otherwise)
         case _:
             yield _whole(e, term, value, scope)
 

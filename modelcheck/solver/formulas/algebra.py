@@ -250,12 +250,12 @@ def _is(number: Expr, value: int) -> bool:
 
 def for_all(variables: Sequence[Any], body: Expr) -> Any:
     """Quantify the body universally over the variables."""
-    return _quantifier(True, variables, body)
+    return _quantifier(universal=True, variables=variables, body=body)
 
 
 def exists(variables: Sequence[Any], body: Expr) -> Any:
     """Quantify the body existentially over the variables."""
-    return _quantifier(False, variables, body)
+    return _quantifier(universal=False, variables=variables, body=body)
 
 
 def always(variables: Sequence[Any], fact: Any, *when: Any, name: str = "") -> Any:

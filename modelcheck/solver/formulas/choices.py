@@ -136,7 +136,7 @@ def possible(binder: Binder, frame: Frame, *, once: bool = False) -> list[Altern
 
 def _of_type(of: Type) -> list[Alternative]:
     if is_small(of):
-        return [Alternative(lift(of, value), True) for value in universe(of)]
+        return [Alternative(lift(of, value), condition=True) for value in universe(of)]
     must_be_exact(of)
     return _of_shapes(of, lambda _: True)
 
@@ -310,9 +310,9 @@ def quantified(term: Collect | Forall | Exists | Count | Sum | The, frame: Frame
     """Encode a quantifier, `count`, `sum`, set comprehension or `the` as a symbolic value."""
     match term:
         case Forall(binders, body):
-            return _quantify(binders, body, frame, True)
+            return _quantify(binders, body, frame, universal=True)
         case Exists(binders, body):
-            return _quantify(binders, body, frame, False)
+            return _quantify(binders, body, frame, universal=False)
         case Count(binders, body) | Sum(binders, body):
             return total(_summands(binders, body, frame, _Choice()))
         case Collect():

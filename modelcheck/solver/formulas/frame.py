@@ -49,7 +49,7 @@ class Frame:
         """Evaluate a Boolean expression to a formula."""
         if isinstance(term, Item) and isinstance(term.option, Absent):
             # The resolver's placeholder for an unreachable expression has no type of its own.
-            self.reach.fail("undefined", True)
+            self.reach.fail("undefined", condition=True)
             return scalar(anything(BOOL))
         return scalar(self.of(term, self))
 
@@ -64,7 +64,7 @@ class Frame:
 
     def apart(self) -> Frame:
         """Return a copy of the frame for later evaluations, whose runtime errors are discarded."""
-        reach = PathCondition(False, bound=list(self.reach.bound))
+        reach = PathCondition(strict=False, bound=list(self.reach.bound))
         return evolve(self, reach=reach, names=dict(self.names))
 
     def branch(self) -> Frame:

@@ -116,7 +116,7 @@ def _reset(variable: Variable, old: Sym, lost: Lost, initial: Sym) -> Sym:
         return existing(lost.variables, both(lost.condition, hit))
 
     if key is None:
-        return merge(happens(True), initial, old)
+        return merge(happens(hit=True), initial, old)
     assert isinstance(old, Entries)
     if is_small(key):
         hits = {k: True if member is None else is_value(key, member, k) for k in universe(key)}
@@ -157,7 +157,7 @@ def _check_place(base: Sequence[Sym], write: Write, earlier: Sequence[Write], fr
             continue  # an unrolled loop has many such pairs
         if reach.strict or not each.variables:
             first = _another_iteration(each)
-            with reach.quantified((*first.variables, *other.variables), True):
+            with reach.quantified((*first.variables, *other.variables), domain=True):
                 reach.fail("two-writes", _clash(first, other, frame))
     if write.variables:
         first = _another_iteration(write)
@@ -273,9 +273,11 @@ def _put(old: Sym, write: Write, space: Space) -> Sym:
     variable = write.place.variable
     type_ = variable.type
     if write.member is None:
-        return _into(old, type_, write.path, write, [], True, space)
+        return _into(old, type_, write.path, write, [], hit=True, space=space)
     assert variable.owner.key is not None
-    return _at_key(old, variable.owner.key, type_, write.member, write.path, write, [], True, space)
+    return _at_key(
+        old, variable.owner.key, type_, write.member, write.path, write, [], hit=True, space=space
+    )
 
 
 def _into(
@@ -431,7 +433,7 @@ def _sum_of_many(old: Sym, operator: str, value: Sym, summed: Callable[[Expr], E
     if isinstance(old, Counts):
         assert isinstance(value, Counts)
         return _changed_bag(
-            old, operator, Counts(old.element, lambda v: summed(value.weight(v))), True
+            old, operator, Counts(old.element, lambda v: summed(value.weight(v))), condition=True
         )
     change = plus if operator == "+=" else minus
     result: Sym = change(scalar(old), summed(scalar(value)))

@@ -50,7 +50,7 @@ def open_sort(name: str) -> Any:
 
 def size_of_sort(name: str) -> Any:
     """Build the term for the number of members of a sort whose size is left open."""
-    return FiniteSets().size([fresh(open_sort(name), "x")], True)
+    return FiniteSets().size([fresh(open_sort(name), "x")], has=True)
 
 
 def solver_sort(type_: Bool | Range | Int | Sort) -> Any:

@@ -145,7 +145,7 @@ class System:
         for variable in self.model.variables:
             type_ = variable.whole_type
             if has_unseen_capacity(type_):
-                frame = Frame(evaluate, self.space, PathCondition(True), state)
+                frame = Frame(evaluate, self.space, PathCondition(strict=True), state)
                 with suppress(Unsupported):  # to assume less is sound
                     check_bounds(type_, state[variable.position], _without_capacities(type_), frame)
                     parts.append(frame.reach.fine())
@@ -190,7 +190,7 @@ class System:
         all elements, which may be stronger than the invariant. An assumption must not be stronger:
         with `assumed`, one deciding element is enough.
         """
-        frame = Frame(evaluate, self.space, PathCondition(True, assumed=assumed), state)
+        frame = Frame(evaluate, self.space, PathCondition(strict=True, assumed=assumed), state)
         return self.lines(parts, frame)
 
     def step_holds(
@@ -217,7 +217,7 @@ class System:
             if event is None or event.action == step.action.name:
                 pairs = () if event is None else zip(event.names, step.arguments, strict=True)
                 names = {name: argument for name, argument in pairs if name is not None}
-                reach = PathCondition(True)
+                reach = PathCondition(strict=True)
                 frame = Frame(evaluate, self.space, reach, before, names, step.after, step.result)
                 yield returns if each.reads_result else True, frame
 
@@ -279,7 +279,13 @@ class System:
                     if holds is False:
                         if not reach.failed:
                             return None
-                        return Transition(action, arguments, False, dict(reach.failed), frame.state)
+                        return Transition(
+                            action,
+                            arguments,
+                            enabled=False,
+                            errors=dict(reach.failed),
+                            after=frame.state,
+                        )
                     reach.settle(holds)
                 case Bind(name, value):
                     frame.names[name] = frame.value(value)
@@ -334,7 +340,9 @@ def is_open(model: Model) -> bool:
 
 def _failing(action: Action, frame: Frame, depth: int) -> Transition:
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
-    return Transition(action, arguments, False, dict(frame.reach.failed), frame.state)
+    return Transition(
+        action, arguments, enabled=False, errors=dict(frame.reach.failed), after=frame.state
+    )
 
 
 def _header_alternatives(binder: Binder, frame: Frame) -> list[Alternative]:

@@ -86,8 +86,8 @@ class Conditions:
         self.ranking = ranking
         self.assumed = assumed
         self.system = System(proof.model, strict=False)
-        self.certain = System(proof.model, True, self.system.space, binds=True)
-        self.possible = System(proof.model, False, self.system.space, binds=True)
+        self.certain = System(proof.model, strict=True, space=self.system.space, binds=True)
+        self.possible = System(proof.model, strict=False, space=self.system.space, binds=True)
         self.actions = {action.name: action for action in proof.model.actions}
         self.state = tuple(self.system.state("s"))
         self.names: dict[str, Sym] = {}
@@ -287,7 +287,7 @@ class Conditions:
         return some(
             exists(each.step.variables, case)
             for fair, level in reliable
-            for each in self.helping(fair, False)
+            for each in self.helping(fair, later=False)
             for case in self._with_guesses(each.step, self._helps(each, level))
         )
 
@@ -319,7 +319,7 @@ class Conditions:
         assert condition.fair is not None
         after, pending = self._other
         level = condition.level
-        later = self.helping(condition.fair, True)
+        later = self.helping(condition.fair, later=True)
 
         def goes_on(one: _Fair) -> Expr:
             return some(
@@ -330,7 +330,7 @@ class Conditions:
                 for each in later
             )
 
-        helping = self.helping(condition.fair, False)
+        helping = self.helping(condition.fair, later=False)
         ends = some(both(each.helps[level], negated(goes_on(each))) for each in helping)
         steps = some(both(e.taken, equals(e.after, after)) for e in self.steps(condition.action))
         return [self.pending, steps, pending, self._change(self.state, after).kept[level], ends]
@@ -342,7 +342,7 @@ class Conditions:
         steps = list(self._fair_steps(self.possible, condition.fair, other))
         in_vain = some(
             both(each.helps[level], negated(self._all_help(each, steps, level, other)))
-            for each in self.helping(condition.fair, False)
+            for each in self.helping(condition.fair, later=False)
         )
         return [self.pending, pending, self._change(self.state, other).kept[level], in_vain]
 

@@ -40,7 +40,7 @@ class Child:
 
     def send(self, line: bytes) -> None:
         """Send a line. One line of the output is read for it, so the memory cannot fill up."""
-        self._is_reply_due.put(True)
+        self._is_reply_due.put(item=True)
         self._requests.put(line)
 
     def receive(self, seconds: float) -> bytes | None:
@@ -76,7 +76,7 @@ class Child:
     def end_input(self) -> None:
         """Close the child's standard input once it has answered, which asks it to exit."""
         self._requests.put(None)
-        self._is_reply_due.put(False)
+        self._is_reply_due.put(item=False)
 
     def stop(self) -> None:
         """End the child and its process group: by SIGTERM, and after two seconds by SIGKILL."""

@@ -70,7 +70,7 @@ def _courses_of_call(interface: Interface, call: CallRecord) -> list[Order]:
         return prefixes
     if call.ending is Ending.ABORTED:
         return prefixes[:-1]
-    return [steps, (Part(call, 0, False),)] if later else [steps]
+    return [steps, (Part(call, 0, is_enabled=False),)] if later else [steps]
 
 
 def _merges(one: Order, other: Order) -> Iterator[Order]:

@@ -72,7 +72,9 @@ def timeline_picture(failure: FailedRun, finding: Finding) -> Picture:
         if event.role is Role.PAUSED:
             paused = paused or (lane, number)
         elif event.role is Role.CONTINUES and paused is not None:
-            operations.append(Operation(lane, event.call, paused[1], number, event.detail, False))
+            operations.append(
+                Operation(lane, event.call, paused[1], number, event.detail, placed=False)
+            )
             paused = None
             texts = []
         cells = {lane: tuple(visible(each) for each in texts if each)}

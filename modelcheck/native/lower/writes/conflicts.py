@@ -122,7 +122,7 @@ def writes_agree(c: Context, outer: Update, inner: Update) -> Flag:
     if f.reachable:
         f.leave_with(are_equal(c, value, inner.value), arms, end)
     f.begin(no)
-    f.leave_with(False, arms, end)
+    f.leave_with(value=False, arms=arms, label=end)
     f.begin(end)
     return f.phi_flag(arms)
 

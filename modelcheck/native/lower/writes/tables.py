@@ -296,7 +296,15 @@ def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None)
         member = unrank(c, place.variable.owner.key, row)
         slot = row
     return Update(
-        order, operator or ":=", place, span, True, member, slot, tuple(keys[::-1]), value
+        order,
+        operator or ":=",
+        place,
+        span,
+        executed=True,
+        member=member,
+        slot=slot,
+        keys=tuple(keys[::-1]),
+        value=value,
     )
 
 

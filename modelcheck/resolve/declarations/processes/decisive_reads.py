@@ -54,7 +54,7 @@ class DecisiveReads:
     def _add_line(self, line: stmt.Statement) -> _Slice:
         match line:
             case stmt.Assign() | stmt.Change() if line.place.variable.ghost:
-                return _Slice(set(), False)
+                return _Slice(set(), acts=False)
             case stmt.Choice(condition, then, otherwise):
                 return self._add_header(condition, self.add_block(then), self.add_block(otherwise))
             case stmt.Repeat(binders, body):
@@ -67,10 +67,10 @@ class DecisiveReads:
                 used = tuple(argument for (name, _), argument in pairs if name in inside.needed)
                 return _Slice(self.add(used), inside.acts)
             case _:
-                return _Slice(self.add(line), True)
+                return _Slice(self.add(line), acts=True)
 
     def _add_header(self, header: object, *blocks: _Slice) -> _Slice:
         """Record the first line of an `if` or `for`, if one of its blocks affects the protocol."""
         if not any(each.acts for each in blocks):
-            return _Slice(set(), False)
-        return _Slice(self.add(header).union(*(each.needed for each in blocks)), True)
+            return _Slice(set(), acts=False)
+        return _Slice(self.add(header).union(*(each.needed for each in blocks)), acts=True)
