@@ -17,6 +17,7 @@ from contextlib import contextmanager
 from types import FrameType
 from typing import NoReturn
 
+from modelcheck.callbacks import never
 from modelcheck.model.deadline import Clock, Deadline
 
 _PATIENCE_SECONDS = 0.5
@@ -42,7 +43,7 @@ class Interruption:
         self._item_deadline = Deadline()
         self._held = False
         self._has_raised = False
-        self._other_reason: Callable[[], bool] = bool
+        self._other_reason: Callable[[], bool] = never
 
     @property
     def came(self) -> bool:

@@ -12,6 +12,7 @@ from attrs import evolve
 from modelcheck import api, shipped
 from modelcheck.browse.documents import matrix_document
 from modelcheck.browse.page import page
+from modelcheck.callbacks import no_items
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
@@ -192,7 +193,7 @@ class MatrixSearch:
             at=None,
             summary=summary,
             line=result_line(matrix.status, "(matrix)", summary),
-            details=tuple,
+            details=no_items,
             data=dict,
         )
         self.out.record(report)

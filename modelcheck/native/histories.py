@@ -19,6 +19,7 @@ from collections.abc import Callable
 from typing import Any, Literal
 from weakref import WeakKeyDictionary
 
+from modelcheck.callbacks import never
 from modelcheck.lazy_attrs import frozen
 from modelcheck.linearizability.numbering import BITS, HistoryQuery, Renaming, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Called, Caller, Event, Returned
@@ -121,7 +122,7 @@ class Histories:
         cancellation = current_cancellation()
         while True:
             try:
-                with stopping_when(cancellation.is_cancelled if cancellation else bool):
+                with stopping_when(cancellation.is_cancelled if cancellation else never):
                     answer = self._ask(number, marker, address)
                 break
             except OutOfTime:

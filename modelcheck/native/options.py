@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from attrs import Factory, evolve, field, fields, has
 
+from modelcheck.callbacks import no_items
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import NOT_IN_CACHE_KEY, Limits
 from modelcheck.model.model import Check, Reachable
@@ -104,7 +105,7 @@ class SearchOptions:
     # on disk may choose another of the shortest traces.
     disk: Path | bool = field(default=False, metadata=NOT_IN_CACHE_KEY)
     hunt: Hunting | None = field(default=None, metadata=NOT_IN_CACHE_KEY)
-    met: Callable[[], Collection[str]] = field(default=tuple, metadata=NOT_IN_CACHE_KEY)
+    met: Callable[[], Collection[str]] = field(default=no_items, metadata=NOT_IN_CACHE_KEY)
 
     def for_text(self, check: Check) -> SearchOptions:
         """Return these options without the traces that the text of a report does not need."""

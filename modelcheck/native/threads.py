@@ -10,6 +10,7 @@ from contextlib import closing
 from functools import partial
 from typing import TypeVar
 
+from modelcheck.callbacks import do_nothing
 from modelcheck.model.stopping import poll
 from modelcheck.native.cancellation import Cancellation, current_cancellation
 from modelcheck.native.jit import NativeFunction
@@ -65,7 +66,10 @@ class ThreadPool:
     """
 
     def __init__(
-        self, size: int, stop: Callable[[], object] = bool, tick: Callable[[], object] = bool
+        self,
+        size: int,
+        stop: Callable[[], object] = do_nothing,
+        tick: Callable[[], object] = do_nothing,
     ) -> None:
         self._pool, self.size = start_threads(size, "search")
         self._stop = stop

@@ -17,6 +17,7 @@ from ctypes import c_uint64
 from threading import Thread, get_ident
 
 from modelcheck.cache import cached, is_cached
+from modelcheck.callbacks import do_nothing
 from modelcheck.native.background_compile import compile_ir, optimise_ir
 from modelcheck.native.budget import Budget, OutOfTime
 from modelcheck.native.handover import Handover, new_handover
@@ -133,7 +134,7 @@ class TierUp:
     """
 
     def __init__(
-        self, memory: int, codes: Sequence[TieredCode], on_switch: Callable[[], object] = bool
+        self, memory: int, codes: Sequence[TieredCode], on_switch: Callable[[], object] = do_nothing
     ) -> None:
         self._memory = memory
         self._codes = codes

@@ -13,6 +13,7 @@ from typing import Any, Literal, TypeAlias
 
 from attrs import evolve, field
 
+from modelcheck.callbacks import no_items
 from modelcheck.diagnostics import Diagnostic, Label
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.stopping import running_to_the_end
@@ -147,7 +148,7 @@ def assemble(
     line: str,
     details: Callable[[], Iterable[str]],
     data: Callable[[], dict[str, Any]],
-    problems: Callable[[], Iterable[Problem]] = tuple,
+    problems: Callable[[], Iterable[Problem]] = no_items,
     seconds: float = 0.0,
     stated: Collection[str] = (),
     is_command: bool = True,

@@ -8,6 +8,7 @@ from typing import TypeAlias
 
 from attrs import evolve
 
+from modelcheck.callbacks import no_items
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -136,7 +137,7 @@ class Watch:
         *,
         keep_going: bool = False,
         until: Sequence[str] = (),
-        met: Callable[[], Collection[str]] = tuple,
+        met: Callable[[], Collection[str]] = no_items,
         stop_at_failure: bool = True,
     ) -> None:
         self.is_decided_by_runs = False

@@ -11,10 +11,12 @@ from concurrent.futures import Future, wait
 from threading import Thread
 from typing import Any
 
+from modelcheck.callbacks import never
+
 _POLL_SECONDS = 0.05
 
 
-def check(solver: Any, *assumptions: Any, cancelled: Callable[[], bool] = bool) -> Any:
+def check(solver: Any, *assumptions: Any, cancelled: Callable[[], bool] = never) -> Any:
     """Run `solver.check(*assumptions)`, and return z3.sat, z3.unsat or z3.unknown.
 
     cancelled  once it returns true, the solver is stopped and the answer is z3.unknown

@@ -97,7 +97,7 @@ def broken_rules(imports: list[Import]) -> list[str]:
         if name is not None:
             if part not in ALLOWED:
                 broken.append(f"{where}: the part `{part}` has no row")
-            elif not under(name, ALLOWED[part] | {part, "lazy_attrs"}):
+            elif not under(name, ALLOWED[part] | {part, "lazy_attrs", "callbacks"}):
                 broken.append(f"{where}: not allowed for `{part}`")
             continue
         top = each.imported.split(".")[0]

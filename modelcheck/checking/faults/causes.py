@@ -11,6 +11,7 @@ from typing import TypeAlias
 
 from attrs import evolve
 
+from modelcheck.callbacks import never
 from modelcheck.checking.allowance import Allowance
 from modelcheck.checking.faults.frontiers import Budgets, FrontierSearch, verdicts_of
 from modelcheck.checking.faults.lattice import Point
@@ -71,7 +72,7 @@ class CauseSearch(FrontierSearch):
         self._options = options
         self._search_with = search
         self._command = command
-        self._is_over: Callable[[], bool] = bool
+        self._is_over: Callable[[], bool] = never
         self._witnesses: dict[tuple[str, Point], Outcome] = {}
         violations = violations_with_faults(outcome)
         used = {fault for each in violations for fault in each.faults}

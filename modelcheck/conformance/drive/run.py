@@ -9,6 +9,7 @@ from functools import cached_property, partial
 
 from attrs import Factory, evolve
 
+from modelcheck.callbacks import never
 from modelcheck.conformance.drive.adapters.adapter import (
     Adapter,
     AdapterFailure,
@@ -68,7 +69,7 @@ class System:
     runs: int = 0
 
     @contextmanager
-    def running(self, initial: Values, has_failed: Callable[[], bool] = bool) -> Iterator[None]:
+    def running(self, initial: Values, has_failed: Callable[[], bool] = never) -> Iterator[None]:
         """Start a system, and close it at the end of the `with` block. Raises AdapterFailure.
 
         An error in closing is dropped if the block raises or the run `has_failed`, because the

@@ -25,6 +25,7 @@ from typing import Any, NoReturn, TypeVar
 
 from attrs import evolve
 
+from modelcheck.callbacks import never
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import AlwaysPossible, Liveness, Refinement
 from modelcheck.model.stopping import current_condition, stopping_when
@@ -99,7 +100,7 @@ class ClusterSearch(Search):
         self._lost = False  # the parts' states are gone for good
         self._learns = True
         self._given_up_at = inf
-        self._is_over: Callable[[], bool] = bool
+        self._is_over: Callable[[], bool] = never
         self._names: Sequence[str] = ()
         self._sizes: Sequence[tuple[int, int]] = ()
         self._reports: Sequence[Report] = ()

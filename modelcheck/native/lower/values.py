@@ -80,6 +80,10 @@ from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.record import words_of
 
 
+def _as_recorded(number: int) -> int:
+    return number
+
+
 class Exceeded(NamedTuple):
     """What a bounds check that fails has exceeded.
 
@@ -89,7 +93,7 @@ class Exceeded(NamedTuple):
     """
 
     type: Type
-    offending: Callable[[int], int] = int
+    offending: Callable[[int], int] = _as_recorded
 
 
 Misfit: TypeAlias = 'Callable[[Literal["range", "capacity"], Operand, Exceeded], None]'

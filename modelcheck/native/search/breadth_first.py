@@ -18,6 +18,7 @@ from typing import TypeAlias
 from attrs import evolve, field
 
 from modelcheck.analysis.members import Member
+from modelcheck.callbacks import never, no_bytes
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION, Limits, Stop, StopReason
@@ -170,7 +171,7 @@ class Search(Searcher):
         decided: Decided,
         threads: int,
         progress: Progress | None,
-        beside: Callable[[], int] = int,
+        beside: Callable[[], int] = no_bytes,
         deadline: Deadline | None = None,
         checkpoint: Checkpoint | None = None,
     ) -> None:
@@ -204,7 +205,7 @@ class Search(Searcher):
         self,
         initial: Combinations,
         pinned: Collection[Member] = (),
-        has_failed: Callable[[], bool] = bool,
+        has_failed: Callable[[], bool] = never,
     ) -> Explored:
         """Search level by level until everything is decided or a limit is reached.
 

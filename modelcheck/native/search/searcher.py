@@ -10,6 +10,7 @@ from functools import partial
 from math import inf
 
 from modelcheck.analysis.members import Member
+from modelcheck.callbacks import no_bytes
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.stopping import OutOfTime
@@ -77,7 +78,7 @@ class Searcher:
     """
 
     def __init__(
-        self, program: TieredCode, threads: int, budget: int, beside: Callable[[], int] = int
+        self, program: TieredCode, threads: int, budget: int, beside: Callable[[], int] = no_bytes
     ) -> None:
         self.program = program
         self.budget = budget

@@ -17,6 +17,7 @@ from functools import partial
 from itertools import accumulate
 
 from modelcheck.analysis.members import Member
+from modelcheck.callbacks import do_nothing
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.compression import GROUPS, NUMBER_BITS
 from modelcheck.native.kernel.abi import C, Status, Struct, struct
@@ -111,7 +112,7 @@ class Store:
         """True if the table maps states to their arena indices."""
         self.sound = True
         """True if the table holds every state, that is, no rebuild of it was interrupted."""
-        self.evict: Callable[[], object] = int
+        self.evict: Callable[[], object] = do_nothing
         """Frees reserved memory that only saves time. It is called while no thread runs."""
         segments = min(budget, 1 << 47) // self.shape.segment_bytes + 2
         self.group = Group(self.shape.symmetry, pinned, self.shape.tuning.listed)

@@ -156,7 +156,7 @@ class Atom:
     weight: int
     link: bool = False
     operands: tuple[Operand, ...] = ()
-    test: Callable[..., bool] = bool
+    test: Callable[..., bool] = operator.truth
     polarity: bool = True
     body: Body | None = None
     seed: bool = False

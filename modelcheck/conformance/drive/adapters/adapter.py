@@ -9,6 +9,7 @@ from typing import NamedTuple, Protocol, TypeAlias
 
 from attrs import Factory, evolve
 
+from modelcheck.callbacks import never
 from modelcheck.conformance.drive.adapters.events import EventSource
 from modelcheck.conformance.drive.pausing.activity import Activity
 from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption
@@ -121,7 +122,7 @@ class Job(ABC):
     """
 
     @abstractmethod
-    def wait(self, seconds: float | None, until: Callable[[], object] = bool) -> bool:
+    def wait(self, seconds: float | None, until: Callable[[], object] = never) -> bool:
         """Wait until the call ends, or a condition holds after `wake`. Return true if it has ended.
 
         seconds  when to return anyway; if None, the timeout applies, which is a failure

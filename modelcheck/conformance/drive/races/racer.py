@@ -8,6 +8,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
+from modelcheck.callbacks import never
 from modelcheck.conformance.drive.overlapper import CONNECT
 from modelcheck.conformance.drive.pausing.pauses import Contact, Point, Route, Stop, route_of
 from modelcheck.conformance.drive.planning.graph import Node
@@ -62,7 +63,7 @@ class Racer(ABC):
 
     def __init__(self, system: System) -> None:
         self.system = system
-        self.must_stop: Callable[[], bool] = bool
+        self.must_stop: Callable[[], bool] = never
         self.missed: set[Plan] = set()
         self._retries: deque[tuple[Plan, CallRecord]] = deque()
         self.is_partial = False
