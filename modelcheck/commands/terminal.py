@@ -182,7 +182,8 @@ def _progress_line(label: str) -> Iterator[Any]:
     from tqdm import tqdm  # type: ignore[import-untyped]
 
     how = {"delay": _QUIET_SECONDS, "leave": False, "miniters": 0, "file": sys.stderr}
-    monitor, tqdm.monitor_interval = tqdm.monitor_interval, 0  # a thread would rule out `fork`
+    monitor = tqdm.monitor_interval
+    tqdm.monitor_interval = 0  # a thread would rule out `fork`
     try:
         with tqdm(desc=label, bar_format="{desc} [{elapsed}{postfix}]", **how) as bar:
             yield bar
@@ -216,7 +217,8 @@ def _news(label: str, so_far: Snapshot, reported: set[str]) -> Iterator[str]:
     """Yield a line for each violation that is not yet in `reported`, after the initial delay."""
     from modelcheck.report.checks.words import finding
 
-    for result in (*(so_far.violated if so_far.seconds >= _QUIET_SECONDS else ()), *so_far.sampled):
+    violated = so_far.violated if so_far.seconds >= _QUIET_SECONDS else ()
+    for result in (*violated, *so_far.sampled):
         how = "" if result.origin is None else " in a random run, perhaps not the shortest"
         if result.name + how not in reported:
             reported.add(result.name + how)

@@ -167,7 +167,9 @@ class _Runner:
             failure = fails.failure
         else:
             end = ScenarioEnd(self.model)
-            verdict, run, failure = Verdict.HOLDS, self._first_run(), None
+            verdict = Verdict.HOLDS
+            run = self._first_run()
+            failure = None
         finally:
             self.runs = {}  # what comes next has the same memory limit, and needs the memory
         trace = None if run is None else run.trace()

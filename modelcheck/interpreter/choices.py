@@ -183,10 +183,12 @@ def quantified_evaluator(term: Quantified, of: Of) -> Evaluator:
         case Exists():
             return decider(term.binders, of(term.body), deciding=True, of=of)
         case Count() | Sum():  # true counts as 1
-            walk, body = choices(term.binders, of, occurrences=True), of(term.body)
+            walk = choices(term.binders, of, occurrences=True)
+            body = of(term.body)
             return lambda frame: sum(body(frame) for _ in walk(frame))
         case Collect():
-            walk, head = choices(term.binders, of), of(term.head)
+            walk = choices(term.binders, of)
+            head = of(term.head)
             return lambda frame: make_set(head(frame) for _ in walk(frame))
         case The():
             return _the(term, choices([term.binder], of), of(term.body))

@@ -88,7 +88,8 @@ def _return(
     who = None
     caller_kind = -1
     if tracker is not None and statement.caller is not None:
-        who, caller_kind = of(statement.caller), tracker.kind(statement.caller.type)
+        who = of(statement.caller)
+        caller_kind = tracker.kind(statement.caller.type)
         kind = -1 if statement.value is None else tracker.kind(statement.value.type)
 
     def give_back(frame: Frame, written: Written) -> None:

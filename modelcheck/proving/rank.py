@@ -78,7 +78,8 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> GoalResult:
     if isinstance(failed, str):
         return evolve(each, verdict=ProofVerdict.UNKNOWN, reason=failed)
-    (posed, answer), example = prover.answers[failed], prover.example(failed)
+    (posed, answer) = prover.answers[failed]
+    example = prover.example(failed)
     queried = evolve(
         each, queries=(*each.queries, open_result(posed, answer, is_refuted=bool(example)))
     )

@@ -284,7 +284,8 @@ class Run:
     def _accept(self, found: Candidates, facts: list[Fact]) -> None:
         session = self.session
         follower = self.follower
-        self.candidates, first = found, next(iter(found.values()))
+        self.candidates = found
+        first = next(iter(found.values()))
         state = first.state
         if isinstance(follower, RequestFollower):
             self.settled = [
@@ -320,7 +321,8 @@ class Run:
             headline = f"`{event}` returned {steps!r:.60}, which is not a list of steps"
             help = 'return the steps that the event amounts to: [must_take("send", n="n1")], or []'
             raise _invalid_events(headline, help, source.place(event.name))
-        self.records[-1], place = EventRecord(event, steps), source.place(event.name)
+        self.records[-1] = EventRecord(event, steps)
+        place = source.place(event.name)
         try:
             self.follow(self.records[-1])
         except BadValue as error:

@@ -48,7 +48,9 @@ class Shrinker:
                 self._try_shortest_way()
             self._delete_entries()
             if not self.reproduced:
-                self._tried, self._entries, self._deadline = set(), 0, Deadline(None)
+                self._tried = set()
+                self._entries = 0
+                self._deadline = Deadline(None)
                 self.reproduced = self._try(self.best.entries)
 
     def _delete_entries(self) -> None:

@@ -394,7 +394,10 @@ class _Checker:
         }
         sorts = [sort for sort, number in lacking.items() if number > 0]
         covered = dict.fromkeys(sorts, 0)
-        for group in [[sort] for sort in sorts] + ([sorts] if len(sorts) > 1 else []):
+        sort_groups = [[sort] for sort in sorts]
+        if len(sorts) > 1:
+            sort_groups.append(sorts)
+        for group in sort_groups:
             for new in range(1, int(min(_MOST_NEW_MEMBERS, max(lacking[s] for s in group))) + 1):
                 larger = {sort: sizes[sort] + int(min(new, lacking[sort])) for sort in group}
                 explains_more = self._explains_more(larger, failure, search)

@@ -108,7 +108,10 @@ class Line(NamedTuple):
         within   the key of the object after which the search for `subject` starts
         """
         start = 0 if within is None else max(0, self.text.find(json.dumps(within)))
-        for spelling in (*_spellings(subject), *([json.dumps(within)] if start else [])):
+        spellings = list(_spellings(subject))
+        if start:
+            spellings.append(json.dumps(within))
+        for spelling in spellings:
             if (found := self.text.find(spelling, start)) >= 0:
                 end = found + len(spelling)
                 return Label(line_span(self.path, self.number, self.text, found, end))

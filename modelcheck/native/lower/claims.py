@@ -124,7 +124,8 @@ def lower_walks(model: Model, predicates: Sequence[Predicate], level: int) -> Pr
     `@evaluate_predicates(ptr s, ptr truths)`, which writes one byte for each.
     """
     c = context_of(model, level)
-    c.walks, c.fair = True, bool(predicates)
+    c.walks = True
+    c.fair = bool(predicates)
     program = write_program(c)
     f = c.f = Function(c.module, "void @evaluate_predicates(ptr noalias readonly %s, ptr %truths)")
     for number, predicate in enumerate(predicates):

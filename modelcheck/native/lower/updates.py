@@ -145,7 +145,9 @@ def lose_all(
     A failed evaluation ends this pass early. The step then fails too, and has no successor.
     """
     losing = [index for index, each in enumerate(statements) if contains_lose(each)]
-    for index, statement in enumerate(statements[: losing[-1] + 1] if losing else ()):
+    if not losing:
+        return scope
+    for index, statement in enumerate(statements[: losing[-1] + 1]):
         here = (*chain, index)
         match statement:
             case Bind(name, value):

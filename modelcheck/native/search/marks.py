@@ -214,7 +214,8 @@ class Marker:
     def _mark_chunk(self, chunk: Range, *, polls: bool = False) -> Marked:
         own = self._local
         if not hasattr(own, "rows"):
-            own.stepper, own.marks = self.stepper.new_struct(), struct("Marks")
+            own.stepper = self.stepper.new_struct()
+            own.marks = struct("Marks")
             own.stepper.marks = own.marks.address
             own.indices = allocate(self._chunk)
             own.rows = allocate(self._chunk * (self.columns + 1))

@@ -91,8 +91,10 @@ def _grown(first: tuple[int, int], changes: Sequence[Point]) -> Total:
         increase = next((each for each in changes if _value(total, each) > 0), None)
         if increase is None:
             return total
+        if len(terms) >= _MOST_TERMS:
+            continue
         columns = {column for column, _ in terms}
-        for column, change in enumerate(increase if len(terms) < _MOST_TERMS else ()):
+        for column, change in enumerate(increase):
             if change and column not in columns:
                 factor, price = (1, 2) if change < 0 else (-1, 3)
                 heappush(waiting, (cost + price, [*terms, (column, factor)]))

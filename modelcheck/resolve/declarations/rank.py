@@ -29,7 +29,9 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
     items = _items(goal.rank)
     found = {each.name: each for each in protocol.properties if isinstance(each, Liveness)}
     for name in (".".join(part.name for part in path) for path in goal.names):
-        for line, obligation in enumerate(found[name].obligations if name in found else ()):
+        if name not in found:
+            continue
+        for line, obligation in enumerate(found[name].obligations):
             scope, known = protocol.lines[id(obligation)]
             scope = evolve(scope, module=protocol.module, site=PROPERTY)
             lasting = None

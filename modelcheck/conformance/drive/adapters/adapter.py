@@ -270,7 +270,8 @@ def interface_of(
         methods.pop(name, None)
         if problem := _problem_of_sequence([actions[each] for each in names], methods):
             raise SpecError([_error(f"`{name}` in `sequences` {problem}")])
-        methods[names[0]], series[names[0]] = name, Series(name, tuple(names))
+        methods[names[0]] = name
+        series[names[0]] = Series(name, tuple(names))
     first: dict[Hashable, str] = {}
     inputs = {}
     for action in model.actions:

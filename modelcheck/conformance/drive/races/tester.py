@@ -46,7 +46,8 @@ class OverlapTester(Racer):
         self, must_stop: Callable[[], bool], is_out_of_time: Callable[[], bool]
     ) -> None:
         """Run the interruptions and the pairs. Ordinary runs have to show first what can pause."""
-        self.must_stop, sightings = must_stop, self._session.routes.sightings
+        self.must_stop = must_stop
+        sightings = self._session.routes.sightings
         if sightings and self._planned_starts != len(self._graph.starts):
             self._planned_starts = len(self._graph.starts)
             self._plans.add_all(is_out_of_time)
