@@ -13,14 +13,11 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:  # the public names; `as` tells a type checker that they are exported
-    from modelcheck.api import File as File
-    from modelcheck.api import check as check
-    from modelcheck.api import load as load
-    from modelcheck.api import prove as prove
-    from modelcheck.api import simulate as simulate
-    from modelcheck.api.readable import Plain as Plain
+    from modelcheck.api.checks import check as check
+    from modelcheck.api.checks import prove as prove
+    from modelcheck.api.checks import simulate as simulate
+    from modelcheck.api.description import describe as describe
     from modelcheck.api.readable import Position as Position
-    from modelcheck.api.readable import Record as Record
     from modelcheck.api.readable import arguments_as_dict as arguments_as_dict
     from modelcheck.api.readable import describe_trace as describe_trace
     from modelcheck.api.readable import state_as_dict as state_as_dict
@@ -48,14 +45,17 @@ if TYPE_CHECKING:  # the public names; `as` tells a type checker that they are e
     from modelcheck.conformance.logs.checker import LogProgress as LogProgress
     from modelcheck.conformance.logs.checker import conform as conform
     from modelcheck.conformance.logs.result import LogResult as LogResult
-    from modelcheck.description import describe as describe
     from modelcheck.diagnostics import Diagnostic as Diagnostic
     from modelcheck.diagnostics import SpecError as SpecError
+    from modelcheck.loading.file import File as File
+    from modelcheck.loading.loader import load as load
     from modelcheck.model.limits import Limits as Limits
     from modelcheck.model.limits import Stop as Stop
     from modelcheck.model.limits import StopReason as StopReason
     from modelcheck.model.model import Check as Check
     from modelcheck.model.model import Model as Model
+    from modelcheck.model.plain import Plain as Plain
+    from modelcheck.model.plain import Record as Record
     from modelcheck.model.settings import Settings as Settings
     from modelcheck.native.simulation.simulate import SimulationOptions as SimulationOptions
     from modelcheck.report.reasons import reason_text as reason_text

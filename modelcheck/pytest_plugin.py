@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import pytest
 
 if TYPE_CHECKING:
-    from modelcheck.api import File
+    from modelcheck.loading.file import File
     from modelcheck.report.reports import Report, ReportOptions
     from modelcheck.resolve.file import CheckInfo, ProofInfo
     from modelcheck.running.options import Vacuity
@@ -204,14 +204,14 @@ class ModelFile(pytest.File):
     @cached_property
     def file(self) -> File:
         """The loaded file. Raises SpecError."""
-        from modelcheck import api, shipped
+        from modelcheck.loading import loader, shipped
 
         with _within_time_limit(self.config, "the loading of the file"):
-            return api.load_file(shipped.shown(self.path))
+            return loader.load_file(shipped.shown(self.path))
 
     def collect(self) -> Iterator[CheckItem | ProofItem]:
         """Load the file, and yield a test item for each check and each proof."""
-        from modelcheck.description import describe
+        from modelcheck.api.description import describe
 
         self.add_marker("modelcheck")
         for warning in self.file.warnings:
@@ -230,7 +230,7 @@ class ModelFile(pytest.File):
         # pytest has no public way to apply its warning filters outside a test.
         from _pytest.warnings import catch_warnings_for_item
 
-        from modelcheck.description import describe
+        from modelcheck.api.description import describe
         from modelcheck.diagnostics import Severity, SpecError
         from modelcheck.recursion import deep_recursion
         from modelcheck.running.vacuity import from_coverage_data
@@ -305,8 +305,8 @@ class CheckItem(_Item):
 
     def runtest(self) -> None:
         """Run the check, and raise NotPassed unless its outcome is as expected."""
-        from modelcheck import shipped
-        from modelcheck.description import describe
+        from modelcheck.api.description import describe
+        from modelcheck.loading import shipped
         from modelcheck.recursion import deep_recursion
         from modelcheck.running.reports import whole_report
         from modelcheck.running.vacuity import coverage_data
@@ -341,16 +341,16 @@ class ProofItem(_Item):
     @property
     def command(self) -> str:
         """The shell command that reproduces this test's result outside pytest."""
-        from modelcheck import shipped
+        from modelcheck.loading import shipped
         from modelcheck.text import command_line
 
         return command_line(["modelcheck", "prove", shipped.called(self.file.path), self.name])
 
     def runtest(self) -> None:
         """Run the proof, and raise NotPassed unless everything is proved."""
-        from modelcheck import api
         from modelcheck.recursion import deep_recursion
         from modelcheck.report.proofs.report import proof_report
+        from modelcheck.running.proofs import run_proofs
         from modelcheck.solver.queries import ProofOptions
 
         options = ProofOptions().with_time_limit(self.config.stash[_OPTIONS].seconds)
@@ -359,7 +359,7 @@ class ProofItem(_Item):
             _interrupted_here(),
             _within_time_limit(self.config, "the evaluation of constants"),
         ):
-            (result,) = api.prove(self.file, self.name, options)
+            (result,) = run_proofs(self.file, self.name, options)
             report = proof_report(
                 result, self.report_options, self.file.path, self.info.span, self.command
             )
@@ -586,9 +586,9 @@ def _failure(
     node: ModelFile | _Item, excinfo: pytest.ExceptionInfo[BaseException], line: int
 ) -> _FailureText | None:
     """Build the failure report for an exception; None for pytest's own control exceptions."""
-    from modelcheck import shipped
-    from modelcheck.description import describe
+    from modelcheck.api.description import describe
     from modelcheck.diagnostics import SpecError
+    from modelcheck.loading import shipped
     from modelcheck.results.result import Status
     from modelcheck.text import visible
 

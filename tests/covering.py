@@ -13,7 +13,7 @@ from pathlib import Path
 
 from coverage import Coverage
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.native.lower.program import lower
 from tests import corpus
@@ -29,7 +29,7 @@ Branch = tuple[str, int, int]
 
 def branches(path: Path) -> set[Branch]:
     """The jumps between lines of the engines that the first check of a protocol takes."""
-    file = api.load(path)
+    file = loader.load(path)
     check = file[next(iter(file))]
     coverage = Coverage(data_file=None, branch=True, include=MEASURED)
     with coverage.collect():

@@ -17,9 +17,10 @@ from typing import NamedTuple
 
 import modelcheck.proving.prove  # noqa: F401  (once, before the forks)
 from benchmarks.proofs import cpu_clock, hints
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.report.proofs.text import findings
 from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 
@@ -47,11 +48,11 @@ def measure(path: Path, lemma: str) -> Measurement:
         raise _TableIsReady(result)
 
     text = path.read_text("utf-8")
-    file = api.load_source(Source(str(path), hints.without(text, [lemma])))
+    file = loader.load_source(Source(str(path), hints.without(text, [lemma])))
     blocks = (block.split() for block in text.split("\nproof ")[1:])
     name = next(words[0] for words in blocks if lemma in hints.lemmas(" ".join(words)))
     try:
-        (result,) = api.prove(file, name, ProofOptions().within(LIMIT_SECONDS), early=stop)
+        (result,) = run_proofs(file, name, ProofOptions().within(LIMIT_SECONDS), early=stop)
     except _TableIsReady as ready:
         (result,) = ready.args
     findings(result)

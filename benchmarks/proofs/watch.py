@@ -14,7 +14,8 @@ import time
 
 from benchmarks import ROOT
 from benchmarks.proofs import cpu_clock
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
@@ -29,7 +30,7 @@ def measure(protocol: str, proof: str, old: str, new: str) -> dict[str, float | 
     seconds = []
     for version in (text, text.replace(old, new)):
         began = time.process_time()
-        (result,) = api.prove(api.load_source(Source(str(path), version)), proof, options)
+        (result,) = run_proofs(loader.load_source(Source(str(path), version)), proof, options)
         seconds.append(time.process_time() - began)
     whole, again = seconds
     return {"verdict": result.verdict.value, "whole proof s": whole, "after the edit s": again}

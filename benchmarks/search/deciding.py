@@ -20,11 +20,12 @@ from pathlib import Path
 from statistics import median
 
 from benchmarks.cases import Figures
-from modelcheck import api, shipped
-from modelcheck.api.records import read_record
 from modelcheck.diagnose.deciding_step import Exit, deciding_step
 from modelcheck.diagnose.replay import open_run
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader, shipped
+from modelcheck.loading.file import File
+from modelcheck.loading.records import read_record
 from modelcheck.model.model import Check, Expectation, ExpectError, ExpectProperty, Reachable
 from modelcheck.native.control_groups import processors
 from modelcheck.native.options import SearchOptions
@@ -46,7 +47,7 @@ def measure(
     counts = Counter[str]()
     seconds = []
     for name in names:
-        file = api.load(name)
+        file = loader.load(name)
         explaining = without_ranges(file) if unbounded else file
         for info in _failing_checks(file, kind) if explaining else ():
             try:
@@ -71,7 +72,7 @@ def measure(
     return {**{each: counts[each] for each in columns}, "percent": explained, **times}
 
 
-def without_ranges(file: api.File) -> api.File | None:
+def without_ranges(file: File) -> File | None:
     """Return the file with `int` for the range of each number variable, and without `up to`.
 
     Returns None if that changes nothing, or if the file is then rejected.
@@ -81,12 +82,16 @@ def without_ranges(file: api.File) -> api.File | None:
     changed = re.sub(rf"(?m)^(    [\w :]+: +)(?:{'|'.join(ranges)})( += )", r"\1int\2", text)
     changed = re.sub(r"(?m)^(    [\w :]+: .*) up to [^=\n]+= ", r"\1 = ", changed)
     try:
-        return None if changed == text else api.load_source(api.decode(file.path, changed.encode()))
+        return (
+            None
+            if changed == text
+            else loader.load_source(loader.decode(file.path, changed.encode()))
+        )
     except SpecError:
         return None
 
 
-def _failing_checks(file: api.File, kind: str) -> Iterator[CheckInfo]:
+def _failing_checks(file: File, kind: str) -> Iterator[CheckInfo]:
     settings = {each.name: each.settings.written() for each in file.checks}
     sorts = [name for name, is_sort in file.resolved.unset.items() if is_sort]
     for info in file.checks:

@@ -17,7 +17,7 @@ from contextlib import closing
 
 from attrs import evolve, frozen
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
@@ -67,7 +67,7 @@ def main(path: str, name: str, symmetry: str, *definitions: str) -> None:
     """Print the figures of one check. Exit with a message if the two searches differ."""
     prepare.AT_ONCE = FOR_LONG_SEARCHES
     settings = Settings.from_text(each.partition("=")[::2] for each in definitions)
-    check = api.load(path).instance(name, settings)
+    check = loader.load(path).instance(name, settings)
     limits = Limits(states=None if symmetry == "on" else MOST_STATES)
     options = SearchOptions(limits=limits, symmetry=symmetry == "on", keep_going=True, disk=True)
     Run(check, evolve(options, limits=Limits(depth=0))).close()  # compiles

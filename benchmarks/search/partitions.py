@@ -16,7 +16,7 @@ from tempfile import TemporaryDirectory
 
 from attrs import frozen
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.native.options import SearchOptions
 from modelcheck.running.search import search
 from tests.in_process import InProcess
@@ -51,7 +51,7 @@ class Costs:
 
 def measure(path: str, name: str, hand_over: int) -> Costs:
     """Search a check without symmetry reduction: in one piece, and then in partitions."""
-    check = api.load(path)[name]
+    check = loader.load(path)[name]
     whole = search(check, SearchOptions(symmetry=False, disk=True)).stats
     with TemporaryDirectory() as folder:
         options = SearchOptions(

@@ -14,7 +14,7 @@ from pathlib import Path
 from time import process_time
 
 import modelcheck
-from modelcheck import api, shipped
+from modelcheck.loading import loader, shipped
 
 ROUNDS = 3
 """The fastest one counts. The first also imports the resolver and parses the files."""
@@ -24,7 +24,7 @@ def seconds_for(path: Path) -> tuple[float, float]:
     """Return the processor time to load a file, and to build the models of its checks."""
     gc.collect()
     start = process_time()
-    file = api.load_file(path)
+    file = loader.load_file(path)
     loaded = process_time()
     for name in file:
         file.instance(name)

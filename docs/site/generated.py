@@ -14,14 +14,14 @@ from pathlib import Path
 import click
 from attrs import frozen
 
-from modelcheck import api
-from modelcheck.api.assumption_pages import module_page
-from modelcheck.api.records import file_of
 from modelcheck.browse.page import Document, page
 from modelcheck.browse.static_report import INDEX, record_entry, record_pages, rendered
 from modelcheck.cli import program
 from modelcheck.commands.record import known
 from modelcheck.diagnose.replay import Departure, open_run
+from modelcheck.loading import loader
+from modelcheck.loading.assumption_pages import module_page
+from modelcheck.loading.records import file_of
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.help import explanations
 from modelcheck.report.trace.picture.svg import svg
@@ -146,7 +146,7 @@ class Gallery:
 @cache
 def gallery() -> Gallery:
     """Replay every record, and make its picture and its page as `check --html` does."""
-    load, entries, pictures = cache(api.load), [], {}
+    load, entries, pictures = cache(loader.load), [], {}
     for path, recorded in known(ROOT / "counterexamples"):
         file = file_of(recorded, path, load)
         check = file[recorded.check]

@@ -13,7 +13,6 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.analysis.fairness_instances import promises
 from modelcheck.auditing import guarantees
 from modelcheck.auditing.bounds import Bounds, recording
@@ -44,6 +43,8 @@ from modelcheck.auditing.tolerance.search import BudgetSearch, faults_to_vary
 from modelcheck.checking.allowance import COMPILING, Allowance, stored_states
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.model import Check, Liveness, Refinement, is_lemma
 from modelcheck.native.options import SearchOptions
 from modelcheck.recursion import (
@@ -57,7 +58,7 @@ from modelcheck.running.search import search
 
 @deep_recursion()
 def audit(
-    file: api.File | str | os.PathLike[str],
+    file: File | str | os.PathLike[str],
     *checks: str,
     progress: Callable[[AuditProgress], object] | None = None,
     on_section: Callable[[Audit, Section], None] = lambda _audit, _section: None,
@@ -85,7 +86,7 @@ def audit(
     progress = under_users_limit(progress)
     on_section = users_recursion_limit()(on_section)
     settings = AuditSettings(**options)
-    file = file if isinstance(file, api.File) else api.load(file)
+    file = file if isinstance(file, File) else loader.load(file)
     started = time.monotonic()
     file.require_checks()
     names = list(dict.fromkeys(checks or file))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from modelcheck import shipped
 from modelcheck.auditing.mutation.result import LargerInstance, MutantResult, Violation
 from modelcheck.auditing.result import Audit
+from modelcheck.loading import shipped
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Verdict
 from modelcheck.text import command_line, plural

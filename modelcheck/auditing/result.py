@@ -7,7 +7,6 @@ from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.api import File
 from modelcheck.auditing.mutation.mutants import Mutant
 from modelcheck.auditing.mutation.result import LargerInstance, MutantResult
 from modelcheck.auditing.mutation.unmutated import Unmutated
@@ -15,6 +14,7 @@ from modelcheck.auditing.settings import AuditSettings
 from modelcheck.auditing.tolerance.result import Tolerance
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import frozen
+from modelcheck.loading.file import File
 from modelcheck.model.model import is_lemma
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.outcome import Outcome, declared

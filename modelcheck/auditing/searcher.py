@@ -6,8 +6,8 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.checking.engines import search
+from modelcheck.loading.file import File
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import (
     ERROR_KINDS,
@@ -31,7 +31,7 @@ class Searcher:
     is_over  returns true when the searches must end
     """
 
-    def __init__(self, file: api.File, is_over: Callable[[], bool]) -> None:
+    def __init__(self, file: File, is_over: Callable[[], bool]) -> None:
         self.file = file
         self.is_over = is_over
 

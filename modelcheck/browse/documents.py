@@ -7,11 +7,12 @@ from collections.abc import Collection, Iterator, Sequence
 
 from attrs import asdict, evolve
 
-from modelcheck import api, shipped
 from modelcheck.browse.page import Document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnose.replay import Departure, Opened
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import Action, Check
 from modelcheck.model.removed_rules import RemovedRule
 from modelcheck.model.statements import Effect
@@ -49,7 +50,7 @@ def status_word(status: Status, check: Check, result: PropertyResult | None) -> 
 
 
 def finding_document(
-    file: api.File,
+    file: File,
     check: Check,
     result: PropertyResult,
     status: Status = Status.PASS,
@@ -72,7 +73,7 @@ def finding_document(
 
 
 def record_document(
-    file: api.File, opened: Opened, *, only: Collection[str] = (), next_steps: bool = False
+    file: File, opened: Opened, *, only: Collection[str] = (), next_steps: bool = False
 ) -> Document:
     """Build the page data of a recorded run, as far as it fits the model."""
     check = opened.check
@@ -93,7 +94,7 @@ def error_document(title: str, text: str) -> Document:
 
 
 def run_document(
-    file: api.File,
+    file: File,
     check: Check,
     trace: Trace,
     picture: Picture,
@@ -241,7 +242,7 @@ def _indent(line: str) -> int:
     return len(line) - len(line.lstrip(" "))
 
 
-def matrix_document(file: api.File, matrix: Matrix) -> Document:
+def matrix_document(file: File, matrix: Matrix) -> Document:
     """Build the data for the HTML page of a matrix.
 
     Each cell has its verdict. A violated cell also has its trace, and the changes of a single axis

@@ -11,10 +11,10 @@ import re
 from pathlib import Path
 from urllib.parse import urlencode
 
-from modelcheck import api
 from modelcheck.browse.page import Document
 from modelcheck.browse.static_report import entry
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.text import prose
 
 _DESCRIPTION = re.compile(r"\A\s*(?:#(?!#).*\n\s*)*((?:##.*\n)+)")
@@ -30,7 +30,7 @@ def outline(name: str, path: Path) -> tuple[str, list[Document]]:
     A file that cannot be read has one entry, with the error.
     """
     try:
-        text = api.read_source(path).text.replace("\r\n", "\n")
+        text = loader.read_source(path).text.replace("\r\n", "\n")
     except SpecError as error:
         return "", [entry(name, path.name, "error", str(error))]
     entries = []

@@ -22,9 +22,6 @@ from urllib.parse import parse_qs, urlencode
 
 from attrs import evolve
 
-from modelcheck import api, import_paths, shipped
-from modelcheck.api.records import file_of, read_record
-from modelcheck.api.settings import read_line, read_options
 from modelcheck.browse.documents import (
     error_document,
     finding_document,
@@ -40,6 +37,10 @@ from modelcheck.browse.static_report import entry, index_document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.diagnose.replay import Departure, open_run
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import import_paths, loader, shipped
+from modelcheck.loading.file import File
+from modelcheck.loading.records import file_of, read_record
+from modelcheck.loading.settings import read_line, read_options
 from modelcheck.model.model import Check, Model
 from modelcheck.model.values import State, show
 from modelcheck.reference.semantics import Semantics
@@ -75,7 +76,7 @@ class Site:
         self._paths = {shipped.called(path.as_posix()): path for path in paths}
         self._records = {path.as_posix(): path for path in records}
         self._search = search
-        self._files: dict[str, tuple[str, api.File]] = {}
+        self._files: dict[str, tuple[str, File]] = {}
         self._outcomes: dict[tuple[object, ...], Outcome] = {}
 
     def answer(self, route: str, query: str) -> str | None:
@@ -122,7 +123,7 @@ class Site:
         document = index_document("Models", (e for _, each in outlines.values() for e in each))
         return document | {"files": {name: about for name, (about, _) in outlines.items()}}
 
-    def _load(self, called: str) -> api.File:
+    def _load(self, called: str) -> File:
         """Load the model that a record names, and serve it from now on. Raises SpecError."""
         path = shipped.find(called)
         name = shipped.called(path.as_posix())
@@ -132,10 +133,10 @@ class Site:
     def _stamp(self, name: str) -> str:
         return import_paths.stamp([self._paths[name]])
 
-    def _file(self, name: str) -> api.File:
+    def _file(self, name: str) -> File:
         """Return the loaded file, reloading it if it has changed on disk."""
         while (stamp := self._stamp(name)) != self._files.get(name, [None])[0]:
-            self._files[name] = stamp, api.load_file(self._paths[name])
+            self._files[name] = stamp, loader.load_file(self._paths[name])
         return self._files[name][1]
 
     def _outcome(self, name: str, check: Check) -> Outcome:
@@ -146,7 +147,7 @@ class Site:
             self._outcomes[key] = self._search(check)
         return self._outcomes[key]
 
-    def _matrix(self, name: str, file: api.File) -> Document:
+    def _matrix(self, name: str, file: File) -> Document:
         axes = file.matrix_axes()
         places = product(*(axis.values for axis in axes))
         cells = (cell for place in places for cell in file.cells(file.checks[0].name, place))
@@ -155,7 +156,7 @@ class Site:
 
     def _run(
         self,
-        file: api.File,
+        file: File,
         parameters: Mapping[str, str],
         shown: Sequence[str],
         live: Document,
@@ -207,7 +208,7 @@ class Site:
         return run_document(file, check, trace, picture, next_steps=True) | heading
 
 
-def _first_to_show(file: api.File) -> str:
+def _first_to_show(file: File) -> str:
     """The name of the first check that expects a counterexample, or else of the first check."""
     # There is no trace of something that is never reached.
     failing = (e for e in file.checks if set(expected_failures(e.expectations)) - file.reachable)

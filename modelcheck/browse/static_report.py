@@ -16,10 +16,11 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck import api, shipped
 from modelcheck.browse.documents import finding_document, record_document
 from modelcheck.browse.page import Document, page
 from modelcheck.diagnose.replay import open_run
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import Check
 from modelcheck.report.checks import words
 from modelcheck.report.reports import Report
@@ -82,7 +83,7 @@ def record_entry(recorded: Recorded, pages: Sequence[Document]) -> Document:
     return entry(recorded.file, recorded.check, status, message, about=recorded.story, pages=pages)
 
 
-def record_pages(file: api.File, check: Check, recorded: Recorded, path: str) -> list[Document]:
+def record_pages(file: File, check: Check, recorded: Recorded, path: str) -> list[Document]:
     """Build a page for each run of the record at `path`."""
     return [
         record_document(file, open_run(check, run))
@@ -92,7 +93,7 @@ def record_pages(file: api.File, check: Check, recorded: Recorded, path: str) ->
 
 
 def with_pages(
-    report: Report, file: api.File, outcome: Outcome, command: Callable[[str], str]
+    report: Report, file: File, outcome: Outcome, command: Callable[[str], str]
 ) -> Report:
     """Add a page for each violation that matters to a check, and for each witness that it lists.
 

@@ -7,7 +7,6 @@ from functools import partial
 
 from attrs import asdict, evolve
 
-from modelcheck import api, shipped
 from modelcheck.auditing.audit import audit
 from modelcheck.auditing.progress import AuditProgress
 from modelcheck.auditing.report.audit_report import audit_report, diagnostics_of, paragraphs_of
@@ -16,13 +15,15 @@ from modelcheck.auditing.settings import AuditSettings
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import NOT_AS_EXPECTED, stages
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.running.options import CheckOptions
 
 
 def audit_file(
     options: CheckOptions,
     out: Console,
-    file: api.File,
+    file: File,
     checks: Sequence[str],
     settings: AuditSettings,
 ) -> None:

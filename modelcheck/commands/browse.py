@@ -9,9 +9,6 @@ from urllib.parse import urlencode
 
 from attrs import evolve
 
-from modelcheck import shipped
-from modelcheck.api.records import names_records, read_record, record_paths
-from modelcheck.api.settings import as_line
 from modelcheck.browse.documents import error_document
 from modelcheck.browse.page import page
 from modelcheck.browse.server import Server
@@ -21,6 +18,9 @@ from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import shipped
+from modelcheck.loading.records import names_records, read_record, record_paths
+from modelcheck.loading.settings import as_line
 from modelcheck.model.model import Check
 from modelcheck.results.outcome import Outcome
 from modelcheck.running.options import CheckOptions

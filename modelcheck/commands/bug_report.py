@@ -7,14 +7,15 @@ from collections.abc import Sequence
 from pathlib import Path
 from tempfile import mkdtemp
 
-from modelcheck import api, import_paths, shipped
+from modelcheck.loading import import_paths, shipped
+from modelcheck.loading.file import File
 from modelcheck.writing import write_inside
 
 COMMAND = "command.txt"
 FINDINGS = "findings.txt"
 
 
-def save(file: api.File, command: Sequence[str], findings: str, where: Path) -> Path:
+def save(file: File, command: Sequence[str], findings: str, where: Path) -> Path:
     """Write a bug reproducer into a new directory under `where`, and return that directory.
 
     command  the command line, in which {} stands for the file's path in the directory

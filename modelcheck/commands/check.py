@@ -10,7 +10,6 @@ from typing import Any
 
 from attrs import evolve, field
 
-from modelcheck import api, shipped
 from modelcheck.commands.check_reporter import TerminalReporter
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -19,13 +18,14 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.lazy_attrs import define
 from modelcheck.lint.lint import no_fairness
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File, selected_checks
 from modelcheck.model.effort import Effort, effort_so_far
 from modelcheck.model.model import Check
 from modelcheck.report.caveats import declared_lines
 from modelcheck.report.checks import summary
 from modelcheck.report.status import Columns
 from modelcheck.results.outcome import Outcome
-from modelcheck.running.file import selected_checks
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.reports import (
     columns_of,
@@ -50,7 +50,7 @@ class Checking:
         all_traces = self.out.report_options.needs_all_traces
         self._runner = Runner(evolve(self.options, all_traces=all_traces), self.reporter)
 
-    def check_file(self, file: api.File, names: Sequence[str] = ()) -> FileResult | None:
+    def check_file(self, file: File, names: Sequence[str] = ()) -> FileResult | None:
         """Run the file's checks, or those of the given names; None if the file has no checks."""
         self.reporter.begin_file(file, names)
         if not file.checks:
@@ -59,7 +59,7 @@ class Checking:
             return None
         return self._runner.run_file(file, names)
 
-    def report_if_no_checks(self, file: api.File) -> None:
+    def report_if_no_checks(self, file: File) -> None:
         """Report an error if the file has no checks."""
         with self.out.guarded(f"checks of {file.path}"):
             file.require_checks()
@@ -71,7 +71,7 @@ class Checking:
 
     def run(
         self,
-        file: api.File,
+        file: File,
         name: str,
         *,
         until: Sequence[str] = (),
@@ -83,7 +83,7 @@ class Checking:
             return None
         return runner.search(file, check, until=until, traced=traced)
 
-    def emit(self, file: api.File, names: Sequence[str], what: str) -> None:
+    def emit(self, file: File, names: Sequence[str], what: str) -> None:
         """Print the LLVM IR ("ir") or the state layout ("layout") of the file's checks."""
         from modelcheck.checking.search import rejecting_uncompiled
         from modelcheck.native.layout import layout_of
@@ -100,7 +100,7 @@ class Checking:
                 self.out.printer.show(text_of(model) if what == "ir" else layout_of(model).table())
 
 
-def chosen_checks(file: api.File, names: Sequence[str]) -> tuple[list[str], Columns]:
+def chosen_checks(file: File, names: Sequence[str]) -> tuple[list[str], Columns]:
     """Return the named checks, or all, in file order, and the columns for their result lines."""
     chosen = selected_checks(file, names)
     return chosen, columns_of(file, chosen)

@@ -9,7 +9,6 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck import api, shipped
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import (
@@ -21,6 +20,8 @@ from modelcheck.commands.terminal import (
 )
 from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.lazy_attrs import define, frozen
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File, selected_checks
 from modelcheck.report.caveats import file_notes
 from modelcheck.report.checks.causes import cause_paragraphs
 from modelcheck.report.reports import Report, ReportOptions, as_error
@@ -28,7 +29,6 @@ from modelcheck.report.status import UNALIGNED, Columns
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
 from modelcheck.results.result import Status
-from modelcheck.running.file import LoadedFile, selected_checks
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.other_sizes import may_grow
 from modelcheck.running.reporter import Reporter
@@ -74,7 +74,7 @@ class TerminalReporter(Reporter):
     _report: Report | None = None
     _earlier_bugs: int = 0
 
-    def begin_file(self, file: LoadedFile, names: Sequence[str]) -> None:
+    def begin_file(self, file: File, names: Sequence[str]) -> None:
         """Print the heading of a file, of which the named checks or all will be shown."""
         self._columns = columns_of(file, selected_checks(file, names))
         self.out.files.setdefault(file.path, {"checks": []})
@@ -95,7 +95,7 @@ class TerminalReporter(Reporter):
     def searched(self, outcome: Outcome) -> None:
         self.out.count(outcome)
 
-    def verdict(self, file: LoadedFile, outcome: Outcome) -> None:
+    def verdict(self, file: File, outcome: Outcome) -> None:
         self._shown = outcome
         layout = self.out.report_options
         with self.out.guarded(f"report of {outcome.check.name} of {file.path}"):
@@ -109,7 +109,7 @@ class TerminalReporter(Reporter):
         with stages(name) as bar:
             yield partial(bar.show, "looking for other causes")
 
-    def check_finished(self, file: LoadedFile, outcome: Outcome) -> None:
+    def check_finished(self, file: File, outcome: Outcome) -> None:
         stage = f"report of {outcome.check.name} of {file.path}"
         has_news = outcome is not self._shown
         self.out.count(outcome)
@@ -129,7 +129,7 @@ class TerminalReporter(Reporter):
     def file_finished(self, result: FileResult) -> None:
         self.show_summary(result.file, FileSummary.of(result))
 
-    def show_summary(self, file: LoadedFile, summary: FileSummary) -> None:
+    def show_summary(self, file: File, summary: FileSummary) -> None:
         """Print the assumptions and warnings that concern a file as a whole."""
         self.out.say_notes(summary.assumed)
         self.out.report(file.warnings)
@@ -157,7 +157,7 @@ class TerminalReporter(Reporter):
         for paragraph in cause_paragraphs(outcome, new, self.out.report_options.width):
             self.out.say_apart(paragraph)
 
-    def _show_other_sizes(self, file: LoadedFile, outcome: Outcome) -> None:
+    def _show_other_sizes(self, file: File, outcome: Outcome) -> None:
         if lines := other_sizes_lines(outcome):
             self.out.say("\n".join(lines))
         if (failed := failed_larger_instance(outcome, self.options)) is not None:
@@ -166,7 +166,7 @@ class TerminalReporter(Reporter):
             self.out.tally(report.status, selected=False)
             self.out.show(report)
 
-    def _final_report(self, file: LoadedFile, outcome: Outcome, *, has_bug: bool) -> Report:
+    def _final_report(self, file: File, outcome: Outcome, *, has_bug: bool) -> Report:
         """Build the report for the JSON document and the CI files, with all causes and sizes."""
         from modelcheck.commands.ci_files import BUG_SUMMARY  # slow to load
 
@@ -185,7 +185,7 @@ class TerminalReporter(Reporter):
 
 
 def report_of(
-    file: LoadedFile,
+    file: File,
     outcome: Outcome,
     options: CheckOptions,
     layout: ReportOptions,
@@ -199,7 +199,7 @@ def report_of(
     if layout.pages:
         from modelcheck.browse.static_report import with_pages  # slow to load
 
-        assert isinstance(file, api.File)
+        assert isinstance(file, File)
         name = outcome.check.name
         with layout.guard(f"pages of {name} of {file.path}"):
             command = partial(options.command, shipped.called(file.path), name, verb="browse")

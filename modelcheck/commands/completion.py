@@ -49,7 +49,7 @@ def files_or_names(
 
 def _offer(begun: str, names: list[str]) -> list[CompletionItem]:
     """Return the names and the files that begin with `begun`."""
-    from modelcheck import shipped
+    from modelcheck.loading import shipped
 
     paths = sorted(glob.glob(f"{glob.escape(begun)}*"))
     words = [*names, *(each for each in paths if each.endswith(shipped.SUFFIX))]
@@ -65,10 +65,10 @@ def _offer(begun: str, names: list[str]) -> list[CompletionItem]:
 
 def _declared(path: str, kind: str, begun: str) -> list[str]:
     """Return the names of a file's checks or proofs that begin with `begun`."""
-    from modelcheck import api, shipped
     from modelcheck.diagnostics import SpecError
+    from modelcheck.loading import loader, shipped
 
     with suppress(SpecError):  # a shell has no place for a diagnostic
-        source = api.read_source(shipped.find(os.path.expanduser(path)))
-        return [each for each in api.declared_names(source, kind) if each.startswith(begun)]
+        source = loader.read_source(shipped.find(os.path.expanduser(path)))
+        return [each for each in loader.declared_names(source, kind) if each.startswith(begun)]
     return []

@@ -7,7 +7,6 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import stages
@@ -19,6 +18,7 @@ from modelcheck.conformance.logs.report import log_report
 from modelcheck.conformance.logs.result import LogResult
 from modelcheck.conformance.records.mapping import MappingFunction, load_function
 from modelcheck.lazy_attrs import frozen
+from modelcheck.loading.file import File
 from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
@@ -40,7 +40,7 @@ class Conforming:
 
     def check_logs(
         self,
-        file: api.File,
+        file: File,
         check: str,
         logs: Sequence[str],
         *,
@@ -92,7 +92,7 @@ class Conforming:
     def check_histories(
         self,
         object: str,
-        file: api.File | None,
+        file: File | None,
         logs: Sequence[str],
         svg: Path | None,
         *,

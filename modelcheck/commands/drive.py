@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-from modelcheck import api
 from modelcheck.commands.console import Console, write_file
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import terminal_width
@@ -14,6 +13,7 @@ from modelcheck.conformance.drive.adapters.json_lines import child_adapter
 from modelcheck.conformance.drive.driver import drive_adapter
 from modelcheck.conformance.drive.options import DriveOptions
 from modelcheck.conformance.drive.subject import Subject
+from modelcheck.loading.file import File
 from modelcheck.running.options import CheckOptions
 from modelcheck.text import visible
 
@@ -21,7 +21,7 @@ from modelcheck.text import visible
 def drive_command(
     options: CheckOptions,
     out: Console,
-    file: api.File,
+    file: File,
     check: str,
     drive_options: DriveOptions,
     *,

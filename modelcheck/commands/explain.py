@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import click
 
-from modelcheck import shipped
 from modelcheck.commands.terminal import terminal_width
 from modelcheck.diagnostics import SpecError, did_you_mean
+from modelcheck.loading import shipped
 from modelcheck.report.help import explanations, glossary, reference_pages, topics
 from modelcheck.text import WIDTH, visible
 
@@ -43,7 +43,7 @@ def _assumptions_of(phrase: str) -> str:
     is_module = phrase[:1].isupper()
     if not (is_path or is_module or "_" in phrase):
         return ""
-    from modelcheck.api import assumption_pages as pages  # it loads the checker
+    from modelcheck.loading import assumption_pages as pages  # it loads the checker
 
     try:
         if is_path:

@@ -9,7 +9,6 @@ from codecs import BOM_UTF8
 from collections.abc import Sequence
 from pathlib import Path
 
-from modelcheck import api, shipped
 from modelcheck.commands.console import rejecting_unwritable
 from modelcheck.commands.terminal import (
     AS_EXPECTED,
@@ -20,6 +19,7 @@ from modelcheck.commands.terminal import (
     write,
 )
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader, shipped
 from modelcheck.report import snippet
 from modelcheck.text import visible
 from modelcheck.writing import write_inside
@@ -53,7 +53,7 @@ def _formatted(path: str, data: bytes) -> str:
     # An editor hides a byte order mark from the language server and writes it back on saving.
     # If this command removed it, a file formatted in the editor would never pass `--check`.
     mark = "\ufeff" if data.startswith(BOM_UTF8) else ""
-    return mark + api.format_source(api.decode(path, data))
+    return mark + loader.format_source(loader.decode(path, data))
 
 
 def _format_input(only_check: bool) -> int:

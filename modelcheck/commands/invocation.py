@@ -77,7 +77,7 @@ def _read_settings(settings: SettingsGroup, out: Console) -> Settings | None:
     """Read `-D`, `--without` and `--faults`. Report an error in them, and return None then."""
     # This loads the front end, which takes a while. By now stale reports have been emptied, and
     # `--total-seconds` is running.
-    from modelcheck.api.settings import read_options
+    from modelcheck.loading.settings import read_options
 
     removed = ((rule, "without") for rule in settings.without)
     try:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck import api, shipped
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import Loader
 from modelcheck.commands.terminal import Printer
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.report.checks.words import expectation
 from modelcheck.report.proofs.text import claim
 from modelcheck.text import visible
@@ -24,7 +25,7 @@ def list_files(files: Sequence[str]) -> int:
     return out.code
 
 
-def _listing(file: api.File) -> str:
+def _listing(file: File) -> str:
     """Format a file's name and protocol, and a line for each of its checks and proofs."""
     rows = [
         (each.name, "expect " + ", ".join(map(expectation, each.expectations)), str(each.settings))

@@ -9,9 +9,11 @@ from pathlib import Path
 import click
 from attrs import Factory
 
-from modelcheck import api, shipped
 from modelcheck.commands.console import Console
 from modelcheck.lazy_attrs import define, frozen
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File, unknown_check
+from modelcheck.loading.loader import load_file
 from modelcheck.model.effort import charged_to
 from modelcheck.model.model import Check
 from modelcheck.report.usage_errors import ambiguous_argument, unknown_proof
@@ -46,11 +48,11 @@ class Loader:
 
     out: Console
     proofs: bool = False
-    files: list[api.File] = Factory(list)
-    inside: list[api.File] = Factory(list)
+    files: list[File] = Factory(list)
+    inside: list[File] = Factory(list)
     _paths: set[str] = Factory(set)
 
-    def load(self, selection: Selection) -> list[tuple[api.File, list[str]]]:
+    def load(self, selection: Selection) -> list[tuple[File, list[str]]]:
         """Load the selected files; return each with its selected names, or none to mean all.
 
         The first argument is a file. A later bare word is a name if a loaded file has a check
@@ -76,7 +78,7 @@ class Loader:
         known = self._names(*self.files)
         if not self.out.codes:  # else the name may be in a file that cannot be read
             self.out.report(
-                unknown_proof(w, known) if self.proofs else api.unknown_check(w, self.files)
+                unknown_proof(w, known) if self.proofs else unknown_check(w, self.files)
                 for w in words
                 if w not in known
             )
@@ -93,7 +95,7 @@ class Loader:
                     self.out.announce(file.path, declared.name, declared.span)
         return selected
 
-    def to_check(self, selection: Selection) -> list[tuple[api.File, list[str]]]:
+    def to_check(self, selection: Selection) -> list[tuple[File, list[str]]]:
         """Load like `load`, but skip libraries found in a directory unless nothing else remains."""
         selected = self.load(selection)
         return [
@@ -114,7 +116,7 @@ class Loader:
         others = (shipped.on_disk(each) for each in selection.arguments if each != word)
         return None if path.is_file() and path in others else path
 
-    def _names(self, *files: api.File) -> list[str]:
+    def _names(self, *files: File) -> list[str]:
         return [each.name for f in files for each in (f.proofs if self.proofs else f.checks)]
 
     @charged_to("reading")
@@ -129,7 +131,7 @@ class Loader:
                     self._paths.add(real_path(path))
                     self.out.start_item()
                     with self.out.guarded(f"reading {path.as_posix()}"):
-                        self.files.append(api.load_file(path))
+                        self.files.append(load_file(path))
             found = shipped.find(argument)
             if found.is_dir():
                 self.inside += self.files[before:]
@@ -138,7 +140,7 @@ class Loader:
                 self.inside = [each for each in self.inside if real_path(each.path) != named]
 
 
-def load_single(out: Console, argument: str, otherwise: str) -> list[api.File]:
+def load_single(out: Console, argument: str, otherwise: str) -> list[File]:
     """Load the one file that an argument names; a list that is empty if loading failed.
 
     Raises click.UsageError with the message `otherwise` if the argument names several files.
@@ -159,7 +161,7 @@ def only_check(checks: Iterable[str]) -> str:
     return names[0]
 
 
-def instance(options: CheckOptions, out: Console, file: api.File, name: str) -> Check | None:
+def instance(options: CheckOptions, out: Console, file: File, name: str) -> Check | None:
     """Instantiate a check with the command line's overrides; None after reporting an error."""
     out.start_item()
     with out.guarded(f"instance {name} of {file.path}"):

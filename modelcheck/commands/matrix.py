@@ -9,7 +9,6 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck import api, shipped
 from modelcheck.browse.documents import matrix_document
 from modelcheck.browse.page import page
 from modelcheck.callbacks import no_items
@@ -19,6 +18,8 @@ from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.repairs import find_repairs
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import Check, Model
 from modelcheck.model.view import Change
 from modelcheck.report import markup
@@ -50,7 +51,7 @@ class MatrixSearch:
     html: Path | None
     waivers: tuple[str, ...] = ()
 
-    def span(self, file: api.File, name: str | None) -> None:
+    def span(self, file: File, name: str | None) -> None:
         """Search and print a file's matrix, taking the other settings from the check `name`.
 
         Every other check of the file is run too, unless the command line changes its settings.
@@ -89,7 +90,7 @@ class MatrixSearch:
                 if cells:
                     self._show(file, name, Matrix.of(axes, cells, others, self.waivers))
 
-    def _repair(self, file: api.File, name: str) -> Model | None:
+    def _repair(self, file: File, name: str) -> Model | None:
         """Run a check, and print the changes of settings that repair its failed modules.
 
         Return its model if anything was said to hold, which then rests on the model's assumptions.
@@ -123,7 +124,7 @@ class MatrixSearch:
         is_repaired = any(Verdict.HOLDS in each.verdicts.values() for each in found)
         return outcome.check.model if is_repaired or outcome.says_holds else None
 
-    def _outside_table(self, file: api.File, cells: Sequence[tuple[Cell, Outcome]]) -> list[str]:
+    def _outside_table(self, file: File, cells: Sequence[tuple[Cell, Outcome]]) -> list[str]:
         """The checks that apply to this command line but belong to no cell."""
         done = {cell.check.name for cell, _ in cells if cell.named}
         unchanged = file.unchanged_checks(self.options.settings)
@@ -140,7 +141,7 @@ class MatrixSearch:
             self.out.count(outcome)
         return outcome
 
-    def _show(self, file: api.File, name: str, matrix: Matrix) -> None:
+    def _show(self, file: File, name: str, matrix: Matrix) -> None:
         if self.html:
             write_file(self.html, page(matrix_document(file, matrix)))
         if self.out.as_json:
@@ -165,7 +166,7 @@ class MatrixSearch:
             self.out.say_apart(markup.code_block(caveats) if markdown else caveats)
         self.out.remark(tables.cells_that_hold(matrix))
 
-    def _record_results(self, file: api.File, name: str, matrix: Matrix) -> None:
+    def _record_results(self, file: File, name: str, matrix: Matrix) -> None:
         """Count the checks of the file and the undecided cells; `name` is the check of the others.
 
         The table is the text of these reports, and the JSON entry of the matrix has their data.
@@ -179,7 +180,7 @@ class MatrixSearch:
             report = check_report(outcome, parts, file.path, lambda _: "")
             self.out.record(evolve(report, name=f"{name} with {tables.at(matrix, cell)}"))
 
-    def _record_caveats(self, file: api.File, matrix: Matrix) -> str:
+    def _record_caveats(self, file: File, matrix: Matrix) -> str:
         """Count the table as a result if it has a gap. Return the text for its caveats, or ""."""
         if not matrix.caveats.gaps:
             self.out.files.setdefault(file.path, {}).update(caveat_data("(matrix)", matrix.caveats))

@@ -13,10 +13,10 @@ from pathlib import Path
 
 import click
 
-from modelcheck import api, shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console, write_file
 from modelcheck.diagnostics import Diagnostic, SpecError, did_you_mean
+from modelcheck.loading import loader, shipped
 from modelcheck.running.options import CheckOptions
 from modelcheck.text import command_line, visible
 from modelcheck.writing import has_content
@@ -59,7 +59,7 @@ def new(options: CheckOptions, out: Console, starter: str | None, file: str | No
             advice = f"choose another name: `{other}`"
             headline = f"cannot write `{name}`: the file already exists"
             raise SpecError([Diagnostic("unwritable-file", headline, help=(advice,))])
-        loaded = api.load_file(path)
+        loaded = loader.load_file(path)
         Checking(options, out).check_file(loaded)
         out.summarize()
         out.say(_next_steps(name, loaded.checks[-1].name, STARTERS[starter]))

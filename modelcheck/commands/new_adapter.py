@@ -6,18 +6,18 @@ import os
 import re
 from pathlib import Path
 
-from modelcheck import api, shipped
 from modelcheck.commands.console import Console, write_file
 from modelcheck.conformance.drive.adapters.skeleton import skeleton
 from modelcheck.conformance.tracking.broken_checks import broken_checks
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader, shipped
 from modelcheck.text import visible
 
 
 def new_adapter(out: Console, model: str) -> None:
     """Write a test file, named after the model, into the current directory."""
     with out.guarded(f"writing an adapter for {model}"):
-        file = api.load(model)
+        file = loader.load(model)
         file.require_checks()
         stem = re.sub(r"\W", "_", Path(file.path).stem)
         path = Path(f"test_{stem}.py")

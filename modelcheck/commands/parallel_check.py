@@ -17,12 +17,12 @@ from typing import Any, TypeAlias
 
 from attrs import Factory, evolve
 
-from modelcheck import api
 from modelcheck.checking.faults.causes import violations_with_faults
 from modelcheck.commands.check import Checking, chosen_checks
 from modelcheck.commands.check_reporter import FileSummary, report_of
 from modelcheck.commands.interruption import interruption
 from modelcheck.lazy_attrs import define, frozen
+from modelcheck.loading.file import File
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import StopReason
 from modelcheck.model.stopping import stopping_when
@@ -31,13 +31,12 @@ from modelcheck.report.reports import Report, ReportOptions
 from modelcheck.report.status import Columns
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Status
-from modelcheck.running.file import LoadedFile
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.reporter import Reporter
 from modelcheck.running.runner import Runner
 from modelcheck.worker_pool import WorkerPool, can_fork
 
-Files: TypeAlias = Sequence[tuple[api.File, Sequence[str]]]
+Files: TypeAlias = Sequence[tuple[File, Sequence[str]]]
 """Loaded files, each with the names of its selected checks."""
 
 _SECONDS_A_CHECK = 20
@@ -108,7 +107,7 @@ def check_files(checking: Checking, files: Files) -> None:
             raise
 
 
-def _show(checking: Checking, file: api.File, future: Future[_FileReports | None]) -> bool:
+def _show(checking: Checking, file: File, future: Future[_FileReports | None]) -> bool:
     """Print a worker's reports; return false if it has none, or has raised or died."""
     if not future.done() or future.exception() is not None or (checked := future.result()) is None:
         return False
@@ -158,7 +157,7 @@ class _WorkerReporter(Reporter):
         if violations_with_faults(outcome):  # their causes need further searches
             raise _LeftToMainProcess
 
-    def verdict(self, file: LoadedFile, outcome: Outcome) -> None:
+    def verdict(self, file: File, outcome: Outcome) -> None:
         job = self.job
         with stopping_when(self._deadline.is_over):
             report = report_of(file, outcome, job.options, job.report_options, self.columns)

@@ -75,8 +75,8 @@ class Program(click.Group):
         word = args[0]
         if word in self.commands or word.startswith("-") or ctx.resilient_parsing:
             return super().resolve_command(ctx, args)
-        from modelcheck import shipped
         from modelcheck.diagnostics import did_you_mean
+        from modelcheck.loading import shipped
 
         if word.endswith(shipped.SUFFIX) or os.path.dirname(word) or shipped.look_up(word):
             return super().resolve_command(ctx, ["check", *args])

@@ -8,7 +8,6 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck import api, shipped
 from modelcheck.commands import bug_report
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -21,6 +20,8 @@ from modelcheck.commands.terminal import (
     terminal_width,
 )
 from modelcheck.lazy_attrs import frozen
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import Check
 from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.report.checks.report import bounded_report
@@ -29,6 +30,7 @@ from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.usage_errors import no_checks, no_proof_blocks
 from modelcheck.results.proof import Interrupted, ProofResult
 from modelcheck.running.options import CheckOptions
+from modelcheck.running.proofs import run_bounded, run_proofs
 from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.text import command_line
@@ -90,7 +92,7 @@ class Proving:
                 continue
             self._prove_all(file, names or [each.name for each in file.proofs] or [None])
 
-    def _prove_all(self, file: api.File, names: Sequence[str | None]) -> None:
+    def _prove_all(self, file: File, names: Sequence[str | None]) -> None:
         """Run the proofs of one file. None stands for the default proof."""
         self.out.heading(shipped.called(file.path))
         for name in names:
@@ -99,7 +101,7 @@ class Proving:
             with self.out.guarded(_stage(file, name)):
                 self._prove_one(file, name)
 
-    def _prove_one(self, file: api.File, name: str | None) -> None:
+    def _prove_one(self, file: File, name: str | None) -> None:
         early: ProofResult | None = None
 
         def show_early(proof_result: ProofResult) -> None:
@@ -114,7 +116,7 @@ class Proving:
         try:
             with stages(name or shipped.called(file.path)) as bar:
                 replaced = self.options.settings
-                (proof_result,) = api.prove(
+                (proof_result,) = run_proofs(
                     file,
                     name,
                     self._starting_now(),
@@ -136,7 +138,7 @@ class Proving:
         else:
             self._show(file, name, proof_result, early)
 
-    def _report_bug(self, file: api.File, name: str | None, disagreement: Disagreement) -> None:
+    def _report_bug(self, file: File, name: str | None, disagreement: Disagreement) -> None:
         """Report that the solver and a search contradict each other, and save a reproducer."""
         self.out.codes.append(report_bug(_stage(file, name), disagreement))
         arguments = [*filter(None, [name]), *map(shlex.quote, self.options.words)]
@@ -145,7 +147,7 @@ class Proving:
         complain(f"  saved in {directory.name}")
 
     def _show(
-        self, file: api.File, name: str | None, proof_result: ProofResult, early: ProofResult | None
+        self, file: File, name: str | None, proof_result: ProofResult, early: ProofResult | None
     ) -> None:
         """Report a proof, of which an early result may have been shown."""
         if self.verdicts is not None:
@@ -178,9 +180,9 @@ class Proving:
                     with self.out.guarded(f"bounded search of {name} of {file.path}"):
                         self._search_one(file, check, bound)
 
-    def _search_one(self, file: api.File, check: Check, bound: int) -> None:
+    def _search_one(self, file: File, check: Check, bound: int) -> None:
         with stages(check.name, "steps") as bar:
-            outcome = api.bounded(
+            outcome = run_bounded(
                 check,
                 bound,
                 self._starting_now(),
@@ -189,7 +191,7 @@ class Proving:
         command = self._command(file, check.name, "--bounded", str(bound))
         self.out.add(bounded_report(outcome, bound, self.out.report_options, file.path, command))
 
-    def _command(self, file: api.File, name: str | None, *mode: str) -> str:
+    def _command(self, file: File, name: str | None, *mode: str) -> str:
         words = ["modelcheck", "prove", *mode]
         given = self.proof_options
         default = ProofOptions()
@@ -201,5 +203,5 @@ class Proving:
         return command_line([*words, *self.options.words])
 
 
-def _stage(file: api.File, name: str | None) -> str:
+def _stage(file: File, name: str | None) -> str:
     return f"the default proof of {file.path}" if name is None else f"proof {name} of {file.path}"

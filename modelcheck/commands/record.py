@@ -6,13 +6,14 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path, PurePath
 
-from modelcheck import api, shipped
 from modelcheck.commands.check import Checking, chosen_checks
 from modelcheck.commands.console import Console, rejecting_unwritable
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import line_width
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import ExpectHolds
 from modelcheck.report.caveats import declared_lines
 from modelcheck.report.checks import markdown, recorded, summary
@@ -53,7 +54,7 @@ class Recording:
                     raise SpecError([_not_ours(index)])
         return not self.out.codes
 
-    def record(self, file: api.File, names: Sequence[str] = ()) -> None:
+    def record(self, file: File, names: Sequence[str] = ()) -> None:
         """Run the file's checks, or the named ones, and write their traces to disk.
 
         If all were asked for, the record of a check that shows nothing any more is removed; what
@@ -130,7 +131,7 @@ class Recording:
                     remove_if_sealed(self.into, path)
 
 
-def worth_keeping(file: api.File, outcome: Outcome) -> list[PropertyResult]:
+def worth_keeping(file: File, outcome: Outcome) -> list[PropertyResult]:
     """Return the results to record for a check: expected violations, then `reachable` witnesses.
 
     A witness is recorded if the check lists its property, or if the check is the first in its file

@@ -11,8 +11,6 @@ from pathlib import Path
 
 from attrs import field
 
-from modelcheck import api
-from modelcheck.api.records import file_of, read_record, record_paths
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -22,6 +20,9 @@ from modelcheck.diagnose.replay import (
     follow,
 )
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
+from modelcheck.loading.records import file_of, read_record, record_paths
 from modelcheck.model.model import Check
 from modelcheck.report.checks.replay import replay_report
 from modelcheck.results.outcome import Outcome
@@ -35,7 +36,7 @@ class Replay:
 
     options: CheckOptions
     out: Console
-    _load: Callable[[str], api.File] = field(factory=lambda: cache(api.load), init=False)
+    _load: Callable[[str], File] = field(factory=lambda: cache(loader.load), init=False)
 
     def replay(self, argument: str) -> None:
         """Replay the record at a path, or all below a directory."""

@@ -6,27 +6,29 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck import api, shipped
 from modelcheck.commands.console import Console
 from modelcheck.commands.loader import instance
 from modelcheck.commands.terminal import stages
 from modelcheck.diagnose.empty_check import no_initial_state
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report.checks.report import simulation_report
 from modelcheck.results.sample import SimulationResult
 from modelcheck.running.options import CheckOptions
+from modelcheck.running.simulation import run_simulation
 
 
 def simulate(
-    options: CheckOptions, out: Console, file: api.File, name: str, simulation: SimulationOptions
+    options: CheckOptions, out: Console, file: File, name: str, simulation: SimulationOptions
 ) -> None:
     """Simulate a check and print the result. Raises KeyboardInterrupt after an interruption."""
     if (check := instance(options, out, file, name)) is None:
         return
     with out.guarded(f"simulation of {name} of {file.path}"):
         with stages(name, "runs") as bar:
-            result = api.simulate(
+            result = run_simulation(
                 check,
                 simulation,
                 lambda runs, steps: bar.show_or_leave(f"{steps:,} steps", runs, simulation.wanted),

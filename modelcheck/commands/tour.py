@@ -13,10 +13,10 @@ from typing import Any
 
 import click
 
-from modelcheck import shipped
 from modelcheck.commands.interruption import interruption
 from modelcheck.commands.terminal import Printer, terminal_width, worst
 from modelcheck.lazy_attrs import frozen
+from modelcheck.loading import shipped
 from modelcheck.text import wrap_prose
 
 

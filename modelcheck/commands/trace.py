@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 
-from modelcheck import api, shipped
 from modelcheck.browse.documents import finding_document
 from modelcheck.browse.page import page
 from modelcheck.commands.check import Checking, remarks
@@ -15,6 +14,8 @@ from modelcheck.commands.terminal import line_width, terminal_width
 from modelcheck.diagnose.why_not import unknown_property
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import Check
 from modelcheck.model.stopping import running_to_the_end
 from modelcheck.report.caveats import caveat_data
@@ -48,7 +49,7 @@ class Tracing:
     html: Path | None = None
     theme: Theme = "auto"
 
-    def trace(self, file: api.File, name: str, wanted: Sequence[str]) -> None:
+    def trace(self, file: File, name: str, wanted: Sequence[str]) -> None:
         """Run a check and show the traces of the `wanted` properties, or else the most relevant."""
         shown = tuple(wanted) if wanted and not self.out.as_json else None  # JSON has all traces
         outcome = Checking(self.options, self.out).run(file, name, until=wanted, traced=shown)
@@ -89,7 +90,7 @@ class Tracing:
     def _picture(self, check: Check, result: PropertyResult) -> Picture:
         return picture_of_finding(check, result, full=self.full, only=self.only)
 
-    def _write(self, file: api.File, outcome: Outcome, traced: Sequence[PropertyResult]) -> None:
+    def _write(self, file: File, outcome: Outcome, traced: Sequence[PropertyResult]) -> None:
         check = outcome.check
         if not traced:
             self.out.say("there is no trace, so nothing was written")

@@ -8,8 +8,6 @@ from pathlib import Path
 
 from attrs import field
 
-from modelcheck import api, shipped
-from modelcheck.api.records import file_of, read_record, record_paths
 from modelcheck.browse.documents import record_document
 from modelcheck.browse.page import Document, page
 from modelcheck.browse.static_report import INDEX, entry, record_entry, record_pages, write_report
@@ -20,6 +18,9 @@ from modelcheck.commands.trace import Tracing
 from modelcheck.diagnose.replay import Departure, Opened, ReplayResult, open_run
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import loader, shipped
+from modelcheck.loading.file import File
+from modelcheck.loading.records import file_of, read_record, record_paths
 from modelcheck.model.model import Check
 from modelcheck.report.checks import words
 from modelcheck.report.checks.finding_picture import picture_of_finding
@@ -41,7 +42,7 @@ class TracingRecords(Tracing):
     A run that no longer fits its model is shown up to that step, and makes the exit code 1.
     """
 
-    _load: Callable[[str], api.File] = field(factory=lambda: cache(api.load), init=False)
+    _load: Callable[[str], File] = field(factory=lambda: cache(loader.load), init=False)
 
     def show(self, argument: Path, wanted: Sequence[str]) -> None:
         """Show the first run of each record at a path, or the runs of the `wanted` properties."""
@@ -80,7 +81,7 @@ class TracingRecords(Tracing):
             if result.trace is not None:
                 self._show_run(file, opened, [path.as_posix(), name, *self.options.words])
 
-    def _check(self, path: Path, recorded: Recorded) -> tuple[api.File, Check]:
+    def _check(self, path: Path, recorded: Recorded) -> tuple[File, Check]:
         """Load a record's check with the command line's overrides. Raises Departure, SpecError."""
         self.out.start_item()
         file = file_of(recorded, path, self._load)
@@ -95,7 +96,7 @@ class TracingRecords(Tracing):
         self.out.count(result)
         self.out.show(replay_report(result, self.out.report_options, path.as_posix()))
 
-    def _show_run(self, file: api.File, opened: Opened, arguments: Sequence[str]) -> None:
+    def _show_run(self, file: File, opened: Opened, arguments: Sequence[str]) -> None:
         """Print or write a run; `arguments` select it on a command line."""
         check = opened.check
         result = opened.result

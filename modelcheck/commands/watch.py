@@ -14,7 +14,6 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TypeAlias
 
-from modelcheck import import_paths, shipped
 from modelcheck.commands.check import Checking
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -22,6 +21,7 @@ from modelcheck.commands.loader import Loader, Selection
 from modelcheck.commands.terminal import write
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import import_paths, shipped
 from modelcheck.model.effort import effort_so_far
 from modelcheck.report.checks.summary import result
 from modelcheck.running.options import CheckOptions

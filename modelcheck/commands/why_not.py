@@ -7,7 +7,6 @@ from contextlib import suppress
 from itertools import islice
 from typing import Any
 
-from modelcheck import api
 from modelcheck.checking.nearest_enabled import Enabling, first_taken, nearest_from
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
@@ -31,6 +30,7 @@ from modelcheck.diagnose.why_not import (
 )
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import define, frozen
+from modelcheck.loading.file import File
 from modelcheck.model.model import Action, Check
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.model.values import State, show
@@ -84,7 +84,7 @@ class WhyNot:
     at: int | None
     trace: str | None
 
-    def ask(self, file: api.File, name: str, action_name: str, arguments: Sequence[str]) -> None:
+    def ask(self, file: File, name: str, action_name: str, arguments: Sequence[str]) -> None:
         """Print why an action of the check `name` is disabled.
 
         arguments  as the user wrote them, `_` for any value; empty for all choices
@@ -109,7 +109,7 @@ class WhyNot:
 
     # --- where ---
 
-    def _place(self, file: api.File, check: Check) -> _Place | None:
+    def _place(self, file: File, check: Check) -> _Place | None:
         """The state that is asked about; None if a limit came first, which has been reported."""
         if self.at is None and self.trace is None:
             states = Semantics(check.model).initial_states()

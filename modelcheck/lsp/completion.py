@@ -14,8 +14,8 @@ from typing import Final, NamedTuple
 
 from attrs import evolve
 
-from modelcheck import api, import_paths
 from modelcheck.diagnostics import Collector, SpecError
+from modelcheck.loading import import_paths, loader
 from modelcheck.lsp.hover import written
 from modelcheck.lsp.index import declared_by
 from modelcheck.lsp.workspace import Analysis, Workspace
@@ -215,7 +215,7 @@ def _probe(
     uses = Uses()
     with suppress(SpecError):
         file = evolve(analysis.parsed, declarations=declarations)
-        api.load_tree(analysis.source, file, workspace.read_import, uses)
+        loader.load_tree(analysis.source, file, workspace.read_import, uses)
     return uses.unknown.get(_PROBE, (None, None))
 
 

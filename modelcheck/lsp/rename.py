@@ -10,7 +10,7 @@ from bisect import bisect_left
 from collections.abc import Collection
 from pathlib import Path
 
-from modelcheck import shipped
+from modelcheck.loading import shipped
 from modelcheck.lsp.index import BOUND, WORD, Place, Symbol
 from modelcheck.lsp.workspace import Analysis, Workspace
 from modelcheck.parse import tree

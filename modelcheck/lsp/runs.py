@@ -17,9 +17,9 @@ from typing import Any, Final
 
 from attrs import Factory
 
-from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, Label, Severity, SpecError
 from modelcheck.lazy_attrs import define
+from modelcheck.loading import loader
 from modelcheck.lsp.workspace import Analysis
 from modelcheck.source import Span
 
@@ -179,5 +179,5 @@ def _qualifications(document: dict[str, Any]) -> Iterator[str]:
 
 def _saved(path: str) -> list[str] | None:
     with suppress(SpecError):
-        return api.read_source(Path(path)).text.splitlines()
+        return loader.read_source(Path(path)).text.splitlines()
     return None

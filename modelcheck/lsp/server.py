@@ -23,8 +23,8 @@ from pygls.exceptions import FeatureNotificationError, JsonRpcException
 from pygls.lsp.server import LanguageServer
 from pygls.uris import from_fs_path, to_fs_path
 
-from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, Severity, SpecError
+from modelcheck.loading import loader
 from modelcheck.lsp import positions, rename
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.hover import hover
@@ -371,7 +371,7 @@ def _completion(ls: Server, params: lsp.CompletionParams) -> list[lsp.Completion
 def _format(ls: Server, params: lsp.DocumentFormattingParams) -> list[lsp.TextEdit]:
     source = ls.files.source(_path(params.text_document.uri))
     try:
-        text = api.format_source(source)
+        text = loader.format_source(source)
     except SpecError:
         return []  # its diagnostics say why
     whole = ls.range(Span(source, 0, len(source.text)))

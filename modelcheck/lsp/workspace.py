@@ -11,10 +11,11 @@ from pathlib import Path
 
 from attrs import Factory
 
-from modelcheck import api, import_paths, shipped
 from modelcheck.diagnostics import Collector, Diagnostic, Severity, SpecError
 from modelcheck.lazy_attrs import define
 from modelcheck.lint.lint import no_fairness
+from modelcheck.loading import import_paths, loader, shipped
+from modelcheck.loading.file import File
 from modelcheck.lsp.index import Index, index_of
 from modelcheck.model.model import Model
 from modelcheck.parse import tree
@@ -39,7 +40,7 @@ class Analysis:
     source: Source
     parsed: tree.File
     uses: Uses = Factory(Uses)
-    file: api.File | None = None
+    file: File | None = None
     imports: dict[tuple[str, str], Source | None] = Factory(dict)
     models: dict[str, Model | None] = Factory(dict)
     diagnostics: tuple[Diagnostic, ...] = ()
@@ -104,7 +105,7 @@ class Workspace:
         if text is None:  # the editor may have opened the file through a link
             by_real_path = {real_path(each): text for each, text in self.buffers.copy().items()}
             text = by_real_path.get(real_path(path))
-        return Source(path, api.read_source(Path(path)).text if text is None else text)
+        return Source(path, loader.read_source(Path(path)).text if text is None else text)
 
     def analysis(self, path: str) -> Analysis:
         """Return the analysis of a file, cached until the file or an import changes.
@@ -148,7 +149,7 @@ class Workspace:
 
         # Resolve the declarations that parse, even if others do not, so that their names are known.
         try:
-            made.file = api.load_tree(source, made.parsed, read, made.uses)
+            made.file = loader.load_tree(source, made.parsed, read, made.uses)
             made.diagnostics = (*made.file.warnings, *made.file.proof_errors())
         except SpecError as error:
             made.diagnostics = error.diagnostics
@@ -210,4 +211,4 @@ def _saved_imports(path: str) -> list[str]:
 
 @lru_cache(maxsize=4096)
 def _imports(path: str, *_version: int) -> list[str]:
-    return import_paths.imports_in(api.read_source(Path(path)).text)
+    return import_paths.imports_in(loader.read_source(Path(path)).text)

@@ -527,7 +527,7 @@ class Check(Documented):
     baselines  given the name of a violated property, lists the settings that may explain it, most
              likely first. Each has a function that builds the check without it, or raises SpecError
     skipped  the names of the properties that the model lacks because it only follows a real system
-    origin   the file and settings that it was built from, for `running/file.py`; None if unknown
+    origin   the file and settings that it was built from, for `loading/file.py`; None if unknown
     """
 
     name: str

@@ -4,19 +4,19 @@ from __future__ import annotations
 
 from attrs import evolve
 
-from modelcheck import shipped
 from modelcheck.checking.faults.causes import CauseSearch, violations_with_faults
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import ExpectHolds
 from modelcheck.model.settings import Settings
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
-from modelcheck.running.file import LoadedFile
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.search import search_and_explain
 
 
-def cause_search(file: LoadedFile, outcome: Outcome, options: CheckOptions) -> CauseSearch | None:
+def cause_search(file: File, outcome: Outcome, options: CheckOptions) -> CauseSearch | None:
     """Prepare the search for the minimal sets of faults with which a check fails.
 
     Returns None if no unexpected violation has a fault in its trace. `options` are those with

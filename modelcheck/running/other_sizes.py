@@ -7,9 +7,9 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck import shipped
 from modelcheck.checking.grow import grow
 from modelcheck.checking.smaller_instances import at_any_size, largest_that_fits
+from modelcheck.loading import shipped
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds, ExpectScenario
 from modelcheck.model.settings import Settings

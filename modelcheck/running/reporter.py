@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.loading.file import File
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import Progress
-from modelcheck.running.file import LoadedFile
 from modelcheck.running.result import FileResult
 
 
@@ -33,14 +33,14 @@ class Reporter:
     def searched(self, outcome: Outcome) -> None:
         """The check's own search has ended."""
 
-    def verdict(self, file: LoadedFile, outcome: Outcome) -> None:
+    def verdict(self, file: File, outcome: Outcome) -> None:
         """The outcome is ready to be shown. What follows can take longer than the search."""
 
     def finding_causes(self, name: str) -> AbstractContextManager[Callable[[], bool]]:
         """Return the context of a search for causes, which provides a function that can stop it."""
         return nullcontext(self.should_stop)
 
-    def check_finished(self, file: LoadedFile, outcome: Outcome) -> None:
+    def check_finished(self, file: File, outcome: Outcome) -> None:
         """This is the final outcome. It follows every `verdict`, even after an exception."""
 
     def file_finished(self, result: FileResult) -> None:

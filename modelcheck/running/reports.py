@@ -7,9 +7,10 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck import shipped
 from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.lint.lint import no_fairness
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.larger_instances import larger_instances_lines
 from modelcheck.report.checks.report import check_report
@@ -18,12 +19,11 @@ from modelcheck.report.reports import Report, ReportOptions
 from modelcheck.report.status import UNALIGNED, Columns, result_line
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Status
-from modelcheck.running.file import LoadedFile
 from modelcheck.running.options import CheckOptions
 from modelcheck.text import command_line, plural
 
 
-def columns_of(file: LoadedFile, names: Sequence[str]) -> Columns:
+def columns_of(file: File, names: Sequence[str]) -> Columns:
     """Return the columns that align the result lines of these checks."""
     checks = ((check.name, check.expectations) for check in file.checks if check.name in names)
     return summary.columns_for(checks, file.reachable)

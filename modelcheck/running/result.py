@@ -6,10 +6,10 @@ from collections.abc import Mapping
 
 from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.lazy_attrs import frozen
+from modelcheck.loading.file import File
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.result import Result, Status
-from modelcheck.running.file import LoadedFile
 from modelcheck.running.options import CheckOptions
 
 
@@ -22,7 +22,7 @@ class FileResult(Result):
     gaps      the work that an error or an interruption has prevented
     """
 
-    file: LoadedFile
+    file: File
     options: CheckOptions
     outcomes: Mapping[str, Outcome]
     vacuity: tuple[Diagnostic, ...]

@@ -17,6 +17,7 @@ from modelcheck.checking.smaller_instances import is_too_large
 from modelcheck.diagnostics import Diagnostic
 from modelcheck.lazy_attrs import define
 from modelcheck.lint.lint import no_fairness
+from modelcheck.loading.file import File, selected_checks
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.model import ERROR_KINDS, Check, ExpectHolds
 from modelcheck.model.stopping import TRACE_GRACE_SECONDS, stopping_when
@@ -27,7 +28,6 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.results.progress import ANY_VIOLATION
 from modelcheck.running import other_sizes
 from modelcheck.running.causes import cause_search
-from modelcheck.running.file import LoadedFile, selected_checks
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.reporter import Reporter
 from modelcheck.running.result import FileResult
@@ -49,7 +49,7 @@ class Runner:
     _deadline: Deadline = field(factory=Deadline, init=False)
     _has_tried_smaller: bool = field(default=False, init=False)
 
-    def run_file(self, file: LoadedFile, names: Sequence[str] = ()) -> FileResult:
+    def run_file(self, file: File, names: Sequence[str] = ()) -> FileResult:
         """Run the named checks of a file, or all, and examine their outcomes together."""
         outcomes: list[Outcome] = []
         try:
@@ -62,14 +62,14 @@ class Runner:
             raise
         return self.finish_file(file, outcomes, names)
 
-    def run_check(self, file: LoadedFile, name: str) -> Outcome | None:
+    def run_check(self, file: File, name: str) -> Outcome | None:
         """Take the check `name` through all stages."""
         check = self.instantiate(file, name)
         if check is None:
             return None
         return self.run_instance(file, check)
 
-    def run_instance(self, file: LoadedFile, check: Check) -> Outcome | None:
+    def run_instance(self, file: File, check: Check) -> Outcome | None:
         """Take a check that was instantiated with `options.settings` through the other stages."""
         outcome = self.search(file, check)
         if outcome is None:
@@ -93,7 +93,7 @@ class Runner:
             self.reporter.check_finished(file, outcome)
         return outcome
 
-    def instantiate(self, file: LoadedFile, name: str) -> Check | None:
+    def instantiate(self, file: File, name: str) -> Check | None:
         """Build the check `name` with the settings of the options."""
         options = self.options
         self.reporter.check_started()
@@ -106,7 +106,7 @@ class Runner:
 
     def search(
         self,
-        file: LoadedFile,
+        file: File,
         check: Check,
         *,
         until: Sequence[str] = (),
@@ -132,7 +132,7 @@ class Runner:
         return None
 
     def finish_file(
-        self, file: LoadedFile, outcomes: Sequence[Outcome], names: Sequence[str] = ()
+        self, file: File, outcomes: Sequence[Outcome], names: Sequence[str] = ()
     ) -> FileResult:
         """Examine the outcomes of a file's checks together, wherever these have run.
 
@@ -172,7 +172,7 @@ class Runner:
         ):
             yield lambda: should_stop() or self._is_over()
 
-    def _with_other_sizes(self, file: LoadedFile, outcome: Outcome, subject: str) -> Outcome:
+    def _with_other_sizes(self, file: File, outcome: Outcome, subject: str) -> Outcome:
         """Search larger or smaller instances, if any are called for, and add them to `outcome`."""
         options = self.options
         search = partial(self._search_resized, file, outcome.check.name)
@@ -190,7 +190,7 @@ class Runner:
         return outcome
 
     def _search_resized(
-        self, file: LoadedFile, name: str, options: CheckOptions, adapt: Callable[[Check], Check]
+        self, file: File, name: str, options: CheckOptions, adapt: Callable[[Check], Check]
     ) -> Outcome:
         """Search another instance of the check `name`: see `other_sizes.SearchResized`."""
         self._deadline = Deadline(options.limits.seconds)

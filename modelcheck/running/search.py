@@ -10,13 +10,13 @@ from functools import partial
 from attrs import evolve
 
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading.long_chains import rejecting_long_chains
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, has_only_scenarios
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.progress import Progress
-from modelcheck.running.long_chains import rejecting_long_chains
 
 ENGINES = ("native", "reference")
 """The names of the search engines; the first is the default."""

@@ -15,16 +15,14 @@ from modelcheck.diagnostics import Diagnostic, Severity
 from modelcheck.lint.accepted import acceptance_of
 from modelcheck.lint.hollow import hollow_warnings
 from modelcheck.lint.vacuity import file_warnings
+from modelcheck.loading.file import File
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.model import Check
 from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
-from modelcheck.running.file import LoadedFile
 from modelcheck.running.options import CheckOptions
 
 
-def vacuity_of(
-    file: LoadedFile, outcomes: Sequence[Outcome], options: CheckOptions
-) -> list[Diagnostic]:
+def vacuity_of(file: File, outcomes: Sequence[Outcome], options: CheckOptions) -> list[Diagnostic]:
     """Return the findings as warnings or as errors, as `options.vacuity` says."""
     is_whole_file = len(outcomes) == len(file.checks) and not options.settings
     if options.vacuity == "off" or (options.vacuity is None and not is_whole_file):

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.report.trace.violation import report
 from tests.differential.native.agreement import compare as compare_states
@@ -56,7 +56,7 @@ SLOW = (
     ids=lambda path: path.stem,
 )
 def test_case(path: Path) -> None:
-    file = api.load_file(path)
+    file = loader.load_file(path)
     assert file.checks, "a case says in a check what is right"
     for name in file:
         check = file[name]

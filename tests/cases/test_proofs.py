@@ -6,10 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.reference.replay import replay
 from modelcheck.report.proofs.counterexamples import run_of
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 
 # For each case the instance with the violation; None if the proof goes through.
 VIOLATED_IN = {
@@ -33,7 +34,7 @@ VIOLATED_IN = {
 @pytest.mark.slow
 @pytest.mark.parametrize("name", VIOLATED_IN)
 def test_a_proof_is_violated_exactly_if_some_instance_is(name: str) -> None:
-    (result,) = api.load_file(Path(__file__).with_name(f"{name}.model")).prove()
+    (result,) = run_proofs(loader.load_file(Path(__file__).with_name(f"{name}.model")))
     if VIOLATED_IN[name] is None:
         assert result.verdict is ProofVerdict.PROVED
         return

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.results.outcome import VIOLATED, Outcome
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_bounded, run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
@@ -25,9 +26,9 @@ def violations(outcome: Outcome) -> dict[str, int | None]:
 @pytest.mark.slow
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_bounded_search_agrees_and_nothing_false_is_proved(path: Path) -> None:
-    file = api.load_file(path)
+    file = loader.load_file(path)
     check = file[next(iter(file))]
     searched = plain_search(check, engine="reference", keep_going=True)
-    assert violations(api.bounded(check, searched.stats.depth)) == violations(searched)
-    for proved in file.prove(options=ProofOptions(suggest=False)) if file.proofs else ():
+    assert violations(run_bounded(check, searched.stats.depth)) == violations(searched)
+    for proved in run_proofs(file, options=ProofOptions(suggest=False)) if file.proofs else ():
         assert (proved.verdict is ProofVerdict.PROVED) == (not violations(searched))

@@ -19,10 +19,12 @@ if TYPE_CHECKING:
 
 def verdicts(path: Path) -> dict[str, Any]:
     """For each check and each proof of the file, by name, what is decided."""
-    from modelcheck import SpecError, api
+    from modelcheck import SpecError
+    from modelcheck.loading import loader
+    from modelcheck.running.proofs import run_proofs
     from modelcheck.solver.queries import ProofOptions
 
-    file = api.load_file(path)
+    file = loader.load_file(path)
     decided: dict[str, Any] = {}
     for name in file:
         try:
@@ -31,7 +33,7 @@ def verdicts(path: Path) -> dict[str, Any]:
             decided[f"check {name}"] = [each.id for each in refused.diagnostics]
     for proof in file.proofs:
         try:
-            (proved,) = api.prove(file, proof.name, ProofOptions(suggest=False))
+            (proved,) = run_proofs(file, proof.name, ProofOptions(suggest=False))
             lines = [each.verdict.name for each in proved.goal_results]
             decided[f"proof {proof.name}"] = [proved.verdict.name, *lines]
         except SpecError as refused:

@@ -10,10 +10,12 @@ from __future__ import annotations
 import sys
 from random import Random
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.proof import ProofResult
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.solver.task import Task
@@ -66,16 +68,16 @@ def drawn(seed: int) -> str:
     return _HEAD + "\n".join(lines) + "\n"
 
 
-def loaded(text: str) -> api.File:
-    return api.load_source(Source("ranked.model", text))
+def loaded(text: str) -> File:
+    return loader.load_source(Source("ranked.model", text))
 
 
 def proved(text: str) -> ProofResult:
-    (result,) = loaded(text).prove(None, ProofOptions(suggest=False))
+    (result,) = run_proofs(loaded(text), None, ProofOptions(suggest=False))
     return result
 
 
-def holds(file: api.File, name: str) -> bool:
+def holds(file: File, name: str) -> bool:
     """Whether the referee finds the property true in every check."""
     outcomes = (plain_search(file[each], engine="reference", keep_going=True) for each in file)
     return all(each[name].verdict is Verdict.HOLDS for each in outcomes)

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.solver.formulas.scalars import Unsupported
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
@@ -63,7 +63,7 @@ check only
 )
 def test_a_fresh_value_differs_from_one_that_a_random_type_holds(seed: int) -> None:
     text = generate(seed)
-    check = api.load_source(Source("hidden.model", text))["only"]
+    check = loader.load_source(Source("hidden.model", text))["only"]
     outcome = plain_search(check)
     assert outcome.as_expected, text
     compare(check, NEVER, threads=(1,))

@@ -7,7 +7,6 @@ from collections import Counter
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectHolds
@@ -17,6 +16,7 @@ from modelcheck.reference.replay import replay
 from modelcheck.results.outcome import VIOLATED, Verdict
 from modelcheck.results.reasons import Undecided
 from modelcheck.running.search import search
+from modelcheck.running.simulation import run_simulation
 from tests.differential.liveness.check_lasso import complaint
 from tests.fuzz.generate.loading import load
 from tests.fuzz.generate.population import FEW_STATES, model
@@ -31,7 +31,7 @@ def compare(seed: int) -> Counter[str]:
         right = plain_search(check, FEW_STATES, "reference", keep_going=True)
     except SpecError:  # it has no initial state, or grows for ever
         return Counter()
-    sampled = api.simulate(check, SimulationOptions(100, seed, 30, keep_going=True)).outcome
+    sampled = run_simulation(check, SimulationOptions(100, seed, 30, keep_going=True)).outcome
     simulated, seen = sampled.check.model, Counter[str]()
     for ours in sampled.results:
         if ours.verdict is Verdict.UNDECIDED or ours.kind == "scenario":

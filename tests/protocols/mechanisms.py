@@ -13,7 +13,8 @@ from pathlib import Path
 
 from attrs import frozen
 
-from modelcheck import api, shipped
+from modelcheck.loading import loader, shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import ExpectHolds
 from modelcheck.report.checks.summary import counts
 from modelcheck.report.checks.words import expectation, finding
@@ -67,9 +68,9 @@ def claims() -> list[Claim]:
 
 
 @cache
-def load(file: str) -> api.File:
+def load(file: str) -> File:
     """A shipped protocol by its name, called as it is from the working directory."""
-    return api.load_file(shipped.shown(PROTOCOLS / f"{file}.model"))
+    return loader.load_file(shipped.shown(PROTOCOLS / f"{file}.model"))
 
 
 @cache

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from attrs import frozen
 
-from modelcheck import api
+from modelcheck.loading.file import File
 from modelcheck.model.assumption import Assumption
 from modelcheck.model.model import ExpectHolds, ExpectProperty
 from modelcheck.model.proof import Proof
@@ -213,7 +213,7 @@ def _details(system: System) -> str:
     return "\n\n".join(paragraphs) + "\n"
 
 
-def _refined_stage(file: api.File) -> list[str]:
+def _refined_stage(file: File) -> list[str]:
     """Return a paragraph about the stage of a pipeline that the model refines, if there is one."""
     text = Path(file.path).read_text("utf-8")
     stage = re.search(r"^refines (\w+)\(input = ", text, re.MULTILINE)
@@ -228,7 +228,7 @@ def _refined_stage(file: api.File) -> list[str]:
     return [f"**Refines** the {link}, at the sizes of {_names(checks)}."]
 
 
-def _declared_assumptions(file: api.File) -> list[str]:
+def _declared_assumptions(file: File) -> list[str]:
     """Return the name, the condition and the doc comment of each assumption of the model."""
     source = Source(file.path, Path(file.path).read_text("utf-8"))
     declared = (each for each in parse(source).declarations if isinstance(each, tree.Assumption))
@@ -247,7 +247,7 @@ def _bullets(items: Iterable[str]) -> str:
     return "\n".join(f"- {item}" for item in items)
 
 
-def _checked_sizes(file: api.File, properties: tuple[str, ...]) -> list[str]:
+def _checked_sizes(file: File, properties: tuple[str, ...]) -> list[str]:
     """Return the numeric settings of the checks that expect the properties to hold."""
     checks = [each for each in file.checks if _expects_to_hold(each, properties)]
     declared = {each.name for each in file[checks[0].name].model.properties}

@@ -12,7 +12,8 @@ from typing import Any
 import pytest
 
 import modelcheck
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -173,8 +174,8 @@ def cases() -> list[Any]:
     ]
 
 
-def loaded(stage: str) -> api.File:
-    return api.load_source(Source("one_stage.model", PIPELINE.replace("STAGE", stage)))
+def loaded(stage: str) -> File:
+    return loader.load_source(Source("one_stage.model", PIPELINE.replace("STAGE", stage)))
 
 
 @pytest.mark.parametrize(("stage", "symptoms"), cases())

@@ -11,8 +11,9 @@ from functools import cache
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck import api
-from modelcheck.api.settings import as_overrides
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
+from modelcheck.loading.settings import as_overrides
 from modelcheck.model.model import Invariant, StepProperty
 from modelcheck.model.proof import Proof
 from modelcheck.model.settings import Settings
@@ -82,12 +83,12 @@ each_variant = pytest.mark.parametrize("variant", VARIANTS, ids=lambda v: f"{v.g
 
 
 @cache
-def edited(edit: tuple[str, str] | None) -> api.File:
+def edited(edit: tuple[str, str] | None) -> File:
     if edit is None:
         return load(MODEL)
     text = (PROTOCOLS / f"{MODEL}.model").read_text("utf-8")
     assert text.count(edit[0]) == 1
-    return api.load_source(Source("kafka_transactions.model", text.replace(*edit)))
+    return loader.load_source(Source("kafka_transactions.model", text.replace(*edit)))
 
 
 def induction_of(name: str, proof: Proof) -> Induction:

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Invariant
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 from modelcheck.source import Source
@@ -42,8 +43,8 @@ proof WithoutWitness
 @pytest.mark.nightly
 def test_no_loss_follows_from_an_existential_lemma() -> None:
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
-    file = api.load_source(Source("millwheel.model", text))
-    (result,) = api.prove(file, "WithoutWitness", ProofOptions(suggest=False))
+    file = loader.load_source(Source("millwheel.model", text))
+    (result,) = run_proofs(file, "WithoutWitness", ProofOptions(suggest=False))
     assert result.verdict is ProofVerdict.PROVED, result
 
 
@@ -51,7 +52,9 @@ def test_a_false_existential_lemma_is_not_proved_without_the_facts_about_sizes()
     """If the production needs a write of its own, `commit` adds no witness."""
     text = (PROTOCOLS / "streams" / "millwheel.model").read_text("utf-8") + PROOF
     text = text.replace("LATE: Column? = none", "LATE: Column? = Productions")
-    proof = open_proof(api.load_source(Source("millwheel.model", text)).resolved, "WithoutWitness")
+    proof = open_proof(
+        loader.load_source(Source("millwheel.model", text)).resolved, "WithoutWitness"
+    )
     counting = proof.model.property("ExactlyOnce.OneEffect")
     assert isinstance(counting, Invariant)
     queries = Induction(proof, proof.arguments[2], (counting,)).queries()

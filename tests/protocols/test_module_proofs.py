@@ -13,6 +13,7 @@ import pytest
 import modelcheck
 from modelcheck.resolve.declarations.parts import parts_of
 from modelcheck.resolve.proof import open_proof
+from modelcheck.running.proofs import run_proofs
 from tests.markers import nightly_if
 from tests.protocols.templates.test_templates import shipped
 
@@ -34,12 +35,12 @@ def test_every_module_and_every_lemma_has_a_proof() -> None:
     "name", nightly_if(lambda name: name not in ("rpc", "sql"), [path.stem for path in FILES])
 )
 def test_the_lemmas_of_a_module_are_proved(name: str) -> None:
-    (result,) = modelcheck.load(FILES[0].with_stem(name)).prove()
+    (result,) = run_proofs(modelcheck.load(FILES[0].with_stem(name)))
     assert result, modelcheck.describe(result)
 
 
 @pytest.mark.nightly
 @pytest.mark.parametrize("level", ["RepeatableRead", "Serializable"])
 def test_the_lemmas_of_sql_are_proved_at_the_other_isolation_levels(level: str) -> None:
-    (result,) = modelcheck.load(FILES[0].with_stem("sql")).prove(settings={"LEVEL": level})
+    (result,) = run_proofs(modelcheck.load(FILES[0].with_stem("sql")), settings={"LEVEL": level})
     assert result, modelcheck.describe(result)

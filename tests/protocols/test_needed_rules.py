@@ -16,8 +16,8 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck import api
-from modelcheck.api.settings import as_overrides
+from modelcheck.loading.file import File
+from modelcheck.loading.settings import as_overrides
 from modelcheck.model.model import ExpectProperty, Invariant
 from modelcheck.model.settings import Settings
 from modelcheck.reference.replay import replay
@@ -25,6 +25,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.results.query_subject import InductiveStep
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Effort, ProofOptions, ask
 from tests import declared
@@ -50,7 +51,7 @@ def broken_checks(name: str) -> list[str]:
     return [check for check, body in blocks if _FAILURE.search(body)]
 
 
-def expected_failures(file: api.File, check: str) -> set[str]:
+def expected_failures(file: File, check: str) -> set[str]:
     """The exactly-once properties that a check expects to fail."""
     (info,) = (each for each in file.checks if each.name == check)
     expected = (each for each in info.expectations if isinstance(each, ExpectProperty))
@@ -83,7 +84,7 @@ def test_the_proof_of_a_broken_variant_is_violated(name: str, check: str) -> Non
         pytest.skip("the check enables a fault that the proof assumes not to happen")
     switches = evolve(info.settings.excluding(proof.general).excluding_faults(), restrictions={})
 
-    (result,) = api.prove(file, proof.name, settings=switches)
+    (result,) = run_proofs(file, proof.name, settings=switches)
 
     assert result.verdict is ProofVerdict.VIOLATED
     assert not any(each.queries for each in result.lines), "the solver was not needed"
@@ -140,7 +141,7 @@ def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
 def test_the_proof_of_zab_is_violated_if_a_leader_selects_any_history() -> None:
     without = Settings(rules={"best_history": False})
 
-    (result,) = api.prove(loaded(ZAB), "AnySize", settings=without)
+    (result,) = run_proofs(loaded(ZAB), "AnySize", settings=without)
 
     assert result.verdict is ProofVerdict.VIOLATED
     runs = {met.name: met for each in result.lines for met in each.counterexamples}

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck.api.settings import as_overrides
+from modelcheck.loading.settings import as_overrides
 from modelcheck.model.model import Invariant
 from modelcheck.model.settings import Settings
 from modelcheck.proving.prove import prove

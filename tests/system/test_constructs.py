@@ -8,9 +8,9 @@ from urllib.parse import urlencode
 
 import pytest
 
-from modelcheck import api
 from modelcheck.browse.site import Site
 from modelcheck.conformance.drive.adapters.skeleton import skeleton
+from modelcheck.loading import loader
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
@@ -55,7 +55,7 @@ def test_a_process_and_its_connection_can_be_renamed_separately(old: str, new: s
 
 
 def test_an_adapter_is_not_asked_for_private_variables_or_fresh_values() -> None:
-    written = skeleton(api.load(MODEL)["small"], MODEL.name, is_shipped=False)
+    written = skeleton(loader.load(MODEL)["small"], MODEL.name, is_shipped=False)
     assert '"db.total"' in written and "def worker_save_commit(" in written
     assert "is_open" not in written
     assert '"db.version" is initially Id(0); give "?" for each id' in written

@@ -8,8 +8,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api, describe
+from modelcheck import describe
 from modelcheck.cli import program
+from modelcheck.loading import loader
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -54,7 +55,7 @@ check small
 def test_a_restriction_is_an_assumption(
     guard: str, lines: str, assumed: tuple[str, ...], said: str
 ) -> None:
-    file = api.load_source(Source("counter.model", COUNTER.format(guard=guard, lines=lines)))
+    file = loader.load_source(Source("counter.model", COUNTER.format(guard=guard, lines=lines)))
     outcome = plain_search(file["small"], engine="reference")
     assert outcome and outcome.caveats.assumptions == assumed
     assert describe(outcome).count(said) == 1 and "assumed:" not in describe(outcome)
@@ -69,7 +70,7 @@ def test_a_refinement_says_that_it_ignores_the_abstract_budgets(tmp_path: Path) 
         + "stops when true\nrefines Once with (lamp.on = lamp.on)\ncheck small\n  expect holds\n",
         "utf-8",
     )
-    outcome = plain_search(api.load(tmp_path / "often.model")["small"], engine="reference")
+    outcome = plain_search(loader.load(tmp_path / "often.model")["small"], engine="reference")
     assert outcome and "assumed: Once allows any number of faults" in describe(outcome)
 
 

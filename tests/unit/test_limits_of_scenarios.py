@@ -6,9 +6,9 @@ from itertools import count
 
 import pytest
 
-from modelcheck import api
 from modelcheck.checking import engines
 from modelcheck.checking.smaller_instances import is_too_large
+from modelcheck.loading import loader
 from modelcheck.model import memory_watch
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits, Stop, StopReason
@@ -39,7 +39,7 @@ def digits(nodes: int, start: str = "in 0..9", steps: int = 1, expect: str = "")
     text = DIGITS.format(
         nodes=nodes, start=start, steps=", ".join(["write"] * steps), expect=expect
     )
-    return api.load_source(Source("digits.model", text))["digits"]
+    return loader.load_source(Source("digits.model", text))["digits"]
 
 
 @pytest.fixture

@@ -8,6 +8,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Status
+from modelcheck.running.proofs import run_proofs
 from tests.unit.solver.tokens import everything_proved, no_answer, not_inductive
 
 LAMP = """\
@@ -46,7 +47,7 @@ def test_a_violated_check_is_false(lamp: modelcheck.File) -> None:
 
 
 def test_a_violated_proof_is_false(lamp: modelcheck.File) -> None:
-    results = lamp.prove()
+    results = run_proofs(lamp)
     assert not results
     assert not results[0]
 

@@ -12,7 +12,6 @@ from itertools import groupby
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.auditing.findings.declarations import (
     declaration_of,
     finding,
@@ -37,6 +36,7 @@ from modelcheck.diagnostics import Diagnostic, Label, Severity, listing
 from modelcheck.lint.accepted import Acceptance, acceptance_of, acceptances
 from modelcheck.lint.hollow import hollow_warnings, idle_rule
 from modelcheck.lint.vacuity import file_warnings
+from modelcheck.loading.file import File
 from modelcheck.model.settings import Settings
 from modelcheck.parse import tree
 from modelcheck.results.outcome import VIOLATED, Outcome
@@ -67,7 +67,7 @@ _DEPEND_ON_EFFORT = ("survivor", "never-broken", "check-too-small")
 """A comment with one of these ids may be about something that only a strict audit reports."""
 
 
-def file_findings(file: api.File, outcomes: Sequence[Outcome]) -> list[Diagnostic]:
+def file_findings(file: File, outcomes: Sequence[Outcome]) -> list[Diagnostic]:
     """Return the findings about the file that need no mutants, accepted or not.
 
     These are the errors of `check --vacuity error`, tautologies, idle rules, redundant controls,

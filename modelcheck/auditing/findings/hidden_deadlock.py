@@ -11,13 +11,13 @@ from itertools import islice
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.auditing.findings.declarations import finding
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.lint.tautology import is_tautology
+from modelcheck.loading import loader
 from modelcheck.model.model import AlwaysPossible, ExpectHolds, Liveness, Model, Refinement
 from modelcheck.model.settings import Settings
 from modelcheck.model.stopping import OutOfTime, polling, stopping_when
@@ -113,6 +113,6 @@ def _can_start_over(model: Model) -> bool:
 
 def _deadlock(searcher: Searcher, parsed: tree.File, name: str) -> PropertyResult:
     """Search for a deadlock without faults. A state at a `limit` is never a deadlock."""
-    file = api.load_parsed(searcher.file.resolved.source, parsed)
+    file = loader.load_parsed(searcher.file.resolved.source, parsed)
     check = evolve(file.instance(name, Settings(other_faults=False)), expectations=(ExpectHolds(),))
     return searcher.search(check, SearchOptions(until=("deadlock",)))["deadlock"]

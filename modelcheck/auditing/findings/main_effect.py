@@ -14,7 +14,6 @@ from itertools import chain, count
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.analysis.dependencies import read_by
 from modelcheck.auditing import guarantees
 from modelcheck.auditing.mutation.controls import controls_of
@@ -24,6 +23,7 @@ from modelcheck.auditing.mutation.trials import Effort, Target
 from modelcheck.auditing.result import Audit
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import frozen
+from modelcheck.loading import loader
 from modelcheck.model.model import ExpectHolds, Property
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.parse import tree
@@ -173,7 +173,7 @@ def _well_typed(searcher: MutantSearcher, conditions: Sequence[str]) -> dict[str
             assert isinstance(goal, tree.Reachable)
             # No name in a file contains `$`.
             goal = evolve(goal, name=evolve(goal.name, name=f"Goal${number}"))
-            api.load_parsed(searcher.file.resolved.source, _with_goals(searcher, [goal]))
+            loader.load_parsed(searcher.file.resolved.source, _with_goals(searcher, [goal]))
         except SpecError:  # such as a premise that reads a `let` of its property
             continue
         goals[condition] = goal

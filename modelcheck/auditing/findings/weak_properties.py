@@ -21,7 +21,6 @@ from typing import TypeAlias
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.auditing.bounds import with_fixed_bounds
 from modelcheck.auditing.findings.declarations import finding
 from modelcheck.auditing.mutation.trials import Target
@@ -29,6 +28,8 @@ from modelcheck.auditing.searcher import Searcher
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import frozen
 from modelcheck.lint.accepted import acceptance_of
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.capacities import AMPLE
 from modelcheck.model.model import Check, Invariant
 from modelcheck.model.stopping import OutOfTime, stopping_when
@@ -103,7 +104,7 @@ def weak_properties(
     )
 
 
-def _candidates(file: api.File, claimed: frozenset[str]) -> Iterator[_Stronger]:
+def _candidates(file: File, claimed: frozenset[str]) -> Iterator[_Stronger]:
     for declaration in file.syntax.declarations:
         if not isinstance(declaration, _Property) or declaration.name.name not in claimed:
             continue
@@ -188,14 +189,14 @@ def _has_margin(low: tree.Term, high: tree.Term) -> bool:
             return False
 
 
-def _with_copies(file: api.File, copies: Sequence[_Stronger]) -> api.File:
+def _with_copies(file: File, copies: Sequence[_Stronger]) -> File:
     """Resolve the file with the given properties added. Raises SpecError."""
     kept = (each for each in file.syntax.declarations if not isinstance(each, tree.Proof))
     declarations = (*kept, *(each.declaration for each in copies))
-    return api.load_parsed(file.resolved.source, evolve(file.syntax, declarations=declarations))
+    return loader.load_parsed(file.resolved.source, evolve(file.syntax, declarations=declarations))
 
 
-def _is_well_typed(file: api.File, copies: Sequence[_Stronger]) -> bool:
+def _is_well_typed(file: File, copies: Sequence[_Stronger]) -> bool:
     """In `x == none or x > 0`, the second operand needs the first."""
     try:
         _with_copies(file, copies)

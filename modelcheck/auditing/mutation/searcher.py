@@ -8,7 +8,6 @@ from typing import TypeAlias, TypeVar
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.auditing.bounds import Bounds, recording, widened, with_fixed_bounds
 from modelcheck.auditing.mutation import equivalence
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
@@ -26,6 +25,8 @@ from modelcheck.checking.allowance import COMPILING, work_of
 from modelcheck.diagnose.empty_check import nothing_to_check
 from modelcheck.diagnose.scenarios import run_scenarios
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.model import (
     ERROR_KINDS,
     Check,
@@ -59,7 +60,7 @@ class MutantSearcher(Searcher):
 
     def __init__(
         self,
-        file: api.File,
+        file: File,
         separated: Separated,
         mutants: Sequence[Mutant],
         most_states: int,
@@ -112,9 +113,9 @@ class MutantSearcher(Searcher):
             return tuple([i for i in near if self.mutants[i].may_be_ill_typed] or near)
         return None
 
-    def _resolve_together(self, group: Group) -> api.File:
+    def _resolve_together(self, group: Group) -> File:
         parsed = with_switch(self._tree, [self.mutants[each] for each in group])
-        return api.load_parsed(self.file.resolved.source, parsed)
+        return loader.load_parsed(self.file.resolved.source, parsed)
 
     def _switch(self, group: Group, check: str, sizes: Settings) -> Switched | None:
         try:
@@ -135,9 +136,9 @@ class MutantSearcher(Searcher):
                         raise
         return work(self.check_of(index, target), None)
 
-    def _resolve(self, index: int | None) -> api.File:
+    def _resolve(self, index: int | None) -> File:
         parsed = self._tree if index is None else self.mutants[index].applied(self._tree)
-        return api.load_parsed(self.file.resolved.source, parsed)
+        return loader.load_parsed(self.file.resolved.source, parsed)
 
     # --- searching ---
 

@@ -7,13 +7,13 @@ from functools import partial
 
 from attrs import evolve
 
-from modelcheck import shipped
 from modelcheck.auditing.report.faults import fairness_sections, tolerance_sections
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.report.mutants import mutant_sections
 from modelcheck.auditing.report.verdict import lines_below_verdict, verdict_text
 from modelcheck.auditing.result import Audit, Section
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.loading import shipped
 from modelcheck.report import snippet
 from modelcheck.report.checks import summary
 from modelcheck.report.checks.json_output import check as check_as_json

@@ -81,10 +81,10 @@ def run(
     """
     from attrs import evolve
 
-    from modelcheck.api.records import names_records
     from modelcheck.commands.loader import load_single, only_check
     from modelcheck.commands.trace import Tracing
     from modelcheck.commands.trace_records import TracingRecords
+    from modelcheck.loading.records import names_records
 
     options = evolve(options, shown=shown, private=private)
     if names_records(file):

@@ -14,7 +14,6 @@ from typing import Any
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.conformance.drive.adapters.python_adapter import PythonAdapter
 from modelcheck.conformance.drive.driver import drive_adapter, drive_without_model
 from modelcheck.conformance.drive.options import Cover, DriveOptions
@@ -22,6 +21,7 @@ from modelcheck.conformance.drive.report import picture
 from modelcheck.conformance.drive.result import DriveResult
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.settings import SettingsLike
 from modelcheck.recursion import (
     deep_recursion,
@@ -199,6 +199,6 @@ def _run(
     if len(arguments) < 2 or not isinstance(check := arguments[0], str):
         raise TypeError("the path of a model must be followed by a check's name and an adapter")
     with deep_recursion():
-        tested = Subject(api.load(subject), check, settings)
+        tested = Subject(loader.load(subject), check, settings)
         with PythonAdapter(arguments[1], arguments[2:], options.timeout, loop) as adapter:
             return drive_adapter(tested, adapter, options, width=_WIDTH, on_step=on_step)

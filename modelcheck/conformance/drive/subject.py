@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import frozen
+from modelcheck.loading.file import File
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings, SettingsLike
 
@@ -15,7 +15,7 @@ from modelcheck.model.settings import Settings, SettingsLike
 class Subject:
     """The check to drive, with the overrides that also apply to the file's broken checks."""
 
-    file: api.File
+    file: File
     name: str
     settings: SettingsLike = None
 

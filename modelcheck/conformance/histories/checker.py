@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from itertools import pairwise
 
-from modelcheck import api
 from modelcheck.conformance.histories.jepsen import is_jepsen
 from modelcheck.conformance.histories.keys import Keys
 from modelcheck.conformance.histories.objects import load_object
@@ -25,6 +24,8 @@ from modelcheck.conformance.records.unread_fields import unread_assumptions
 from modelcheck.conformance.tracking.patterns import UNKNOWN, StoredNames, ValuePatterns, is_value
 from modelcheck.diagnostics import Diagnostic, SpecError, listing
 from modelcheck.linearizability.sequential import Sequential
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.memory_watch import MemoryWatch
@@ -48,7 +49,7 @@ def check_history(
     object: str,
     logs: str | os.PathLike[str] | Iterable[str | os.PathLike[str]],
     *,
-    file: api.File | str | os.PathLike[str] | None = None,
+    file: File | str | os.PathLike[str] | None = None,
     fields: Mapping[str, str] | None = None,
     map: MappingFunction | None = None,
     skew: float = 0,
@@ -76,8 +77,8 @@ def check_history(
     """
     limits = limits or Limits()
     deadline = Deadline(limits.seconds)
-    if file is not None and not isinstance(file, api.File):
-        file = api.load(file)
+    if file is not None and not isinstance(file, File):
+        file = loader.load(file)
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
     names = [os.fspath(each) for each in paths]
     checker = HistoryChecker(load_object(object, file), limits, as_names(waive), skew)

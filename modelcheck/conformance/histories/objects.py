@@ -13,8 +13,9 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck import api, shipped
 from modelcheck.diagnostics import Collector, Diagnostic, Label, SpecError, did_you_mean, listing
+from modelcheck.loading import loader, shipped
+from modelcheck.loading.file import File
 from modelcheck.model.model import Linearizable, SequentialObject
 from modelcheck.model.terms import MapOf, Universe
 from modelcheck.model.types import Map, Type
@@ -47,7 +48,7 @@ state
 """Declares the types that `--object` can use without a file. The import is replaced."""
 
 
-def load_object(text: str, file: api.File | None = None) -> Linearizable:
+def load_object(text: str, file: File | None = None) -> Linearizable:
     """Resolve an object with its arguments, such as `Register(Value = int, first = 0)`.
 
     The object comes from `file` if it is declared there, and otherwise from the library. The
@@ -74,7 +75,7 @@ def load_object(text: str, file: api.File | None = None) -> Linearizable:
     kept = [d for d in declarations if own_names.isdisjoint(n.name for n in _importable_names([d]))]
 
     whole = evolve(protocol, declarations=(*imports, *kept, claim))
-    module = api.load_parsed(source, whole).resolved.module
+    module = loader.load_parsed(source, whole).resolved.module
     (resolved,) = elaborate_open(unelaborated(module), Collector(), UNWANTED).properties
     assert isinstance(resolved, Linearizable)
     _require_no_sizes(resolved.object, claim.object)
@@ -89,7 +90,7 @@ def library_name(declared: SequentialObject) -> str | None:
     return declared.name if folder == shipped.specs_directory().resolve() else None
 
 
-def _declarations(file: api.File | None) -> tuple[tree.AnyDeclaration, ...]:
+def _declarations(file: File | None) -> tuple[tree.AnyDeclaration, ...]:
     parsed = None if file is None else file.resolved.module.file
     return () if parsed is None else parsed.declarations
 
@@ -103,11 +104,11 @@ def _importable_names(declarations: Iterable[tree.AnyDeclaration]) -> Iterator[t
             yield from each.names
 
 
-def _library_file(name: tree.Identifier, file: api.File | None) -> Path:
+def _library_file(name: tree.Identifier, file: File | None) -> Path:
     """Return the library file that declares an object. Raises SpecError."""
     known = {}
     for path in sorted(shipped.specs_directory().glob(f"*{shipped.SUFFIX}")):
-        source = api.read_source(path)
+        source = loader.read_source(path)
         if "\nobject " not in source.text:  # parsing the whole library would double the start-up
             continue
         for each in parse(source).declarations:

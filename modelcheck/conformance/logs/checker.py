@@ -11,7 +11,6 @@ from typing import Literal, NamedTuple, TypeAlias
 
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.analysis.members import types_in
 from modelcheck.conformance.logs.closest import dead_end, early_end
 from modelcheck.conformance.logs.events import EventBeyondBounds, EventParser
@@ -53,6 +52,8 @@ from modelcheck.conformance.tracking.transitions import Transitions, beyond_type
 from modelcheck.conformance.tracking.triggers import Triggers, property_lines
 from modelcheck.diagnose.disabled import GuardFalse, NothingToChoose
 from modelcheck.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.model.memory_watch import MemoryWatch
@@ -100,7 +101,7 @@ class LogProgress(NamedTuple):
 
 @deep_recursion()
 def conform(
-    file: api.File | LogPath,
+    file: File | LogPath,
     check: str,
     logs: LogPath | Iterable[LogPath],
     *,
@@ -147,7 +148,7 @@ def conform(
     """
     progress = under_users_limit(progress)
     on_verdict = under_users_limit(on_verdict)
-    loaded = file if isinstance(file, api.File) else api.load(file)
+    loaded = file if isinstance(file, File) else loader.load(file)
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
     request = Request(loaded, check, Settings.of(settings), require_stop=require_stop)
     actions = list(as_names(unlogged))

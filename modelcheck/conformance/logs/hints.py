@@ -9,12 +9,12 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from typing import TypeAlias
 
-from modelcheck.api import sort_sizes
 from modelcheck.conformance.logs.events import EventBeyondBounds
 from modelcheck.conformance.logs.search import Attempt
 from modelcheck.conformance.tracking.bounds import LARGEST_GROWTH, Bound, Instance, Kind
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck, checks_allowing
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading.file import sort_sizes
 from modelcheck.model.settings import Settings
 
 LEAST_BUDGET = 20_000

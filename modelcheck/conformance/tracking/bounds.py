@@ -18,10 +18,10 @@ from typing import NamedTuple, TypeAlias
 
 from attrs import evolve
 
-from modelcheck.api import File, interpreted_instance
 from modelcheck.conformance.tracking.influence import Constants, Influence, Role
 from modelcheck.conformance.tracking.properties import expected_to_hold
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading.file import File, interpreted_instance
 from modelcheck.model import terms, types
 from modelcheck.model.capacities import AMPLE, Inferred
 from modelcheck.model.model import Action, Check, Invariant, Model, StepProperty

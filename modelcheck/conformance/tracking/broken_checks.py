@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
-from modelcheck.api import File
+from modelcheck.loading.file import File
 from modelcheck.model.model import ExpectProperty
 
 

@@ -8,8 +8,8 @@ from typing import Any
 
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 from tests.searching import plain_search
@@ -38,6 +38,6 @@ def data(directory: Path, text: str, *options: str) -> dict[str, Any]:
 
 def outcome(text: str, **how: Any) -> Outcome:
     """The outcome of the only check."""
-    file = api.load_source(Source("case.model", text))
+    file = loader.load_source(Source("case.model", text))
     (name,) = file
     return plain_search(file[name], **how)

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
+from modelcheck.running.search import ENGINES
 from tests import corpus
 
 from .ask import call, outcome, told
@@ -66,7 +66,7 @@ def test_c20_two_writes_to_one_place_are_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_c21_the_needs_exactly_one_and_names_those_that_fit(engine: str) -> None:
     text = PAIR.replace(
         "stops when true",

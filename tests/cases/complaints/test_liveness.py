@@ -10,13 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.reference.fair_loop import loop_fairness
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.reasons import reason_text
 from modelcheck.results.outcome import Verdict
+from modelcheck.running.search import ENGINES
 from tests import corpus
 from tests.searching import plain_search
 
@@ -56,7 +57,7 @@ UNFAIR = THREE.replace("fair action", "action")
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["correct", "unfair_link"])
 def test_c04_the_verdicts_do_not_depend_on_the_number_of_workers(name: str) -> None:
-    check = api.load(corpus.ALTERNATING_BIT)[name]
+    check = loader.load(corpus.ALTERNATING_BIT)[name]
     first = plain_search(check, threads=1)
     for threads in (2, 8) * 3:
         again = plain_search(check, threads=threads)
@@ -64,7 +65,7 @@ def test_c04_the_verdicts_do_not_depend_on_the_number_of_workers(name: str) -> N
         assert [each.trace for each in again.results] == [each.trace for each in first.results]
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_c05_fairness_is_asked_of_runs_and_not_of_components(engine: str) -> None:
     assert outcome(THREE, engine=engine)["Leaves"].verdict is Verdict.HOLDS
 
@@ -78,7 +79,7 @@ def test_c05_fairness_is_asked_of_runs_and_not_of_components(engine: str) -> Non
     ],
 )
 def test_c05_every_lasso_is_a_real_run_whose_loop_is_fair(file: str, check: str, name: str) -> None:
-    result = plain_search(api.load(file)[check])
+    result = plain_search(loader.load(file)[check])
     found, model = result[name], result.check.model
     assert found.trace is not None and found.trace.loop is not None
     assert replay(model, found.trace) is None
@@ -147,7 +148,7 @@ def test_c06_even_of_a_search_that_never_ends(
     assert code == 3 and "warning[no-fairness]" in out
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_c07_liveness_is_left_open_where_a_constraint_cuts_runs_off(
     tmp_path: Path, engine: str
 ) -> None:
@@ -157,7 +158,7 @@ def test_c07_liveness_is_left_open_where_a_constraint_cuts_runs_off(
     assert "the constraint cut some runs short" in out
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize("limits", [Limits(depth=1), Limits(states=2)])
 def test_c07_a_search_that_was_cut_never_says_that_it_holds(limits: Limits, engine: str) -> None:
     text = THREE.replace("0..2", "0..9").replace("box.x == 2", "box.x == 9")

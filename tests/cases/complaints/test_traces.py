@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.values import State
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.trace.cells import lanes
@@ -226,7 +226,7 @@ def test_c15_there_is_one_line_with_the_kind_the_name_and_the_place(
     ("file", "check"), [(corpus.FENCED_LEADER, "reused_token"), (corpus.TWO_PHASE, "no_log")]
 )
 def test_c24_no_shorter_trace_exists(file: str, check: str) -> None:
-    result = plain_search(api.load(file)[check])
+    result = plain_search(loader.load(file)[check])
     semantics = Semantics(result.check.model)
     for found in result.results:
         if found.kind != "invariant" or found.trace is None:

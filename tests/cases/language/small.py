@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 from tests.searching import plain_search
@@ -14,7 +15,7 @@ from tests.searching import plain_search
 Count = tuple[int, int, int]
 
 
-def loaded(text: str, path: str = "small.model") -> api.File:
+def loaded(text: str, path: str = "small.model") -> File:
     """The text as a protocol; if it has no check, one with sorts of two members is added."""
     if not re.search(r"^protocol ", text, re.MULTILINE):
         text = f"protocol Small\n{text}"
@@ -22,7 +23,7 @@ def loaded(text: str, path: str = "small.model") -> api.File:
         sorts = re.findall(r"^sort (.*)", text, re.MULTILINE)
         settings = ", ".join(f"{name} = 2" for name in ", ".join(sorts).split(", ") if name)
         text += f"\ncheck only\n  {settings}\n  expect holds\n"
-    return api.load_source(Source(path, text))
+    return loader.load_source(Source(path, text))
 
 
 def run(text: str, check: str | None = None, *, all_states: bool = True) -> Outcome:

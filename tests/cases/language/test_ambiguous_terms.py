@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import SpecError, api
+from modelcheck import SpecError
+from modelcheck.loading import loader
 
 TYPES = "type R(a: 0..3, c: 0..3)\ntype U = A(x: bool) | B(x: bool?)\n"
 
@@ -18,5 +19,5 @@ TYPES = "type R(a: 0..3, c: 0..3)\ntype U = A(x: bool) | B(x: bool?)\n"
 )
 def test_it_is_refused(term: str, id: str) -> None:
     with pytest.raises(SpecError) as refused:
-        api.load_source(api.decode("a.model", f"{TYPES}let it(u: U) = {term}\n".encode()))
+        loader.load_source(loader.decode("a.model", f"{TYPES}let it(u: U) = {term}\n".encode()))
     assert [each.id for each in refused.value.diagnostics] == [id]

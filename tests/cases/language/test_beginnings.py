@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from attrs import evolve
 
-from modelcheck import api
+from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
 from .written import comes_out, load
@@ -55,7 +55,7 @@ def test_equations_are_solved(init: str, count: int, solved: str) -> None:
     check = load(text)["c"]
     assert {e.variable.name for e in check.model.equations} == {"top", "next", "leads", *solved}
     assert plain_search(evolve(check, model=evolve(check.model, equations=()))).as_expected
-    assert api.simulate(check).outcome["Right"].verdict.value != "fails"
+    assert run_simulation(check).outcome["Right"].verdict.value != "fails"
 
 
 def test_a_computed_value_outside_its_type_is_an_error() -> None:

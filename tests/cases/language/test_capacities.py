@@ -7,10 +7,13 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.checking.remembered_capacities import RememberedCapacities
 from modelcheck.cli import program
+from modelcheck.loading import loader
+from modelcheck.model.limits import Limits
 from modelcheck.native import engine
+from modelcheck.running.proofs import run_bounded, run_proofs
+from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
@@ -56,7 +59,7 @@ def test_sizes_on_both_sides_of_each_capacity(end: int) -> None:
 def test_a_violation_behind_the_first_capacity_is_found() -> None:
     text = fills(20, "Few fails in 18 steps", "invariant Few\n  s.n < 18")
     assert plain_search(load(text)["c"]).as_expected
-    assert api.simulate(load(text)["c"]).outcome["Few"].steps == 18
+    assert run_simulation(load(text)["c"]).outcome["Few"].steps == 18
 
 
 @pytest.mark.slow
@@ -145,12 +148,12 @@ def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
         done = CliRunner().invoke(program, call.split(), standalone_mode=False)
         assert done.return_value == 0, done.output
     assert "after 4 steps from the start" in done.output
-    assert api.bounded(api.load("t.model")["c"], 4).as_expected
+    assert run_bounded(loader.load("t.model")["c"], 4).as_expected
 
 
 def test_a_search_that_was_still_growing_has_no_estimate() -> None:
     text = "state\n  s\n    n: int = 0\naction up\n  s.n += 1\ncheck c\n  expect holds\n"
-    outcome = plain_search(load(text)["c"], api.Limits(states=100))
+    outcome = plain_search(load(text)["c"], Limits(states=100))
     assert (
         "still growing" in outcome.warnings[-1].headline and outcome.stats.measured.estimate is None
     )
@@ -167,5 +170,5 @@ def test_a_violation_is_shown_although_a_number_never_ends() -> None:
 def test_a_proof_assumes_no_capacity(kind: str) -> None:
     text = f"sort Node\nstate\n  s\n    all: {kind}\naction add(n in Node)\n  s.all += n\n"
     text += "invariant P\n  empty(s.all)\nproof Q\n  for any Node\n  P by induction\n"
-    (proved,) = load(text).prove()
+    (proved,) = run_proofs(load(text))
     assert proved.verdict.value == "violated"

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import Settings, Status, api
+from modelcheck import Settings, Status
 from modelcheck.diagnostics import SpecError
+from modelcheck.running.proofs import run_proofs
 
 from .small import counts, loaded, refused, run, verdicts
 
@@ -140,18 +141,18 @@ FEW = "invariant Few\n  (if LARGE then large.n else small.n) <= 2\n"
 )
 def test_each_of_two_exclusive_designs_gets_its_own_verdict(block: str) -> None:
     file = loaded(PROVABLE + FEW + BOTH + block)
-    assert api.prove(file).status is Status.PASS
-    (large,) = api.prove(file, settings={"LARGE": True})
+    assert run_proofs(file).status is Status.PASS
+    (large,) = run_proofs(file, settings={"LARGE": True})
     assert large.verdict.value == "violated"
 
 
 @pytest.mark.slow
 def test_the_property_of_another_design_is_a_gap_of_the_default_proof() -> None:
     file = loaded(PROVABLE + BOTH.replace("large.Low fails", "holds"))
-    (small,) = api.prove(file)
+    (small,) = run_proofs(file)
     assert small.proof.goal_names == ("small.Low",)
     assert [gap.name for gap in small.caveats.open] == ["large.Low"]
-    (large,) = api.prove(file, settings={"LARGE": True})
+    (large,) = run_proofs(file, settings={"LARGE": True})
     assert large.proof.goal_names == ("large.Low",)
 
 
@@ -164,15 +165,15 @@ def test_the_property_of_another_design_is_a_gap_of_the_default_proof() -> None:
 )
 def test_a_proof_cannot_be_about_a_module_that_may_be_absent(lines: str, message: str) -> None:
     with pytest.raises(SpecError, match=message):
-        api.prove(loaded(f"{PROVABLE}proof All\n  {lines}\n"))
+        run_proofs(loaded(f"{PROVABLE}proof All\n  {lines}\n"))
 
 
 def test_a_proof_cannot_remove_a_rule_of_an_absent_module() -> None:
     with pytest.raises(SpecError, match=r"lacks `large\.capped`"):
-        api.prove(loaded(RULED), settings=REQUESTS["without large.capped"])
+        run_proofs(loaded(RULED), settings=REQUESTS["without large.capped"])
 
 
 def test_a_proof_does_not_drop_a_branch_that_an_open_parameter_selects() -> None:
     claim = "param OTHER: bool = false\n" + FEW.replace("LARGE", "OTHER")
     with pytest.raises(SpecError, match="this proof lacks `large`"):
-        api.prove(loaded(f"{COUNTERS}{claim}proof All\n  for any OTHER\n  Few by induction\n"))
+        run_proofs(loaded(f"{COUNTERS}{claim}proof All\n  for any OTHER\n  Few by induction\n"))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
@@ -65,7 +65,7 @@ def test_one_lose_crashes_a_process_with_its_connections_to_all_modules() -> Non
 
 def test_a_property_of_connections_is_proved_for_any_number_of_workers() -> None:
     file = load(f"{MIXED}proof All\n  for any Worker\n  Together by induction\n")
-    (proof,) = api.prove(file, "All", ProofOptions(suggest=False))
+    (proof,) = run_proofs(file, "All", ProofOptions(suggest=False))
     assert {each.verdict for each in proof.goal_results} == {ProofVerdict.PROVED}
 
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 
 from .small import refused
@@ -391,7 +391,7 @@ proof All
   for any Node
   AllTold by induction using Told
 """)
-    (proof,) = api.prove(file, "All", ProofOptions(suggest=False))
+    (proof,) = run_proofs(file, "All", ProofOptions(suggest=False))
     assert {each.verdict for each in proof.goal_results} == {ProofVerdict.PROVED}
 
 

@@ -6,9 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import Verdict, api
+from modelcheck import Verdict
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
+from modelcheck.running.simulation import run_simulation
 from tests import command
 from tests.searching import plain_search
 
@@ -93,7 +95,7 @@ def test_a_step_that_changes_nothing_satisfies_the_fairness_of_its_process(case:
 def test_the_loop_shows_the_retry_in_a_search_and_in_a_random_run() -> None:
     check = load(JOB.format(process=RETRY, verdict="livelocks"))["c"]
     searched = plain_search(check, engine="reference")
-    for outcome in (searched, api.simulate(check, SimulationOptions(runs=50, seed=1)).outcome):
+    for outcome in (searched, run_simulation(check, SimulationOptions(runs=50, seed=1)).outcome):
         trace = outcome["Ends"].trace
         assert outcome["Ends"].verdict is not Verdict.HOLDS and trace is not None
         assert [each.action.name for each in trace.steps[trace.loop :]] == ["retry"]
@@ -124,5 +126,5 @@ proof Any
   Finished by induction
   Ends by rank not job.done using Finished
 """
-    (result,) = load(JOB.format(process=process, verdict="fails") + proof).prove()
+    (result,) = run_proofs(load(JOB.format(process=process, verdict="fails") + proof))
     assert (result.goal_results[-1].verdict is ProofVerdict.PROVED) != may_retry

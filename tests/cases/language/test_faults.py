@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
-from modelcheck.api.settings import read_options
+from modelcheck.loading.settings import read_options
+from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
 from .small import counts, loaded, refused, run, verdicts
@@ -266,7 +266,7 @@ check cut_off
 """
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_what_comes_later_is_left_open_only_where_the_constraint_cuts(engine: str) -> None:
     file = loaded(LATER)
     whole, cut_off = (plain_search(file[name], engine=engine, keep_going=True) for name in file)
@@ -276,7 +276,7 @@ def test_what_comes_later_is_left_open_only_where_the_constraint_cuts(engine: st
     assert whole.as_expected is True and cut_off.as_expected is None
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_that_something_is_out_of_reach_is_known_whatever_was_cut_off(engine: str) -> None:
     text = LATER.replace(
         "fair action up",

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading.file import interpreted_instance
 from modelcheck.model.settings import Settings
 from modelcheck.parse.formatter import format_text
 from modelcheck.report.trace.violation import report
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 from tests.searching import plain_search
@@ -229,8 +230,8 @@ proof Any
     [("replay(s.log) == s.total", True), ("replay(s.log) == s.total and s.total < 6", False)],
 )
 def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool) -> None:
-    (result,) = load(JOURNAL.format(capacity=3, goal=goal)).prove(
-        options=ProofOptions(suggest=False)
+    (result,) = run_proofs(
+        load(JOURNAL.format(capacity=3, goal=goal)), options=ProofOptions(suggest=False)
     )
     assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
@@ -244,7 +245,7 @@ def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool
 )
 def test_a_proof_rejects_a_domain_of_any_size(capacity: str, goal: str, place: str) -> None:
     with pytest.raises(SpecError) as raised:
-        list(load(JOURNAL.format(capacity=capacity, goal=goal)).prove())
+        list(run_proofs(load(JOURNAL.format(capacity=capacity, goal=goal))))
     (error,) = raised.value.diagnostics
     assert error.primary is not None
     assert (error.id, error.primary.span.text) == ("for-any-fold", place)
@@ -263,7 +264,7 @@ invariant Goal
 proof Short
   Goal by induction
 """)
-    (result,) = file.prove(options=ProofOptions(suggest=False, self_check=False))
+    (result,) = run_proofs(file, options=ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED
 
 
@@ -281,5 +282,5 @@ check large
 """)
     with pytest.raises(SpecError, match="too many possible elements"):
         file.instance("large")
-    check = api.interpreted_instance(file, "large", Settings(), {})
+    check = interpreted_instance(file, "large", Settings(), {})
     assert plain_search(check, engine="reference", keep_going=True)["Goal"].verdict.value == "holds"

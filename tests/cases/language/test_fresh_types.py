@@ -6,6 +6,7 @@ import pytest
 
 from modelcheck import describe
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .small import counts, loaded, refused, run, verdicts
@@ -102,9 +103,9 @@ proof AnySize
   for any Node
   Unique by induction
 """
-    (result,) = loaded(text).prove()
+    (result,) = run_proofs(loaded(text))
     assert result.verdict is ProofVerdict.PROVED
-    (result,) = loaded(text.replace("n.id :=", "for m in Node\n    m.id :=")).prove()
+    (result,) = run_proofs(loaded(text.replace("n.id :=", "for m in Node\n    m.id :=")))
     assert result.verdict is ProofVerdict.VIOLATED
 
 

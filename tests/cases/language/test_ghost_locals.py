@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.model.model import Check
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
 from tests.searching import plain_search
@@ -37,14 +38,14 @@ check only
 OBSERVED = "c at poll and c.choice == 1"
 
 
-def polling(lines: str = "", declarations: str = "") -> api.Check:
+def polling(lines: str = "", declarations: str = "") -> Check:
     """Build the check, with more lines in `poll` (separated by `; `) and more declarations."""
     body = "\n".join(f"      {line}" for line in lines.split("; ") if line)
     text = POLLING.format(lines=body, declarations=declarations)
-    return api.load_source(Source("polling.model", text))["only"]
+    return loader.load_source(Source("polling.model", text))["only"]
 
 
-def violated(check: api.Check, engine: str) -> set[str]:
+def violated(check: Check, engine: str) -> set[str]:
     """Return the properties that have a counterexample."""
     return {
         each.name

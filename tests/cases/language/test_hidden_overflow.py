@@ -8,10 +8,12 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import Check, Limits, Outcome, Verdict, api
+from modelcheck import Check, Limits, Outcome, Verdict
 from modelcheck.checking.capacities import with_enough_capacity
 from modelcheck.reference import engine as reference
 from modelcheck.results.reasons import NotWithinSteps, Undecided
+from modelcheck.running.proofs import run_bounded
+from modelcheck.running.simulation import run_simulation
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.searching import plain_search
 
@@ -62,7 +64,7 @@ SHAPES = {
 ENGINES: dict[str, Callable[[Check], Outcome]] = {
     "native": plain_search,
     "reference": lambda check: plain_search(check, engine="reference"),
-    "bounded": lambda check: api.bounded(check, 4),
+    "bounded": lambda check: run_bounded(check, 4),
 }
 
 
@@ -111,13 +113,13 @@ def test_a_length_is_undecided_if_a_limit_stops_the_probe(
 
 @pytest.mark.slow
 def test_a_bounded_search_claims_its_bound_only_after_the_probe() -> None:
-    assert api.bounded(check_of("Low fails"), 4)["Fine"].reason == NotWithinSteps(4)
+    assert run_bounded(check_of("Low fails"), 4)["Fine"].reason == NotWithinSteps(4)
     huge = check_of("Low fails", jump="s.x := s.slow * 1000000000000000")
-    assert api.bounded(huge, 4)["Fine"].reason is Undecided.CAPACITY_UNKNOWN
+    assert run_bounded(huge, 4)["Fine"].reason is Undecided.CAPACITY_UNKNOWN
 
 
 def test_random_runs_confirm_no_length() -> None:
-    outcome = api.simulate(check_of("Low fails in 3 steps")).outcome
+    outcome = run_simulation(check_of("Low fails in 3 steps")).outcome
     assert outcome["Low"].verdict is Verdict.FAILS and outcome.as_expected is not True
 
 

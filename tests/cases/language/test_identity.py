@@ -6,10 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 
 from .written import is_as_expected, load, refusal
 
@@ -35,10 +37,10 @@ ON_NODES = f"{STORE}use Store(Client = Node) as s3\n"
 CHECK = "check c\n  Node = 1\n  expect holds\n"
 
 
-def with_library(folder: Path, library: str, text: str) -> api.File:
+def with_library(folder: Path, library: str, text: str) -> File:
     (folder / "lib.model").write_text(library)
     (folder / "main.model").write_text(f"protocol Main\n{text}")
-    return api.load_file(folder / "main.model")
+    return loader.load_file(folder / "main.model")
 
 
 def first_error(folder: Path, library: str, text: str) -> str:
@@ -68,7 +70,7 @@ def test_the_user_can_declare_the_name_of_a_private_variable(declaration: str, c
 @pytest.mark.slow
 def test_the_prover_reads_the_local_too() -> None:
     text = (CASES / "module_variable_hides_a_local.model").read_text().partition("Upload\n")[2]
-    (proof,) = api.prove(load(text.replace("OneWinner fails in 6 steps", "holds")))
+    (proof,) = run_proofs(load(text.replace("OneWinner fails in 6 steps", "holds")))
     assert proof.verdict is ProofVerdict.VIOLATED
 
 
@@ -174,7 +176,7 @@ proof P
   for any Node
   Same by induction
 """
-    (proof,) = api.prove(load(text))
+    (proof,) = run_proofs(load(text))
     assert proof.verdict is ProofVerdict.VIOLATED
 
 
@@ -406,7 +408,7 @@ check plain
 
 @pytest.mark.parametrize("order", [("three", "five"), ("five", "three")])
 def test_a_setting_reads_the_module_of_its_own_check(order: tuple[str, ...]) -> None:
-    file = api.load_file(CASES / "setting_reads_the_module_of_the_previous_check.model")
+    file = loader.load_file(CASES / "setting_reads_the_module_of_the_previous_check.model")
     budgets = {name: file[name].model.actions[0].at_most for name in order}
     assert budgets == {"three": 1, "five": 2}
 

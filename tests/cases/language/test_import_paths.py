@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, import_paths, shipped
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import import_paths, loader, shipped
 from modelcheck.lsp.workspace import Workspace
 from tests.command import run
 
@@ -59,7 +59,7 @@ def _project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def error_of(line: str) -> Diagnostic:
     with pytest.raises(SpecError) as caught:
-        api.load(write("mine.model", f"{line}\n"))
+        loader.load(write("mine.model", f"{line}\n"))
     (error,) = caught.value.diagnostics
     return error
 
@@ -132,7 +132,9 @@ def test_no_file_of_the_user_hides_a_shipped_import(folder: str) -> None:
 def test_a_local_and_a_shipped_file_of_one_name_can_both_be_imported() -> None:
     write("register.model", "type Mine = 0..1\n")
     both = 'import "register.model" (Register)\nimport "./register.model" (Mine)\n'
-    assert {"Register", "Mine"} <= api.load(write("mine.model", both)).resolved.module.upper.keys()
+    assert {"Register", "Mine"} <= loader.load(
+        write("mine.model", both)
+    ).resolved.module.upper.keys()
 
 
 def test_a_watch_follows_only_the_file_that_is_imported() -> None:

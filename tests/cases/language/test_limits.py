@@ -7,11 +7,13 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.checking.grow import grow
 from modelcheck.cli import program
+from modelcheck.loading import loader
+from modelcheck.model.limits import Limits
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome
+from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
 from .written import comes_out, load
@@ -72,7 +74,7 @@ def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:
 
 
 def test_a_simulation_ends_at_the_edge() -> None:
-    assert api.simulate(load(EPOCHS)["calm"]).outcome["deadlock"].verdict.value != "fails"
+    assert run_simulation(load(EPOCHS)["calm"]).outcome["deadlock"].verdict.value != "fails"
 
 
 GROWS = """protocol T
@@ -108,11 +110,11 @@ def test_the_smallest_larger_instance_that_fails_is_shown(tmp_path: Path) -> Non
 
 
 def test_the_frontier_has_only_what_was_searched_to_its_end() -> None:
-    file = api.load_source(api.decode("t.model", GROWS.encode()))
+    file = loader.load_source(loader.decode("t.model", GROWS.encode()))
 
     def search(sizes: Settings, _: float) -> Outcome:
         check = file.instance("c", Settings(budgets={"crash": 1}) | sizes)
-        return plain_search(check, api.Limits(states=9), "reference")
+        return plain_search(check, Limits(states=9), "reference")
 
     grown = grow(plain_search(file["c"]), 1000, search)
     assert grown.failed is None and set(grown.frontier) == {(3, 1, 1), (1, 2, 1), (1, 1, 3)}

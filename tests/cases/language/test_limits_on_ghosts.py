@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .small import refused
@@ -58,7 +59,7 @@ check main
 
 @pytest.mark.slow
 def test_a_proof_names_the_limit_as_an_assumption() -> None:
-    (result,) = load(WRITES).prove()
+    (result,) = run_proofs(load(WRITES))
     assert result and "limit storage.acked < MAX" in result.caveats.assumptions
 
 

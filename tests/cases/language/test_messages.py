@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck import api
 from modelcheck.analysis.fingerprint import Content
+from modelcheck.loading import loader
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
@@ -206,7 +206,7 @@ def test_otherwise_is_still_a_name() -> None:
 
 def test_the_formatter_leaves_the_texts_alone() -> None:
     ugly = 'invariant P\n true\n otherwise  if f (1) then "a  {b+1}"++\n "#" else"c"  # why\n'
-    assert api.format_source(Source("a.model", ugly)).splitlines()[2:] == [
+    assert loader.format_source(Source("a.model", ugly)).splitlines()[2:] == [
         '  otherwise if f(1) then "a  {b+1}" ++',
         f"""{'      "#" else "c"':44}# why""",
     ]

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 
 from .small import loaded
 
@@ -55,7 +56,7 @@ def errors(text: str, folder: Path) -> tuple[Diagnostic, ...]:
     (folder / "table.model").write_text(LIBRARY, "utf-8")
     (folder / "user.model").write_text(text, "utf-8")
     with pytest.raises(SpecError) as rejected:
-        api.load_file(folder / "user.model").instance("two")
+        loader.load_file(folder / "user.model").instance("two")
     return rejected.value.diagnostics
 
 
@@ -145,4 +146,4 @@ proof AnyTerm
     assert file["long"].model
     with pytest.raises(SpecError, match="`TERM` is set to 0"):
         file["short"]
-    assert [each.verdict for each in file.prove()] == [ProofVerdict.PROVED]
+    assert [each.verdict for each in run_proofs(file)] == [ProofVerdict.PROVED]

@@ -10,8 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, conform
+from modelcheck import conform
+from modelcheck.loading import loader
 from modelcheck.model.settings import Settings
+from modelcheck.running.proofs import run_proofs
 from tests.command import run
 from tests.searching import plain_search
 
@@ -375,7 +377,7 @@ check c
   expect Abstract {verdict}
 """
     abstract = f"protocol Abstract\nsort Node\n{FLAGS}{uses}"
-    file = api.load(beside(tmp_path, abstract=abstract, concrete=concrete))
+    file = loader.load(beside(tmp_path, abstract=abstract, concrete=concrete))
     assert plain_search(file["c"], engine="reference").as_expected
 
 
@@ -393,7 +395,7 @@ proof Wrong
   for any Client
   BusyIsOpen by induction
 """)
-    right, wrong = (each.verdict.value for each in file.prove())
+    right, wrong = (each.verdict.value for each in run_proofs(file))
     assert right == "proved" != wrong
 
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from modelcheck.running.proofs import run_proofs
+
 from .written import comes_out, load, refusal
 
 BOX = """
@@ -139,7 +141,7 @@ check c
 
 def test_a_ghost_of_proofs_costs_no_states() -> None:
     comes_out(GHOST)
-    assert load(GHOST).prove()[0].verdict.value == "proved"
+    assert run_proofs(load(GHOST))[0].verdict.value == "proved"
     assert refusal(GHOST.replace("expect holds", "expect Remembered holds")).startswith(
         "proof-ghost"
     )
@@ -149,4 +151,4 @@ def test_a_ghost_of_proofs_costs_no_states() -> None:
 def test_a_ghost_of_proofs_cannot_hold_a_step_back(update: str) -> None:
     text = GHOST.replace("s.was_on := true", update)
     comes_out(text)
-    assert load(text).prove()[0].runtime_errors.verdict.value == "violated"
+    assert run_proofs(load(text))[0].runtime_errors.verdict.value == "violated"

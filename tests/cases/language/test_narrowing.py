@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
 from .small import loaded, refused, verdicts
@@ -33,7 +33,7 @@ stops when true
 
 def assert_holds(text: str) -> None:
     check = loaded(STATE + text)["only"]
-    for engine in api.ENGINES:
+    for engine in ENGINES:
         assert set(verdicts(plain_search(check, engine=engine)).values()) == {"holds"}
 
 

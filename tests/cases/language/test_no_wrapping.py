@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from tests.searching import plain_search
 
@@ -27,7 +27,7 @@ def check(declared: str, claim: str) -> Check:
         "protocol Large\nstate\n  v\n    n: 0..2 = 2\n    bag: bag of bool up to 2 = {true, true}\n"
         f"stops when true\n{declared}\ninvariant Claim\n  {claim}\ncheck it\n  expect holds\n"
     )
-    return api.load_source(api.decode("large.model", text.encode()))["it"]
+    return loader.load_source(loader.decode("large.model", text.encode()))["it"]
 
 
 @pytest.mark.slow

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.source import Source
 
 MODULES = """\
@@ -39,7 +39,7 @@ def errors(body: str, header: str = MODULES) -> list[str]:
     """Return the errors of an action whose lines are separated by `; `."""
     lines = "".join(f"  {line}\n" for line in body.split("; "))
     try:
-        api.load_source(Source("calls.model", header + lines))
+        loader.load_source(Source("calls.model", header + lines))
     except SpecError as error:
         return [each.id for each in error.diagnostics]
     return []
@@ -139,6 +139,6 @@ def test_the_earlier_write_is_pointed_at_only_if_it_is_in_another_line(
     body: str, labels: int
 ) -> None:
     with pytest.raises(SpecError) as raised:
-        api.load_source(Source("calls.model", f"{MONITOR}  {body}\n"))
+        loader.load_source(Source("calls.model", f"{MONITOR}  {body}\n"))
     (error,) = raised.value.diagnostics
     assert len(error.labels) == labels

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
+from modelcheck.running.proofs import run_proofs
+from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
 from .small import loaded, refused, run, verdicts
@@ -24,7 +26,7 @@ stops when true
 """
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_the_order_is_that_of_the_declaration(engine: str) -> None:
     text = """
 invariant I
@@ -43,7 +45,7 @@ invariant I
     assert outcome.stats.distinct == 3 * 2 * 8
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_an_empty_set_has_no_greatest_variant(engine: str) -> None:
     check = loaded(STATE + "invariant I\n  max(box.some) >= Old\n")["only"]
     assert verdicts(plain_search(check, engine=engine))["undefined"] == "fails"
@@ -108,5 +110,5 @@ proof AnySize
   for any Node
   Behind by induction
 """
-    (result,) = loaded(text).prove()
+    (result,) = run_proofs(loaded(text))
     assert (result.verdict.value == "proved") == is_proved

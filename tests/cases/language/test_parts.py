@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.report.checks.finding_picture import picture_of_finding
+from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
@@ -39,7 +40,7 @@ check one
 def test_each_use_has_its_own_state_rules_and_properties() -> None:
     comes_out(text := COUNTERS.format(more=""))
     assert load(text).cells("both", ["without"])[0].check.name == "one"
-    assert load(text).prove()[0].verdict.value == "proved"
+    assert run_proofs(load(text))[0].verdict.value == "proved"
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.source import Source
 from tests.outcomes import NEVER, compare
@@ -290,7 +290,7 @@ def test_a_lone_or_continues_a_line_outside_a_process() -> None:
 def test_the_formatter_indents_a_process() -> None:
     text = "process p\n either\n    action a\n or\n  action b\n     when p at{a,b}\n"
     expected = "process p\n  either\n    action a\n  or\n    action b\n      when p at {a, b}\n"
-    assert api.format_source(Source("small.model", text)) == expected
+    assert loader.format_source(Source("small.model", text)) == expected
 
 
 WIDE = """

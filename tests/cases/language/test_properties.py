@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -242,10 +243,10 @@ check only
 """
 
 
-def client(directory: Path, more: str, expected: str = "P holds") -> api.File:
+def client(directory: Path, more: str, expected: str = "P holds") -> File:
     (directory / "cell.model").write_text(CELL)
     text = CLIENT.format(more=more, expected=expected)
-    return api.load_source(Source(str(directory / "client.model"), text))
+    return loader.load_source(Source(str(directory / "client.model"), text))
 
 
 @pytest.mark.slow

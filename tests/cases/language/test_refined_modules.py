@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.browse.documents import matrix_document
 from modelcheck.results.matrix import Matrix
+from modelcheck.running.proofs import run_proofs
 from tests import command
 from tests.searching import plain_search
 
@@ -120,7 +120,7 @@ stops when true
 def test_a_protocol_that_refines_a_module_keeps_its_proofs() -> None:
     proof = "invariant Few\n  clock.ticks <= 4\nproof All\n  Few by induction\n"
     file = loaded(f"{CLOCK}refines Tally(limits = Limits(MOST)) with ({HALF})\n{proof}")
-    assert [each.verdict.value for each in api.prove(file)] == ["proved"]
+    assert [each.verdict.value for each in run_proofs(file)] == ["proved"]
 
 
 def test_only_the_checks_that_satisfy_its_condition_have_a_refinement() -> None:
@@ -142,7 +142,7 @@ def test_a_refinement_is_no_gap_of_a_default_proof_whose_settings_rule_it_out(
 ) -> None:
     text = f"{CLOCK}sort Node\nparam TIED: bool = false\ninvariant Few\n  clock.ticks <= 4\n"
     text += f"refines Tally(limits = Limits(2)) with ({HALF}) if {condition}\n"
-    (result,) = api.prove(loaded(text), settings=settings)
+    (result,) = run_proofs(loaded(text), settings=settings)
     assert result.proof.chosen is not None
     assert [name for name, _ in result.proof.chosen.unattempted] == gaps
     assert result.proof.uncovered == ("Tally",)

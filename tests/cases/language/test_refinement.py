@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 from tests.searching import plain_search
@@ -82,7 +82,7 @@ FINE = {
 def refinement(directory: Path, **changes: str) -> Outcome:
     (directory / "clock.model").write_text(ABSTRACT)
     text = CONCRETE.format(**{**FINE, **changes}).replace("\n action", "\naction")
-    file = api.load_source(Source(str(directory / "watch.model"), text))
+    file = loader.load_source(Source(str(directory / "watch.model"), text))
     return plain_search(file["only"], keep_going=True)
 
 
@@ -168,7 +168,7 @@ def test_a_protocol_that_refines_is_judged_by_the_name_of_the_abstract_one(tmp_p
     (tmp_path / "clock.model").write_text(ABSTRACT)
     text = CONCRETE.format(**{**FINE, "pace": "4", "until": "4"})
     text = text.replace("expect holds", "expect Clock fails in 1 step")
-    file = api.load_source(Source(str(tmp_path / "watch.model"), text))
+    file = loader.load_source(Source(str(tmp_path / "watch.model"), text))
     assert plain_search(file["only"]).as_expected
 
 
@@ -218,4 +218,4 @@ def test_two_groups_with_a_variable_of_one_name_are_told_apart(
     concrete = TWO_GROUPS.format(name="Concrete", head=imported)
     concrete += MAPPED.format(mapping=mapping, sizes=sizes, verdict=verdict)
     path = beside(tmp_path, abstract=abstract, concrete=concrete)
-    assert plain_search(api.load(path)["only"]).as_expected
+    assert plain_search(loader.load(path)["only"]).as_expected

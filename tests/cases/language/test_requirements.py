@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader
+from modelcheck.running.proofs import run_proofs
 from modelcheck.source import Source
 
 from .small import loaded, refused, run, verdicts
@@ -115,11 +116,13 @@ def test_a_field_that_is_read_keeps_its_bounds() -> None:
 def test_a_proof_also_covers_the_values_that_a_module_rejects() -> None:
     proof = "lemma Two\n  source.sent <= 2\n"
     proof += "proof All\n  for any ON\n  last.Few by induction using Two\n"
-    assert [each.verdict.value for each in api.prove(loaded(STAGES + READER + proof))] == ["proved"]
+    assert [each.verdict.value for each in run_proofs(loaded(STAGES + READER + proof))] == [
+        "proved"
+    ]
 
 
 def test_the_formatter_keeps_both_layouts_of_a_requirement() -> None:
-    assert api.format_source(Source("stages.model", STAGES)) == STAGES
+    assert loader.format_source(Source("stages.model", STAGES)) == STAGES
 
 
 def test_a_definition_can_follow_a_requirement_on_one_line() -> None:

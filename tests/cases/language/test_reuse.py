@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
 from tests.searching import plain_search
@@ -160,7 +160,7 @@ def user(directory: Path, from_types: str, from_paint: str, **more: str) -> Outc
         if text:
             (directory / f"{name}.model").write_text(text)
     text = USER.format(types=from_types, paint=from_paint)
-    return plain_search(api.load_source(Source(str(directory / "user.model"), text))["only"])
+    return plain_search(loader.load_source(Source(str(directory / "user.model"), text))["only"])
 
 
 def test_types_come_with_their_constructors(tmp_path: Path) -> None:
@@ -203,8 +203,8 @@ def test_a_library_has_no_state_actions_or_checks(tmp_path: Path) -> None:
     for text in ("state\n  box\n    x: bool = true\n", "invariant P\n  true\n",
                  "check c\n  expect holds\n", "stops when true\n"):  # fmt: skip
         with pytest.raises(SpecError):
-            api.load_source(Source("library.model", text))
-    assert not api.load_source(Source("library.model", "type T = A | B\n")).checks
+            loader.load_source(Source("library.model", text))
+    assert not loader.load_source(Source("library.model", "type T = A | B\n")).checks
 
 
 def test_a_path_is_relative_to_the_importing_file_and_then_to_the_shipped_specs(
@@ -226,6 +226,6 @@ check only
   expect holds
 """
     source = Source(str(tmp_path / "user.model"), text)
-    assert plain_search(api.load_source(source)["only"]).as_expected
+    assert plain_search(loader.load_source(source)["only"]).as_expected
     with pytest.raises(SpecError):
-        api.load_source(Source(str(inner / "user.model"), text))
+        loader.load_source(Source(str(inner / "user.model"), text))

@@ -10,6 +10,7 @@ from click.testing import CliRunner
 
 from modelcheck.cli import program
 from modelcheck.model.settings import Settings
+from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
@@ -92,5 +93,5 @@ def test_the_command_line_knows_them(tmp_path: Path) -> None:
 
 def test_a_proof_fails_without_its_rule() -> None:
     file = load(RULES + "invariant Low\n  s.x < 2\nproof P\n  Low by induction\n")
-    assert file.prove()[0].verdict.value == "proved"
-    assert file.prove(settings=Settings(rules={"capped": False}))[0].verdict.value != "proved"
+    assert run_proofs(file)[0].verdict.value == "proved"
+    assert run_proofs(file, settings=Settings(rules={"capped": False}))[0].verdict.value != "proved"

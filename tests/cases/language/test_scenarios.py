@@ -6,9 +6,11 @@ from textwrap import indent
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.scenario import Cause
+from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -133,7 +135,7 @@ def test_a_mistake_is_rejected(lines: str, error: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_check_needs_both_its_scenarios_and_its_expectations(engine: str) -> None:
     def as_expected(condition: str, steps: int) -> bool | None:
         text = text_of(f"acquire\nthen {condition}", f"  expect Free fails in {steps} step\n")
@@ -157,4 +159,4 @@ def test_scenarios_are_independent_and_not_inherited() -> None:
 def test_the_formatter_lays_out_a_scenario() -> None:
     tidy = text_of("acquire(c1), note(_)\nthen -1 < server.grants\ncannot acquire(_)")
     untidy = text_of("  acquire (c1),note( _ )\n  then - 1<server.grants\n  cannot  acquire(_)")
-    assert api.format_source(Source("lock.model", untidy)) == tidy
+    assert loader.format_source(Source("lock.model", untidy)) == tidy

@@ -10,6 +10,7 @@ from modelcheck.model.visit import walk
 from modelcheck.native.lower.program import lower
 from modelcheck.report.trace.violation import report
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
@@ -78,7 +79,7 @@ def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None
     ("name", "is_proved"), [("numbers", True), ("violated", False), ("undefined", False)]
 )
 def test_the_prover_gets_through_thirty_levels(name: str, is_proved: bool) -> None:
-    (result,) = load(CHAINS[name]).prove(options=ProofOptions(suggest=False))
+    (result,) = run_proofs(load(CHAINS[name]), options=ProofOptions(suggest=False))
     assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
 

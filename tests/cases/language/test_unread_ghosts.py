@@ -6,13 +6,15 @@ from unittest.mock import patch
 
 import pytest
 
-from modelcheck import api
 from modelcheck.analysis.unread_ghosts import UnreadGhosts, unread_ghosts
+from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.outcome import Outcome
+from modelcheck.running.search import ENGINES
 from tests.fuzz.generate.drawn import draft
 from tests.searching import plain_search
 
@@ -43,7 +45,7 @@ check c
 
 def check_of(updates: str, more: str = "") -> Check:
     text = TEXT.format(updates=updates.replace(";", "\n  "), more=more)
-    return api.load_source(api.decode("p.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("p.model", text.encode()))["c"]
 
 
 def storing_all(check: Check, limits: Limits | None = None) -> Outcome:
@@ -92,7 +94,7 @@ def test_exactly_the_ghosts_that_matter_are_stored(updates: str, more: str, stor
     kept = [each.name for each in check.model.variables[1:] if each.position not in unread]
     assert kept == stored.split()
     right = storing_all(check)
-    outcomes = [plain_search(check, engine=each, keep_going=True) for each in api.ENGINES]
+    outcomes = [plain_search(check, engine=each, keep_going=True) for each in ENGINES]
     for outcome in outcomes:
         assert verdicts(outcome) == verdicts(right) and outcome.stats == outcomes[0].stats
         assert outcome.check.model == check.model
@@ -128,7 +130,7 @@ def test_a_ghost_that_a_refinement_maps_is_stored(tmp_path) -> None:
     text = TEXT.format(updates="s.a := s.x", more="refines Still with (t.y = s.a)")
     text = text.replace("sort Node", 'import "./still.model" (Still)\nsort Node')
     (tmp_path / "p.model").write_text(text, "utf-8")
-    assert plain_search(api.load(tmp_path / "p.model")["c"], keep_going=True)["Still"].steps == 1
+    assert plain_search(loader.load(tmp_path / "p.model")["c"], keep_going=True)["Still"].steps == 1
 
 
 @pytest.mark.nightly
@@ -141,7 +143,7 @@ def test_random_models_keep_their_verdicts_without_their_unread_ghosts() -> None
         check = Check("c", model, ())
         try:
             right = storing_all(check, Limits(states=150))
-        except api.SpecError:
+        except SpecError:
             continue
         if right.complete:
             assert verdicts(plain_search(check, None, "reference", keep_going=True)) == verdicts(

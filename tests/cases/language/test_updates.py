@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
 from .small import counts, loaded, refused, run, verdicts
@@ -293,7 +293,7 @@ stops when true
     assert different["two-writes"].steps == 1
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_write_that_conflicts_with_several_is_reported_with_the_earliest(engine: str) -> None:
     text = """
 type Key = 1..40

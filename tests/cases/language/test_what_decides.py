@@ -7,10 +7,12 @@ from collections.abc import Iterable
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading.file import File
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report.checks import summary
 from modelcheck.results.outcome import VIOLATED, Outcome
+from modelcheck.running.proofs import run_bounded
+from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
 from .small import loaded, ran
@@ -84,7 +86,7 @@ def table() -> dict[str, dict[str, bool]]:
     return columns
 
 
-def counter(flaws: str, expected: Iterable[str]) -> api.File:
+def counter(flaws: str, expected: Iterable[str]) -> File:
     """The model with these flaws, joined by `+`, and a check for each list of expectations."""
     parts = {"fair": "fair action", "guard": "box.x < 3", "stops": "true", "least_large": "4"}
     for flaw in flaws.split("+"):
@@ -121,8 +123,8 @@ def test_a_check_comes_out_as_the_table_says(
 def test_what_sees_a_part_never_says_the_opposite(flaws: str, column: dict[str, bool]) -> None:
     file = counter(flaws, column)
     for (expected, answer), name in zip(column.items(), file, strict=True):
-        sampled = api.simulate(file[name], SimulationOptions(runs=3, steps=10, threads=1))
-        for outcome in (sampled.outcome, api.bounded(file[name], 5)):
+        sampled = run_simulation(file[name], SimulationOptions(runs=3, steps=10, threads=1))
+        for outcome in (sampled.outcome, run_bounded(file[name], 5)):
             assert_sound(outcome)
             assert outcome.verdict != "holds"
             assert outcome.as_expected in (answer, None), expected

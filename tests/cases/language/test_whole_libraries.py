@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from tests.searching import plain_search
 
 from .small import beside, loaded, verdicts
@@ -52,10 +53,10 @@ check only
 """
 
 
-def load(text: str, directory: Path, sink: str = SINK) -> api.File:
+def load(text: str, directory: Path, sink: str = SINK) -> File:
     (directory / "parts").mkdir(exist_ok=True)
     beside(directory / "parts", common=COMMON, source=SOURCE, sink=sink)
-    return api.load_file(beside(directory, front=FRONT, user=text))
+    return loader.load_file(beside(directory, front=FRONT, user=text))
 
 
 def only_error(text: str, directory: Path, sink: str = SINK) -> Diagnostic:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.parse.formatter import format_text
 from modelcheck.source import Source
 from tests.differential.solver.cross_check import Agreement, cross_check
@@ -13,9 +14,11 @@ from tests.outcomes import NEVER, compare
 from tests.searching import plain_search
 
 
-def load(text: str) -> api.File:
+def load(text: str) -> File:
     """After the formatter has been over it."""
-    return api.load_source(Source("t.model", format_text(Source("t.model", f"protocol T\n{text}"))))
+    return loader.load_source(
+        Source("t.model", format_text(Source("t.model", f"protocol T\n{text}")))
+    )
 
 
 def comes_out(text: str, *, solver: bool = True) -> None:
@@ -27,7 +30,7 @@ def comes_out(text: str, *, solver: bool = True) -> None:
         assert not solver or isinstance(cross_check(outcome), Agreement), check.name
 
 
-def is_as_expected(file: api.File) -> bool:
+def is_as_expected(file: File) -> bool:
     """Whether each check is as the file expects. To test the resolver, one engine is enough."""
     return all(plain_search(file[name], engine="reference").as_expected for name in file)
 

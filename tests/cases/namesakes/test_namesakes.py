@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from tests.cases.language.written import is_as_expected
 
 FILES = sorted(Path(__file__).parent.glob("*.model"))
@@ -18,7 +18,7 @@ FILES = sorted(Path(__file__).parent.glob("*.model"))
 def test_case(path: Path) -> None:
     if expected := re.findall(r"^# error: (.*)", path.read_text(), re.MULTILINE):
         with pytest.raises(SpecError) as rejected:
-            api.load_file(path)
+            loader.load_file(path)
         assert [each.id for each in rejected.value.diagnostics] == expected
     else:
-        assert is_as_expected(api.load_file(path))
+        assert is_as_expected(loader.load_file(path))

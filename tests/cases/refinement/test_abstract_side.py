@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from tests.cases.language.small import beside, refused
 from tests.searching import plain_search
 
@@ -26,12 +27,12 @@ AXIOM = "axiom Small\n  N == 1\n  size(Node) <= 2\n"
 LIVENESS = "template Ends(done: bool)\n  liveness Soon\n    eventually done\n"
 
 
-def refining(folder: Path, abstract: str, mapping: str) -> api.File:
+def refining(folder: Path, abstract: str, mapping: str) -> File:
     main = (
         f'protocol Impl\nimport "./spec.model" (Spec)\n{COUNTER}refines Spec with {mapping}\n'
         "check small\n  N = 1, Node = 2\n  expect holds\n"
     )
-    return api.load(beside(folder, spec=f"protocol Spec\n{COUNTER}{abstract}", main=main))
+    return loader.load(beside(folder, spec=f"protocol Spec\n{COUNTER}{abstract}", main=main))
 
 
 @pytest.mark.parametrize("settings", [{"N": 3}, {"Node": 3}])

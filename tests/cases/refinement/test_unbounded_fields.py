@@ -6,9 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.results.outcome import Verdict
+from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
 ABSTRACT = """\
@@ -61,7 +63,7 @@ GUARDS = {
 """Each means `box.a < k` for k = 1 and k = 2."""
 
 
-def concrete(folder: Path, guard: str, *, stores_a_pair: bool = False) -> api.File:
+def concrete(folder: Path, guard: str, *, stores_a_pair: bool = False) -> File:
     variable, text = "", CONCRETE
     if stores_a_pair:
         variable = "    p: Pair = Pair(0, 0)\n"
@@ -69,7 +71,7 @@ def concrete(folder: Path, guard: str, *, stores_a_pair: bool = False) -> api.Fi
         text = text.replace("box.a = box.a", "box.a = box.a, box.p = Pair(0, 0)")
     (folder / "abstract.model").write_text(ABSTRACT.format(guard=guard, variable=variable), "utf-8")
     (folder / "concrete.model").write_text(text, "utf-8")
-    return api.load_file(folder / "concrete.model")
+    return loader.load_file(folder / "concrete.model")
 
 
 @pytest.mark.slow
@@ -79,7 +81,7 @@ def test_the_refinement_holds_exactly_if_the_guard_allows_both_steps(
 ) -> None:
     for bound, verdict in (2, Verdict.HOLDS), (1, Verdict.FAILS):
         check = concrete(tmp_path, GUARDS[name].format(bound))["small"]
-        for engine in api.ENGINES:
+        for engine in ENGINES:
             assert plain_search(check, engine=engine)["Abstract"].verdict is verdict, (
                 bound,
                 engine,

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.api import readable
 from modelcheck.diagnose.replay import follow
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import AlwaysPossible, Check, ExpectHolds, Initial, Model
 from modelcheck.model.terms import If, Term
@@ -22,6 +22,9 @@ from modelcheck.model.variables import Owner, Variable
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.report.checks import recorded
 from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.running.proofs import run_bounded
+from modelcheck.running.search import ENGINES
+from modelcheck.running.simulation import run_simulation
 from modelcheck.source import Source
 from tests.fuzz.generate.loading import fixed, load
 from tests.fuzz.generate.population import model as generated
@@ -147,13 +150,13 @@ def test_a_ghost_changes_no_verdict_of_new_models(engine: str, new_seeds: NewSee
 
 
 def waiting(name: str) -> Check:
-    return api.load_file(CASES / "ghost_hides_deadlock.model")[name]
+    return loader.load_file(CASES / "ghost_hides_deadlock.model")[name]
 
 
 @pytest.mark.parametrize(("name", "deadlocks"), [("watched", True), ("progress", False)])
 def test_bounded_search_and_simulation_see_the_deadlock(name: str, deadlocks: bool) -> None:
-    bounded = api.bounded(waiting(name), 3)
-    sampled = api.simulate(waiting(name), SimulationOptions(runs=5)).outcome
+    bounded = run_bounded(waiting(name), 3)
+    sampled = run_simulation(waiting(name), SimulationOptions(runs=5)).outcome
     assert (bounded["deadlock"].verdict is Verdict.FAILS) == deadlocks
     assert (sampled["deadlock"].verdict is Verdict.FAILS) == deadlocks
 
@@ -171,7 +174,7 @@ def test_a_deadlock_says_that_an_action_changes_only_ghosts() -> None:
 
 
 def test_a_livelock_says_that_fairness_does_not_force_a_ghost_step() -> None:
-    check = api.load_file(CASES / "ghost_step_satisfies_fairness.model")["plain"]
+    check = loader.load_file(CASES / "ghost_step_satisfies_fairness.model")["plain"]
     said = readable.describe_trace(plain_search(check, engine="reference"), "Noted", width=200)
     assert "it livelocks: the run may stay in the last state forever\n" in said
     assert "`note` would change only ghost variables there" in said
@@ -202,6 +205,6 @@ check one
 
 
 def test_a_step_that_changes_a_ghost_and_the_history_is_progress() -> None:
-    check = api.load_source(Source("step.model", STEP))["one"]
-    for engine in api.ENGINES:
+    check = loader.load_source(Source("step.model", STEP))["one"]
+    for engine in ENGINES:
         assert plain_search(check, engine=engine, keep_going=True)["deadlock"].steps != 0

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.lower.claims import field_bytes
@@ -39,7 +39,7 @@ def kept(monkeypatch: pytest.MonkeyPatch) -> list[int]:
 
 
 def check_of(text: str) -> Check:
-    return api.load_source(api.decode("p.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("p.model", text.encode()))["c"]
 
 
 @pytest.mark.parametrize(("symmetric", "seed"), [(0, 400), (0, 401), (1, 0), (1, 3), (1, 5)])
@@ -145,7 +145,7 @@ def test_edges_give_way_to_memory_that_is_needed(monkeypatch: pytest.MonkeyPatch
 
 
 def test_a_memory_limit_keeps_fewer_edges(kept: list[int]) -> None:
-    check = api.load(FENCED).instance("three", {"Node": 2, "WRITES": 1})
+    check = loader.load(FENCED).instance("three", {"Node": 2, "WRITES": 1})
     ample = plain_search(check, threads=2)
     assert ample.stats.measured is not None and ample.verdict == "holds"
     # The walks need 23 bytes per state, and all edges about 50 more.

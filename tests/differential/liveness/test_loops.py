@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.values import values_of
 from modelcheck.native.graph import loop_search
 from modelcheck.native.graph.labels import sort_key
@@ -105,7 +105,7 @@ check c
 def both(text: str, tmp_path: Path) -> tuple[Outcome, Outcome]:
     path = tmp_path / "ties.model"
     path.write_text(text, "utf-8")
-    check = api.load(path)["c"]
+    check = loader.load(path)["c"]
     return plain_search(check, threads=1), plain_search(check, engine="reference")
 
 
@@ -150,7 +150,7 @@ def test_sort_keys_are_ordered_as_the_values_and_none_begins_another(tmp_path: P
     variables = "".join(f"    v{number}: T{number} in T{number}\n" for number in range(len(types)))
     path = tmp_path / "types.model"
     path.write_text(f"{HEAD}{names}state\n  g\n{variables}check c\n  Node = 2\n  expect holds\n")
-    for variable in api.load(path)["c"].model.variables:
+    for variable in loader.load(path)["c"].model.variables:
         keys = [list(sort_key(value)) for value in sorted(values_of(variable.type))]
         for before, after in pairwise(keys):
             assert before < after and before != after[: len(before)], variable.type

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.checking.search import native
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.graph import liveness, loop_search
@@ -168,7 +168,7 @@ check ring
 def run(tmp_path: Path, text: str, name: str, engine: str = "native") -> Outcome:
     path = tmp_path / "model.model"
     path.write_text(text, "utf-8")
-    return plain_search(api.load(path)[name], engine=engine)
+    return plain_search(loader.load(path)[name], engine=engine)
 
 
 def ring(mark: str, expect: str) -> str:
@@ -263,7 +263,7 @@ def test_a_walk_as_deep_as_there_are_states(tmp_path: Path) -> None:
 def test_a_search_that_is_cut_decides_no_liveness(tmp_path: Path) -> None:
     path = tmp_path / "model.model"
     path.write_text(COUNTER, "utf-8")
-    outcome = plain_search(api.load(path)["all"], Limits(states=1000))
+    outcome = plain_search(loader.load(path)["all"], Limits(states=1000))
     assert outcome["Full"].verdict is Verdict.UNDECIDED
     assert outcome["Past"].verdict is Verdict.UNDECIDED
     assert outcome.as_expected is None

@@ -7,12 +7,13 @@ import json
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.cli import program
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.report.checks.fairness import needs
 from modelcheck.results.outcome import Verdict
+from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -82,12 +83,12 @@ def needed(text: str, engine: str = "native"):
     def decide(check):
         return plain_search(check, engine=engine)
 
-    outcome = decide(api.load_source(Source("door.model", text))["small"])
+    outcome = decide(loader.load_source(Source("door.model", text))["small"])
     assert outcome.as_expected
     return with_fairness_needed(outcome, decide)
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_each_mark_is_dropped_alone(engine):
     found = {each.name: each for each in needed(DOOR, engine).fairness_needed}
     enters = {mark.action: mark for mark in found["Enters"].marks}
@@ -172,7 +173,7 @@ def test_the_command_line_and_json(tmp_path):
 
 
 def test_what_a_limit_leaves_open_is_neither_needed_nor_not():
-    outcome = plain_search(api.load_source(Source("two.model", TWO))["small"])
+    outcome = plain_search(loader.load_source(Source("two.model", TWO))["small"])
 
     def hurried(check):
         return plain_search(check, Limits(states=1))

@@ -7,9 +7,10 @@ import json
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.analysis.fairness_instances import promises, too_many
 from modelcheck.cli import program
+from modelcheck.loading import loader
+from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
 from tests import corpus
 
@@ -44,7 +45,7 @@ check small
 
 
 def model(text: str):
-    return api.load_source(Source("post.model", text))["small"].model
+    return loader.load_source(Source("post.model", text))["small"].model
 
 
 def test_they_are_counted_by_the_types_of_the_arguments():
@@ -87,7 +88,7 @@ def test_what_is_warned_of_when_the_file_is_read_is_not_repeated():
     assert too_many(model(text)) is None
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_it_is_said_with_the_check(tmp_path, engine):
     path = tmp_path / "post.model"
     path.write_text(POST, "utf-8")

@@ -9,13 +9,13 @@ from collections.abc import Iterable
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.model.model import Check
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Or
 from modelcheck.native.simulation import verdicts
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from modelcheck.running.simulation import run_simulation
 from tests.samples import Sample
 from tests.searching import plain_search
 from tests.unit.native.simulation import texts
@@ -58,7 +58,7 @@ def compare(seed: int) -> Counter[str]:
     """Require that every violation of a simulation is real; count those found and missed."""
     graph, _, check = random_case(seed, FORMULAS)
     check = restricted(check, graph.size, seed)
-    sampled = api.simulate(check, SimulationOptions(300, seed, 40, keep_going=True)).outcome
+    sampled = run_simulation(check, SimulationOptions(300, seed, 40, keep_going=True)).outcome
     # A search decides no liveness under a constraint, so it searches the whole model.
     whole = evolve(check, model=evolve(check.model, constraint=None))
     right = plain_search(whole, engine="reference", keep_going=True)
@@ -95,7 +95,7 @@ def test_the_same_on_many_more_graphs(sample: Sample) -> None:
 
 
 def outcome_of(text: str, runs: int = 200) -> Outcome:
-    return api.simulate(texts.check_of(text), SimulationOptions(runs, steps=300)).outcome
+    return run_simulation(texts.check_of(text), SimulationOptions(runs, steps=300)).outcome
 
 
 def test_a_run_that_ends_with_a_pending_goal_is_a_violation() -> None:
@@ -188,7 +188,7 @@ def test_a_violation_at_a_limit_is_marked_as_a_possible_false_alarm() -> None:
 
 def test_an_action_with_weight_zero_is_still_fair() -> None:
     check = texts.check_of(texts.COUNTDOWN)
-    outcome = api.simulate(check, SimulationOptions(5, weights=(("down", 0),))).outcome
+    outcome = run_simulation(check, SimulationOptions(5, weights=(("down", 0),))).outcome
     assert outcome.verdict == "unfinished"
 
 

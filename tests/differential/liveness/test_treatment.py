@@ -8,14 +8,15 @@ import pytest
 from attrs import evolve
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.diagnose.fair_loop import with_loop_fairness
+from modelcheck.loading import loader
 from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.trace.violation import report
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.trace import Step, Trace
+from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -54,10 +55,10 @@ check small
 
 
 def outcome_of(text: str, engine: str = "native"):
-    return plain_search(api.load_source(Source("ring.model", text))["small"], engine=engine)
+    return plain_search(loader.load_source(Source("ring.model", text))["small"], engine=engine)
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_each_instance_that_is_enabled_on_the_loop_is_taken_or_disabled(engine):
     found = outcome_of(RING, engine)["Full"]
     assert found.verdict is Verdict.LIVELOCKS

@@ -9,7 +9,7 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.native.graph import loop_search
 from modelcheck.native.options import SearchOptions
@@ -104,7 +104,7 @@ check all
 
 def check_of(text: str, tmp_path: Path) -> Check:
     (tmp_path / "model.model").write_text(text, "utf-8")
-    return api.load(tmp_path / "model.model")["all"]
+    return loader.load(tmp_path / "model.model")["all"]
 
 
 def traced(outcome: Outcome) -> set[str]:

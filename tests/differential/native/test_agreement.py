@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.native.tier_up import FOR_LONG_SEARCHES
 from tests import corpus
 from tests.differential.sharing import every_let_shared
@@ -41,7 +41,7 @@ _QUICK_CHECKS, _FULL_CHECKS = 2, 4
     ids=lambda path: f"{path.parent.name}/{path.stem}",
 )
 def test_the_models_of_this_repository_agree(path):
-    file = api.load(path)
+    file = loader.load(path)
     for name in list(file)[:_QUICK_CHECKS]:
         compare(file[name].model, _QUICK_FILE)
 
@@ -50,7 +50,7 @@ def test_the_models_of_this_repository_agree(path):
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("path", corpus.expensive_sweep())
 def test_the_models_of_this_repository_agree_in_many_states(path):
-    file = api.load(path)
+    file = loader.load(path)
     for name in list(file)[:_FULL_CHECKS]:
         compare(file[name].model, _FULL_FILE)
 

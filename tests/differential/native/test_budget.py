@@ -7,9 +7,9 @@ from math import inf
 import psutil
 import pytest
 
-from modelcheck import api
 from modelcheck.analysis import shared_calls
 from modelcheck.checking.nearest_enabled import first_taken
+from modelcheck.loading import loader
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
@@ -30,7 +30,7 @@ def doubling(claim: str) -> Check:
         "protocol Doubling\nstate\n  s\n    x: 0..99 = 0\nfair action go\n  s.x := 1 - s.x\n"
         f"let l0(k: int) = s.x == k\n{lets}{claim}\ncheck it\n  expect holds\n"
     )
-    return api.load_source(api.decode("doubling.model", text.encode()))["it"]
+    return loader.load_source(loader.decode("doubling.model", text.encode()))["it"]
 
 
 @pytest.fixture(autouse=True)

@@ -11,7 +11,7 @@ import os
 import pytest
 from attrs import evolve
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.native.lower.writes import places
 from tests import corpus
 from tests.differential.mutation import Mutant, how_noticed
@@ -68,7 +68,7 @@ action write(k in K)
 
 @pytest.mark.parametrize("name", [corpus.PAXOS, corpus.FENCED_LEADER, corpus.TWO_PHASE])
 def test_whole_searches_stay_in_their_room(name):
-    file = api.load(name)
+    file = loader.load(name)
     with checked():
         for check in list(file)[:2]:
             assert plain_search(file[check]).as_expected

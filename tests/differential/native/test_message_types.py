@@ -10,7 +10,7 @@ from math import comb
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native.search import breadth_first
 from tests.searching import plain_search
@@ -48,7 +48,7 @@ def check_of(kind: str, values: int, flying: int) -> Check:
         + (_MAP if kind == "map" else _COLLECTION).format(kind=kind, flying=flying)
         + f"check it\n  expect holds, distinct {states}, generated {steps + 1}\n"
     )
-    return api.load_source(api.decode("answers.model", text.encode()))["it"]
+    return loader.load_source(loader.decode("answers.model", text.encode()))["it"]
 
 
 @pytest.mark.parametrize("kind", KINDS)

@@ -16,8 +16,8 @@ from itertools import product
 
 from attrs import evolve, frozen
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.model import Model
 from modelcheck.model.values import State, Value, values_of
 from modelcheck.source import Source
@@ -119,7 +119,7 @@ class Family:
         kept = list(bodies)
         for _ in range(20):
             try:
-                file = api.load_source(Source("tiny.model", self.protocol(kept)))
+                file = loader.load_source(Source("tiny.model", self.protocol(kept)))
                 return file["only"].model, len(kept)
             except SpecError as refused:
                 wrong = {each.primary.span.start for each in refused.diagnostics}

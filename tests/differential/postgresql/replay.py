@@ -22,7 +22,7 @@ from itertools import permutations
 from pathlib import Path
 
 import modelcheck
-from modelcheck.api.readable import Plain, plain
+from modelcheck.model.plain import Plain, plain
 from modelcheck.model.values import State
 from modelcheck.reference.semantics import Semantics
 from tests.differential.servers.proxy import Loss

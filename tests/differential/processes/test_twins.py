@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.markers import nightly_if
 from tests.searching import plain_search
@@ -34,8 +35,8 @@ def findings(outcome: Outcome) -> dict[str, tuple[str, int | None]]:
 @pytest.mark.parametrize("name", nightly_if(lambda name: name in SHIPPED, TWINS))
 def test_a_process_has_the_verdicts_and_trace_lengths_of_its_twin(name: str) -> None:
     folder = ROOT / "protocols" / "registers" if name in SHIPPED else HERE
-    file = api.load_file(folder / f"{name}.model")
-    twin = api.load_file(TWINS[name])
+    file = loader.load_file(folder / f"{name}.model")
+    twin = loader.load_file(TWINS[name])
     assert file.warnings == ()
     for check in (each for each in file if each != "larger"):
         ours, theirs = plain_search(file[check]), plain_search(twin[check])
@@ -57,6 +58,6 @@ def test_a_process_has_the_verdicts_and_trace_lengths_of_its_twin(name: str) -> 
 def test_a_proof_about_a_process_has_the_result_of_its_twin(
     name: str, proof: str, is_proved: bool
 ) -> None:
-    file = api.load_file(HERE / f"{name}.model")
-    (result,) = api.prove(file, proof, ProofOptions(suggest=False))
+    file = loader.load_file(HERE / f"{name}.model")
+    (result,) = run_proofs(file, proof, ProofOptions(suggest=False))
     assert (result.verdict.name == "PROVED") == is_proved

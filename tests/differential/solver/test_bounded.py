@@ -11,8 +11,8 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.proving import bounded as bounding
@@ -66,7 +66,7 @@ def of_draft(seed: int) -> None:
 
 @pytest.mark.parametrize("path", FILES)
 def test_the_first_check_of_a_file(path: Path) -> None:
-    file = api.load(path)
+    file = loader.load(path)
     for name in list(file)[:1]:
         compare(file[name], 2)
 
@@ -75,7 +75,7 @@ def test_the_first_check_of_a_file(path: Path) -> None:
 @pytest.mark.sample(3)
 @pytest.mark.parametrize("path", expensive_sweep())
 def test_the_first_checks_of_a_file(path: Path) -> None:
-    file = api.load(path)
+    file = loader.load(path)
     for name in list(file)[:3]:
         compare(file[name], MOST_STEPS)
 
@@ -145,7 +145,7 @@ check long
 
 
 def counter(name: str) -> Check:
-    return api.load_source(Source("counter.model", COUNTER))[name]
+    return loader.load_source(Source("counter.model", COUNTER))[name]
 
 
 def steps_of(outcome: Outcome) -> dict[str, int]:
@@ -214,7 +214,7 @@ def test_the_time_counts_for_building_the_formulas_too() -> None:
 
 
 def test_a_history_has_no_formula() -> None:
-    file = api.load(corpus.QUORUM_REGISTER)
+    file = loader.load(corpus.QUORUM_REGISTER)
     outcome = bounding.check(file[next(iter(file))], 3)
     assert {each.verdict for each in outcome.results} == {Verdict.UNDECIDED}
     assert "does not support" in reason_text(outcome.results[0].reason)

@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.limits import Limits
 from modelcheck.model.proof import Argument
 from modelcheck.model.settings import Settings
@@ -84,7 +85,7 @@ def disagreement(outcome: Outcome, proved: tuple[ProofResult, ...] = ()) -> Disa
     return agreed
 
 
-def proved(file: api.File, standing: ProofVerdict = ProofVerdict.PROVED, **how: Any) -> ProofResult:
+def proved(file: File, standing: ProofVerdict = ProofVerdict.PROVED, **how: Any) -> ProofResult:
     """What comes of the file's proof, as it is claimed."""
     from modelcheck.resolve.proof import open_proof
 
@@ -100,7 +101,7 @@ def proved(file: api.File, standing: ProofVerdict = ProofVerdict.PROVED, **how: 
 
 
 def test_an_early_end_is_gone_along_with(election: Path) -> None:
-    outcome = plain_search(api.load(str(election))["again"])
+    outcome = plain_search(loader.load(str(election))["again"])
     # It ended when a range was left, in the third step.
     assert not outcome.complete
     assert cross_check(outcome) == Agreement(3)
@@ -108,12 +109,12 @@ def test_an_early_end_is_gone_along_with(election: Path) -> None:
 
 def test_a_limit_is_gone_along_with(election: Path) -> None:
     for depth in range(4):
-        outcome = plain_search(api.load(str(election))["once"], Limits(depth=depth))
+        outcome = plain_search(loader.load(str(election))["once"], Limits(depth=depth))
         assert isinstance(cross_check(outcome), Agreement)
 
 
 def test_a_proof_counts_for_the_checks_that_are_its_instances(election: Path) -> None:
-    file = api.load(str(election))
+    file = loader.load(str(election))
     outcome = plain_search(file["once"])
     assert cross_check(outcome, (proved(file),)) == Agreement(6, proofs=("AnySize",))
     other = plain_search(file["again"])
@@ -122,7 +123,7 @@ def test_a_proof_counts_for_the_checks_that_are_its_instances(election: Path) ->
 
 
 def test_more_faults_than_a_proof_allows_are_none_of_its_instances(election: Path) -> None:
-    file = api.load(str(election))
+    file = loader.load(str(election))
     outcome = plain_search(file.instance("once", Settings(budgets={"forget": 2})))
     agreed = cross_check(outcome, (proved(file),))
     assert isinstance(agreed, Agreement) and agreed.proofs == ()
@@ -131,7 +132,7 @@ def test_more_faults_than_a_proof_allows_are_none_of_its_instances(election: Pat
 
 
 def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
-    file = api.load(str(election))
+    file = loader.load(str(election))
     wrong = changed(plain_search(file["once"]), "Few", verdict=Verdict.FAILS)
     for claimed in (
         proved(file, ProofVerdict.UNKNOWN),
@@ -159,7 +160,7 @@ def test_what_is_not_proved_for_any_size_says_nothing(election: Path) -> None:
 def test_another_finding_is_noticed(
     election: Path, check: str, name: str, how: dict[str, Any]
 ) -> None:
-    outcome = plain_search(api.load(str(election))[check], keep_going=True)
+    outcome = plain_search(loader.load(str(election))[check], keep_going=True)
     assert isinstance(cross_check(outcome), Agreement)
     wrong = disagreement(changed(outcome, name, **how))
     assert wrong.name == name
@@ -167,7 +168,7 @@ def test_another_finding_is_noticed(
 
 
 def test_a_property_that_is_proved_must_not_be_violated(election: Path) -> None:
-    file = api.load(str(election))
+    file = loader.load(str(election))
     wrong = changed(plain_search(file["once"]), "Few", verdict=Verdict.FAILS, steps=9)
     assert disagreement(wrong, (proved(file),)) == Disagreement(
         "Few", "fails after 9 steps", "the proof `AnySize` proves it for any size"

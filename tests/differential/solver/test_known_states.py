@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.capacities import SIZES
 from modelcheck.model.model import Check, Model
 from tests.corpus import expensive_sweep
@@ -40,7 +40,7 @@ def compare(made: Model, most: int) -> None:
 
 def compare_file(path: Path, checks: int, most: int) -> None:
     """Compare the first checks of a file, or assert the reason for which it is an exception."""
-    file = api.load(path)
+    file = loader.load(path)
     chosen = [file[name] for name in list(file)[:checks]]
     assert any(each.model.history is not None for each in chosen) == (path.stem in WITH_HISTORY)
     for each in chosen:

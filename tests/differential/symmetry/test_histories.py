@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.symmetry import symmetry_of
@@ -60,7 +60,7 @@ def swaps(
     clients: int, claim: str = "linearizable", operation: str = "", action: str = ""
 ) -> Check:
     text = SWAPS.format(clients=clients, claim=claim, operation=operation, action=action)
-    return api.load_source(api.decode("swaps.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("swaps.model", text.encode()))["c"]
 
 
 @pytest.mark.parametrize("claim", ["linearizable", "sequentially consistent"])

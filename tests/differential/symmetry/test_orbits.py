@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.analysis.members import renamed, sorts_in
 from modelcheck.checking import search
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.model.values import cardinality, values_of
 from modelcheck.native.options import SearchOptions
@@ -47,7 +47,7 @@ action light(n in Node)
 def check_of(body: str, nodes: int, values: int = 2) -> Check:
     text = f"protocol P\nsort Node\nsort Val\n{body}\nstops when true\n"
     text += f"check c\n  Node = {nodes}\n  Val = {values}\n  expect holds\n"
-    return api.load_source(api.decode("p.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("p.model", text.encode()))["c"]
 
 
 def counts(check: Check, tuning: Tuning | None = None) -> tuple[int, int]:
@@ -89,13 +89,13 @@ def test_at_most_255_members_are_renamed(last: int, stored: int) -> None:
     text += "".join(f"    {sort.lower()}: {sort}? = none\n" for sort in "ABCD")
     text += "action take(d in D)\n  s.d := d\n"
     text += f"check c\n  A = 64, B = 64, C = 64, D = {last}\n  expect holds\n"
-    check = api.load_source(api.decode("p.model", text.encode()))["c"]
+    check = loader.load_source(loader.decode("p.model", text.encode()))["c"]
     assert counts(check) == (1 + last, 1 + stored)
 
 
 @pytest.mark.parametrize("n", [9, 20, pytest.param(50, marks=pytest.mark.nightly)])
 def test_two_phase_commit_has_its_closed_form(n: int) -> None:
-    stats = plain_search(api.load(TWO_PHASE).instance("n9", {"Manager": n})).stats
+    stats = plain_search(loader.load(TWO_PHASE).instance("n9", {"Manager": n})).stats
     assert stats.distinct == 6**n + 4**n + 2**n
     if n < 50:
         assert stats.generated == {9: 123_558_402, 20: 97_520_648_166_834_178}[n]
@@ -154,4 +154,6 @@ def compare_all_values(type_: str, nodes: int, values: int) -> Check:
 def test_a_check_may_expect_more_states_than_64_bits_count() -> None:
     text = f"protocol P\nsort Node\nstate\n  each Node{SWITCHES}\nstops when true\n"
     text += f"check c\n  Node = 64\n  expect distinct {2**64}\n"
-    assert plain_search(api.load_source(api.decode("p.model", text.encode()))["c"]).as_expected
+    assert plain_search(
+        loader.load_source(loader.decode("p.model", text.encode()))["c"]
+    ).as_expected

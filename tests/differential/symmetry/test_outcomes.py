@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ErrorKind
 from modelcheck.native.engine import Run
@@ -22,7 +22,7 @@ from .test_orbits import check_of
 
 
 def compare_system(seed: int) -> None:
-    check = api.load_source(api.decode("drawn.model", system(seed).encode()))["c"]
+    check = loader.load_source(loader.decode("drawn.model", system(seed).encode()))["c"]
     compare(check, NEVER, threads=(1,))
 
 

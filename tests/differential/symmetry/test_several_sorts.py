@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from modelcheck import api
 from modelcheck.checking import search
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native.lower.program import lower
 from modelcheck.native.options import SearchOptions
@@ -92,7 +92,7 @@ def test_two_other_sorts_are_ordered_together() -> None:
     text += "    k: Key? = none\naction a(n in Node, v in Val)\n  n.v := v\n"
     text += "action b(n in Node, k in Key)\n  n.k := k\nstops when true\n"
     text += "check c\n  Node = 3, Val = 2, Key = 2\n  expect holds\n"
-    check = api.load_source(api.decode("p.model", text.encode()))["c"]
+    check = loader.load_source(loader.decode("p.model", text.encode()))["c"]
     assert method(check) == "Node"
     # Burnside's lemma on the multisets of three pairs: the identity fixes all 165, exchanging the
     # values or the keys fixes 10 + 3 * 3, and exchanging both fixes 1 + 4.

@@ -10,8 +10,9 @@ from typing import TypeAlias
 
 from attrs import evolve, field, frozen
 
-from modelcheck import api, shipped
 from modelcheck.diagnostics import Severity, SpecError
+from modelcheck.loading import loader, shipped
+from modelcheck.loading.file import File
 from modelcheck.model.limits import Limits
 from modelcheck.parse.parser import keywords
 from modelcheck.resolve.symbols.builtins import BUILTINS
@@ -72,13 +73,13 @@ def observe(project: Project, checks: Sequence[str]) -> Observation:
         project.write(root)
         with chdir(root / project.directory):
             try:
-                file = api.load(project.argument(root))
+                file = loader.load(project.argument(root))
             except SpecError as error:
                 return _rejection(error)
             return {name: _run(file, name) for name in checks}
 
 
-def _run(file: api.File, name: str) -> Results | Rejection:
+def _run(file: File, name: str) -> Results | Rejection:
     try:
         outcome = plain_search(file[name], LIMITS, "reference", keep_going=True)
     except SpecError as error:

@@ -9,8 +9,8 @@ from random import Random
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Semantics
 from modelcheck.source import Source
@@ -112,7 +112,7 @@ def agree(seed: int) -> str:
     text += "".join(f"action line{n}{header}\n{indented(e, 1)}" for n, e in enumerate(lines))
     text += "action fill(c in Client)\n  c.cache := 1\ncheck only\n  Client = 2\n  expect holds\n"
     try:
-        semantics = Semantics(api.load_source(Source("random.model", text))["only"].model)
+        semantics = Semantics(loader.load_source(Source("random.model", text))["only"].model)
     except SpecError as error:
         assert {e.id for e in error.diagnostics} <= {"dependent-calls", "read-below-write"}, text
         return "rejected"

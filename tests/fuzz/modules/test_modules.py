@@ -8,8 +8,8 @@ from collections.abc import Hashable
 
 import pytest
 
-from modelcheck import api
-from modelcheck.model.model import Model
+from modelcheck.loading import loader
+from modelcheck.model.model import Check, Model
 from modelcheck.model.values import State
 from modelcheck.reference.semantics import Semantics
 from modelcheck.source import Source
@@ -55,7 +55,7 @@ def graph(model: Model, names: list[str]) -> tuple[list[tuple[Hashable, Hashable
     return found, len(found) == len(queue)
 
 
-def verdicts(check: api.Check, engine: str) -> tuple[int, dict[str, int | None]]:
+def verdicts(check: Check, engine: str) -> tuple[int, dict[str, int | None]]:
     """Return the number of states, and the length of the shortest violation of each property."""
     outcome = plain_search(check, engine=engine, keep_going=True)
     return outcome.stats.distinct, {each.name: each.steps for each in outcome.results if each.trace}
@@ -66,8 +66,8 @@ def agree(seed: int, *, all_engines: bool = False) -> Counter[str]:
     program = generate(seed)
     written, flattened = text(program), flat_text(program)
     context = f"seed {seed}\n{written}\n{flattened}"
-    check = api.load_source(Source("modules.model", written))["only"]
-    flat = api.load_source(Source("flat.model", flattened))["only"]
+    check = loader.load_source(Source("modules.model", written))["only"]
+    flat = loader.load_source(Source("flat.model", flattened))["only"]
     names = [
         flat_name(tuple(filter(None, each.module.split("."))), each.short_name[0])
         for each in check.model.variables

@@ -8,8 +8,8 @@ from random import Random
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.browse.stepping import ManualStepper, extended
+from modelcheck.loading import loader
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.report.trace.picture.data import Finding
 from modelcheck.report.trace.picture.svg import svg
@@ -24,7 +24,7 @@ STEPS = 8
 
 @pytest.mark.parametrize("seed", range(100, 112))
 def test_a_random_run_shows_exactly_the_public_variables(seed: int) -> None:
-    model = api.load_source(Source("random.model", text(generate(seed))))["only"].model
+    model = loader.load_source(Source("random.model", text(generate(seed))))["only"].model
     stepper, random = ManualStepper(model), Random(seed)
     ((start, _),) = stepper.semantics.initial_states()
     trace = Trace((start,), ())

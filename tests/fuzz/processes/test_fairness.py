@@ -9,7 +9,8 @@ from random import Random
 
 import pytest
 
-from modelcheck import Verdict, api
+from modelcheck import Verdict
+from modelcheck.loading import loader
 from modelcheck.source import Source
 from tests.samples import Sample
 from tests.searching import plain_search
@@ -88,7 +89,7 @@ def agree(seed: int) -> Counter[str]:
         staying = frozenset(n for state, n in numbers.items() if state.of(process)[0].at(action))
         expected[name] = fails = can_stay(graph, staying, fairness)
         seen["fails" if fails else "holds"] += 1
-    check = api.load_source(Source("random.model", written))["only"]
+    check = loader.load_source(Source("random.model", written))["only"]
     outcome = plain_search(check, engine="reference" if seed % 4 else "native", keep_going=True)
     found = {name: outcome[name].verdict is not Verdict.HOLDS for name in expected}
     assert found == expected, f"seed {seed}\n{written}"

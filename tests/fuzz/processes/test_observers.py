@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.source import Source
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
@@ -87,7 +87,7 @@ def with_ghost(written: str, visible: dict[str, list[str]]) -> str:
 
 def verdicts(written: str, engine: str) -> tuple[int, dict[str, object]]:
     """Return the number of states, and each verdict with the length of a finite counterexample."""
-    check = api.load_source(Source("random.model", written))["only"]
+    check = loader.load_source(Source("random.model", written))["only"]
     outcome = plain_search(check, engine=engine, keep_going=True)
     results = (e for e in outcome.results if e.trace and e.name != "Added")
     found: dict[str, object] = {

@@ -15,12 +15,14 @@ from typing import Any, TypeVar
 
 import pytest
 
-from modelcheck import api
-from modelcheck.api.readable import Record, state_as_dict
+from modelcheck.api.readable import state_as_dict
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ERROR_KINDS, Model
+from modelcheck.model.plain import Record
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 from tests.differential.solver.agreement import walked
@@ -105,7 +107,7 @@ def agree(seed: int) -> Counter[str]:
     except TooLarge:
         return Counter()
     context = f"seed {seed}\n{source.text}"
-    check = api.load_source(source)["only"]
+    check = loader.load_source(source)["only"]
     semantics = Semantics(check.model)
     found = distances(
         (state for state, _ in semantics.initial_states()),
@@ -124,8 +126,8 @@ def agree(seed: int) -> Counter[str]:
     assert not any(each.name in ERROR_KINDS and each.trace for each in outcome.results), context
     compare(check, ({}, Limits()), NEVER, threads=(1,))
 
-    formatted = api.format_source(source)
-    assert api.format_source(Source("random.model", formatted)) == formatted, context
+    formatted = loader.format_source(source)
+    assert loader.format_source(Source("random.model", formatted)) == formatted, context
     kinds = ["holds" if steps is None else "fails" for steps in violations.values()]
     if len(found) < len(expected):
         kinds.append("fewer states")
@@ -161,13 +163,13 @@ def proved_claims(seed: int) -> int:
     except TooLarge:
         return 0
     goals = "".join(f"  {name} by k-induction 2\n" for name in violations)
-    file = api.load_source(
+    file = loader.load_source(
         Source("random.model", f"{text(program)}proof All\n  for any Worker\n{goals}")
     )
     walked(file["only"].model, 6).compare()
     if program.removes:
         return 0  # the proof is about the model with all its named rules
-    results = api.prove(file, "All", ProofOptions(suggest=False))[0].goal_results
+    results = run_proofs(file, "All", ProofOptions(suggest=False))[0].goal_results
     proved = [
         name
         for name, each in zip(violations, results, strict=False)
@@ -179,7 +181,7 @@ def proved_claims(seed: int) -> int:
 
 def test_the_solver_follows_a_condition_on_a_local_of_an_unreachable_action() -> None:
     """Seed 3 has such a condition, which the resolver replaces by a placeholder."""
-    file = api.load_source(Source("random.model", text(generate(3))))
+    file = loader.load_source(Source("random.model", text(generate(3))))
     walked(file["only"].model, 6).compare()
 
 

@@ -8,8 +8,9 @@ from collections.abc import Iterator
 
 from attrs import Factory, define
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.limits import Limits
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.parse.parser import parse
@@ -82,10 +83,10 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
     return result
 
 
-def load(text: str) -> api.File:
-    """As `api.load_source`, but without filling the user's cache of syntax trees."""
+def load(text: str) -> File:
+    """As `loader.load_source`, but without filling the user's cache of syntax trees."""
     source = Source("drawn.model", text)
-    return api.load_tree(source, parse(source), api._read_import)
+    return loader.load_tree(source, parse(source), loader._read_import)
 
 
 def claims_of(proved: ProofResult) -> Iterator[str]:
@@ -101,7 +102,7 @@ def claims_of(proved: ProofResult) -> Iterator[str]:
             yield from (each.name for each in line.argument.rankings)
 
 
-def _is_confirmed(file: api.File, drawn: Drawn, line: GoalResult) -> bool:
+def _is_confirmed(file: File, drawn: Drawn, line: GoalResult) -> bool:
     """Whether `check` finds the violation too, in the instance that the prover names."""
     if drawn.given:
         return True  # the value of `GIVEN` is part of the run, and a check may be unable to say it

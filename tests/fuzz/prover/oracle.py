@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading.file import File
 from modelcheck.model.capacities import AMPLE
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Limits
@@ -47,7 +47,7 @@ class _Watched(Semantics):
 
 
 def false_claims(
-    file: api.File, drawn: Drawn, claims: Collection[str], fixed: Mapping[str, str] | None = None
+    file: File, drawn: Drawn, claims: Collection[str], fixed: Mapping[str, str] | None = None
 ) -> dict[str, str]:
     """Those of the claims that some small instance refutes, each with that instance.
 
@@ -67,7 +67,7 @@ def false_claims(
 
 
 def refuted_in(
-    file: api.File, drawn: Drawn, settings: Mapping[str, str], limits: Limits
+    file: File, drawn: Drawn, settings: Mapping[str, str], limits: Limits
 ) -> set[str] | None:
     """All claims that a search refutes in one instance; None if `check` rejects the instance."""
     try:
@@ -87,7 +87,7 @@ def refuted_in(
     return refuted
 
 
-def _instance(file: api.File, drawn: Drawn, settings: Mapping[str, str]) -> Model:
+def _instance(file: File, drawn: Drawn, settings: Mapping[str, str]) -> Model:
     removed = Settings(rules=dict.fromkeys(drawn.without, False))
     check = file.instance(CHECK, Settings.from_text(settings.items()) | removed)
     if check.resized is None:

@@ -6,11 +6,12 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
-from modelcheck import api
+from modelcheck.loading.file import File
 from modelcheck.model.proof import Argument
 from modelcheck.model.settings import Settings
 from modelcheck.proving import non_vacuity, prove, rank, table, violations
 from modelcheck.results.proof import GoalResult, ProofResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import engine, queries
 from modelcheck.solver.counterexample import Examples
 from modelcheck.solver.queries import ProofOptions
@@ -30,13 +31,13 @@ _STRATEGIES = (
 _SHARED = queries._SHARED._replace(options={**queries._SHARED.options, "rlimit": 40_000})
 
 
-def whole_pipeline(file: api.File, drawn: Drawn) -> ProofResult:
+def whole_pipeline(file: File, drawn: Drawn) -> ProofResult:
     """As `modelcheck prove` does it, with counterexamples and searches, for a few seconds."""
     settings = ProofOptions(0.5, suggest=False, self_check=False, pdr_seconds=1.0)
     return _prove(file, drawn, settings.within(3.0))
 
 
-def verdicts_only(file: api.File, drawn: Drawn) -> ProofResult:
+def verdicts_only(file: File, drawn: Drawn) -> ProofResult:
     """The same queries about any size, but no work in finite instances: many times faster.
 
     A line that does not go through is `unknown`, and so is the proof as a whole.
@@ -47,7 +48,7 @@ def verdicts_only(file: api.File, drawn: Drawn) -> ProofResult:
         )
 
 
-def without_inference(file: api.File, drawn: Drawn) -> ProofResult:
+def without_inference(file: File, drawn: Drawn) -> ProofResult:
     """As `verdicts_only`, but a line `by pdr` gets only the lemmas of modules. It is repeatable."""
     with _without_instances(), patch.object(prove, "prove_by_pdr", _nothing_found):
         return _prove(file, drawn, ProofOptions(suggest=False, self_check=False))
@@ -57,9 +58,9 @@ def _nothing_found(_task: object, argument: Argument, *_: object) -> tuple[GoalR
     return GoalResult(argument, ProofVerdict.UNKNOWN, (), reason="no lemmas were looked for"), None
 
 
-def _prove(file: api.File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
+def _prove(file: File, drawn: Drawn, settings: ProofOptions) -> ProofResult:
     without = Settings(rules=dict.fromkeys(drawn.without, False))
-    (proved,) = api.prove(file, None, settings, settings=without)
+    (proved,) = run_proofs(file, None, settings, settings=without)
     return proved
 
 

@@ -16,8 +16,8 @@ from unittest.mock import patch
 import z3
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading.file import File
 from modelcheck.model.model import Invariant, Model
 from modelcheck.model.proof import Argument, Proof
 from modelcheck.model.settings import Settings
@@ -65,7 +65,7 @@ def _plain_answer(query: Query) -> z3.CheckSatResult:
     return solver.check()
 
 
-def compare_skipping(file: api.File, name: str) -> Result:
+def compare_skipping(file: File, name: str) -> Result:
     """In an instance of size 2, where formulas are exact, no shortcut hides a counterexample."""
     result = Result()
     sizes = dict.fromkeys(sizable(open_proof(file.resolved, name)), 2)

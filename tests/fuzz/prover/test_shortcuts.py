@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from tests.corpus import FOLDER, sweep
 from tests.seeds import NewSeeds
 from tests.unit.solver.proof_checks import loaded, proofs
@@ -52,7 +52,7 @@ def test_a_frozen_proof_gets_the_same_answers_with_shortcuts(path: Path, name: s
 @pytest.mark.nightly
 @pytest.mark.parametrize("path", sweep(FOLDER / f"{each}.model" for each in _CORPUS))
 def test_no_skipped_step_of_the_corpus_breaks_its_line(path: Path) -> None:
-    file = api.load(path)
+    file = loader.load(path)
     _counts(compare_skipped_lines(file[next(iter(file))].model))
 
 

@@ -9,8 +9,9 @@ from unittest.mock import patch
 
 from attrs import field, frozen
 
-from modelcheck import SpecError, api
+from modelcheck import SpecError
 from modelcheck.checking import search as engines
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native.engine import Run
 from modelcheck.native.lower.program import lower
@@ -92,7 +93,7 @@ def _has_dependent_calls(protocol: Protocol) -> bool:
     text = protocol.model()
     try:
         if "lose " in text:
-            api.load_source(api.decode("drawn.model", text.encode()))
+            loader.load_source(loader.decode("drawn.model", text.encode()))
     except SpecError as error:
         return all(each.id == "dependent-calls" for each in error.diagnostics)
     return False
@@ -162,7 +163,7 @@ def by_python(protocol: Protocol, most: float = MOST) -> Result | None:
 
 @lru_cache(maxsize=1)
 def _check(text: str) -> Check:
-    return api.load_source(api.decode("drawn.model", text.encode()))["all"]
+    return loader.load_source(loader.decode("drawn.model", text.encode()))["all"]
 
 
 def tier(protocol: Protocol) -> tuple[int, int]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.model.model import Check
 from modelcheck.source import Source
 
 
@@ -25,6 +26,6 @@ def text_of(chain: str) -> str:
     return "\n".join([*lines, "check only", "  expect holds", ""])
 
 
-def check_of(chain: str) -> api.Check:
+def check_of(chain: str) -> Check:
     """Return the one check of a chain. Raises SpecError."""
-    return api.load_source(Source("chain.model", text_of(chain)))["only"]
+    return loader.load_source(Source("chain.model", text_of(chain)))["only"]

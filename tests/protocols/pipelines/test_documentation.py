@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, shipped
-from modelcheck.api.assumption_pages import module_page
+from modelcheck.loading import loader, shipped
+from modelcheck.loading.assumption_pages import module_page
 from modelcheck.parse import tree
 from modelcheck.parse.stored import parse
 from tests.command import run
@@ -29,7 +29,7 @@ def stages() -> dict[str, tree.Template]:
     return {
         each.name.name: each
         for path in paths
-        for each in parse(api.read_source(path)).declarations
+        for each in parse(loader.read_source(path)).declarations
         if isinstance(each, tree.Template) and each.name.name not in BUILDING_BLOCKS
     }
 
@@ -52,7 +52,7 @@ def test_every_setting_is_described_and_every_assumption_names_a_setting_that_ex
 
 def test_every_assumption_has_a_text_of_its_own() -> None:
     for path in (shipped.specs_directory() / "pipeline").glob("*.model"):
-        for module in parse(api.read_source(path)).declarations:
+        for module in parse(loader.read_source(path)).declarations:
             for each in module.members if isinstance(module, tree.Template) else ():
                 assert not isinstance(each, tree.Assumption) or each.doc, each.span.text
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck import shipped
+from modelcheck.loading import shipped
 from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
 from tests.command import run

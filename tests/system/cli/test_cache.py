@@ -12,7 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, cache
+from modelcheck import cache
+from modelcheck.loading import loader
 from modelcheck.native import jit
 from modelcheck.parse import stored
 from tests.markers import nightly_if
@@ -75,7 +76,7 @@ def test_another_processor_has_other_keys(part: int, monkeypatch: pytest.MonkeyP
 
 
 def test_another_parser_makes_its_own_trees(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    stored.parse(source := api.decode("a.model", b"sort A\n"))
+    stored.parse(source := loader.decode("a.model", b"sort A\n"))
     before = len(list(folder.iterdir()))
     assert stored.parse(source).span.source is source
     monkeypatch.setattr(stored, "parser_digest", lambda: "changed")

@@ -16,8 +16,9 @@ from xml.etree import ElementTree
 import pytest
 
 import modelcheck
-from modelcheck import Limits, ProofOptions, Result, SimulationOptions, Status, api
+from modelcheck import Limits, ProofOptions, Result, SimulationOptions, Status
 from modelcheck.cli import program
+from modelcheck.running.proofs import run_bounded
 from tests.command import run
 
 PASS, FAIL, UNDECIDED = Status.PASS, Status.FAIL, Status.UNDECIDED
@@ -150,9 +151,9 @@ CASES: list[tuple[str, Status, Callable[[], Result] | None]] = [
     ("check right --states 1", UNDECIDED, lambda: modelcheck.check(small("right"), states=1)),
     # The check holds as it is written, and fails with MAX = 3.
     ("check growing --grow 600s", FAIL, None),
-    ("prove known --bounded 3", PASS, lambda: api.bounded(small("known"), 3)),
-    ("prove wrong --bounded 3", FAIL, lambda: api.bounded(small("wrong"), 3)),
-    ("prove right --bounded 3", UNDECIDED, lambda: api.bounded(small("right"), 3)),
+    ("prove known --bounded 3", PASS, lambda: run_bounded(small("known"), 3)),
+    ("prove wrong --bounded 3", FAIL, lambda: run_bounded(small("wrong"), 3)),
+    ("prove right --bounded 3", UNDECIDED, lambda: run_bounded(small("right"), 3)),
     ("prove right", PASS, lambda: prove("right")),
     ("prove wrong", FAIL, lambda: prove("wrong")),
     ("prove right --seconds 0", UNDECIDED, lambda: prove("right", 0)),

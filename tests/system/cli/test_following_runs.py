@@ -8,10 +8,11 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from modelcheck import api
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.checking.nearest_enabled import nearest_from
 from modelcheck.cli import program
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
 from tests.searching import plain_search
@@ -53,9 +54,9 @@ def call(line: str) -> Result:
     return CliRunner().invoke(program, line.split(), standalone_mode=False, catch_exceptions=False)
 
 
-def load(text: str) -> api.File:
+def load(text: str) -> File:
     Path("cut.model").write_text(text, "utf-8")
-    return api.load("cut.model")
+    return loader.load("cut.model")
 
 
 def replayed(before: str, after: str) -> Result:

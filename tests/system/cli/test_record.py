@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from modelcheck import shipped
 from modelcheck.cli import program
+from modelcheck.loading import shipped
 
 STORE = """\
 ## A store: it takes what is newer.

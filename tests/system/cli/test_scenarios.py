@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
+from modelcheck.loading import loader
 from modelcheck.model.deadline import Deadline
 from tests.command import Ran, run
 from tests.searching import plain_search
@@ -97,6 +98,6 @@ def test_a_scenario_that_a_time_limit_stops_is_undecided(
     monkeypatch.setattr("modelcheck.model.stopping._BETWEEN_CHECKS_SECONDS", 0)
     monkeypatch.setattr("modelcheck.running.search.Deadline", lambda _: Deadline(0))
     (tmp_path / "gate.model").write_text(GATE)
-    outcome = plain_search(api.load(tmp_path / "gate.model")["closed"])
+    outcome = plain_search(loader.load(tmp_path / "gate.model")["closed"])
     assert outcome.as_expected is None
     assert "scenario-1 is undecided" in describe(outcome)

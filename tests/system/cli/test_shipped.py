@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, shipped
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader, shipped
 from tests.command import run
 
 
@@ -146,7 +146,7 @@ def test_a_broken_link_is_not_offered_in_its_own_place(tmp_path: Path) -> None:
 )
 def test_a_path_is_never_a_shipped_file(here: Path, path: str | Path) -> None:
     with pytest.raises(SpecError, match="no file"):
-        api.load(path)
+        loader.load(path)
 
 
 @pytest.mark.parametrize(

@@ -10,9 +10,9 @@ import pytest
 from attrs import evolve
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.checking import smaller_instances
 from modelcheck.cli import program
+from modelcheck.loading import loader
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome, Proposal
@@ -139,7 +139,7 @@ def test_sizes_fall_evenly_to_two_members_and_one_fault() -> None:
 @pytest.fixture
 def stopped() -> Outcome:
     Path("s.model").write_text(SWITCHES.format(more="", expect="holds"))
-    return plain_search(api.load("s.model")["c"], Limits(states=100))
+    return plain_search(loader.load("s.model")["c"], Limits(states=100))
 
 
 def test_an_interruption_is_no_reason_to_shrink(stopped: Outcome) -> None:

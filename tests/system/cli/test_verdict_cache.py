@@ -8,10 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, cache
+from modelcheck import cache
 from modelcheck.analysis.fingerprint import Content
 from modelcheck.checking import search, verdict_cache
 from modelcheck.diagnose.message import message_of
+from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.reference.replay import replay
 from modelcheck.report.checks import json_output
@@ -56,7 +58,7 @@ check unsafe
 
 
 def run(text: str, folder: Path | None, path: str = "a.model", **how: object) -> list[Outcome]:
-    file = api.load_source(Source(path, text))
+    file = loader.load_source(Source(path, text))
     return [plain_search(file[name], cache=folder, threads=1, **how) for name in file]
 
 
@@ -141,7 +143,7 @@ def test_another_version_is_another_search(tmp_path: Path, monkeypatch: pytest.M
     "how", [{"limits": Limits(seconds=0)}, {"limits": Limits(memory=1)}, {"progress": bool}]
 )
 def test_what_was_stopped_is_not_kept(how: dict[str, object], tmp_path: Path) -> None:
-    check = api.load("fencing/fenced_leader")["fenced"]
+    check = loader.load("fencing/fenced_leader")["fenced"]
     assert plain_search(check, cache=tmp_path, **how).verdict == "unfinished"
     assert not list(tmp_path.iterdir())
 
@@ -178,8 +180,8 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
         other = {">=": ">", "==": "!=", "<=": "<"}.get(place[0], "3")
         try:
             source = Source("a.model", text[: place.start()] + other + text[place.end() :])
-            check = api.load_source(source)["fenced"]
-        except api.SpecError:
+            check = loader.load_source(source)["fenced"]
+        except SpecError:
             continue
         assert models.setdefault(Content(check).text, check) == check
     assert len(models) > 5
@@ -191,9 +193,9 @@ def test_edits_that_change_the_model_get_different_keys() -> None:
 def test_a_protocol_with_a_new_comment_is_shown_as_if_it_were_searched(
     path: Path, tmp_path: Path
 ) -> None:
-    source = api.load(path).resolved.source
-    before = api.load_source(source)
-    after = api.load_source(Source(source.path, f"# more\n\n{source.text}"))
+    source = loader.load(path).resolved.source
+    before = loader.load_source(source)
+    after = loader.load_source(Source(source.path, f"# more\n\n{source.text}"))
     for check in list(before)[:3]:
         plain_search(before[check], cache=tmp_path)
         kept = plain_search(after[check], cache=tmp_path)

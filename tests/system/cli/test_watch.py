@@ -13,9 +13,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import cli, import_paths
+from modelcheck import cli
 from modelcheck.cli import main
 from modelcheck.commands import watch
+from modelcheck.loading import import_paths
 from tests.unit.solver.tokens import PROOF, TOKENS
 
 PROTOCOL = Path(__file__).resolve().parents[3] / "protocols" / "fencing" / "fenced_leader.model"

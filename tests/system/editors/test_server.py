@@ -16,8 +16,9 @@ from lsprotocol import types as lsp
 from pygls.exceptions import JsonRpcException
 from pygls.uris import to_fs_path
 
-from modelcheck import api, shipped
 from modelcheck.cli import program
+from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader, shipped
 from tests.markers import nightly_after
 from tests.unit.report.diagnostics.documents import MAIN, examples, spelled, write_files
 
@@ -108,7 +109,7 @@ def told(path: Path, command: str = "check") -> set[tuple[Any, ...]]:
     for each in json.loads(result.stdout)["diagnostics"]:
         start = {"line": 1, "column": 1}
         place = each["primary"] or {"file": path, **start, "end": start}
-        source = api.read_source(file := Path(place["file"]).absolute())
+        source = loader.read_source(file := Path(place["file"]).absolute())
         offsets = (source.line_start(at["line"]) + at["column"] - 1 for at in (place, place["end"]))
         range_ = lsp.Range(*(position(source.text, at) for at in offsets))
         severity = 1 if each["severity"] == "error" else 2
@@ -132,7 +133,7 @@ def test_a_diagnostic_of_the_command_line_is_at_the_same_place(
 
 
 def _no_search(*_: object, **__: object) -> None:
-    raise api.SpecError([])
+    raise SpecError([])
 
 
 @pytest.mark.parametrize("id", nightly_after(10, WITH_SEARCH))

@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from modelcheck import shipped
+from modelcheck.loading import shipped
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.hover import hover
 from modelcheck.lsp.workspace import Workspace

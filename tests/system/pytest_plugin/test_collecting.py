@@ -152,16 +152,16 @@ def test_a_run_without_specifications_loads_no_more_than_the_plugin(
 
 
 def test_a_file_is_read_once(lamp: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
-    from modelcheck import api
+    from modelcheck.loading import loader
 
     read: list[str] = []
-    load = api.load_file
+    load = loader.load_file
 
     def counted(path):  # type: ignore[no-untyped-def]
         read.append(path.as_posix())
         return load(path)
 
-    monkeypatch.setattr(api, "load_file", counted)
+    monkeypatch.setattr(loader, "load_file", counted)
     lamp.runpytest().assert_outcomes(passed=2)
     assert read == ["lamp.model"]
 

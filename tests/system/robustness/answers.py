@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import FrameType
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from tests.searching import plain_search
 
@@ -51,7 +51,7 @@ def answer(
     data = text if isinstance(text, bytes) else text.encode("utf-8", "surrogatepass")
     with patience(seconds):
         try:
-            file = api.load_source(api.decode("test.model", data))
+            file = loader.load_source(loader.decode("test.model", data))
         except SpecError as refused:
             return ids(refused)
         said: set[str] = set()

@@ -10,9 +10,10 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api, describe, import_paths, shipped
+from modelcheck import describe
 from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import import_paths, loader, shipped
 from modelcheck.lsp.workspace import Workspace
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="needs links and named pipes")
@@ -70,7 +71,7 @@ def test_an_import_of_another_kind_of_file_is_rejected_unread(
 ) -> None:
     file = importing(folder, path)
     with pytest.raises(SpecError) as refused:
-        api.load_file(file)
+        loader.load_file(file)
     assert [each.id for each in refused.value.diagnostics] == [error]
     assert f'import "{path}"' in describe(refused.value)
     assert [each.id for each in Workspace().analysis(str(file)).diagnostics] == [error]
@@ -79,7 +80,7 @@ def test_an_import_of_another_kind_of_file_is_rejected_unread(
 
 @pytest.mark.parametrize("path", ["./library.model", "./alias.model", "./alias"])
 def test_an_import_that_leads_to_a_model_file_is_read(folder: Path, path: str) -> None:
-    assert api.load_file(importing(folder, path)).path
+    assert loader.load_file(importing(folder, path)).path
 
 
 def test_a_record_cannot_name_another_kind_of_file(folder: Path) -> None:
@@ -94,5 +95,5 @@ def test_a_record_cannot_name_another_kind_of_file(folder: Path) -> None:
 def test_a_link_that_is_named_like_a_model_is_rejected_unread(folder: Path) -> None:
     assert folder / "link.model" in shipped.files(str(folder))
     with pytest.raises(SpecError) as refused:
-        api.load_file(folder / "link.model")
+        loader.load_file(folder / "link.model")
     assert [each.id for each in refused.value.diagnostics] == ["not-a-model-file"]

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.parse.tokens import scan
 from tests.markers import nightly_after, release_after
 from tests.seeds import NewSeeds
@@ -136,7 +136,7 @@ def read(path: Path, data: bytes) -> None:
     """Load the file and every instance of it, as if it stood in the original's place."""
     with patience():
         try:
-            file = api.load_source(api.decode(path.as_posix(), data))
+            file = loader.load_source(loader.decode(path.as_posix(), data))
         except SpecError as refused:
             assert ids(refused)
             return

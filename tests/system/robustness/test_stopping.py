@@ -19,10 +19,10 @@ import pytest
 from attrs import evolve
 from click.testing import CliRunner, Result
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.commands import console
 from modelcheck.interpreter.choices import subsets
+from modelcheck.loading import loader
 from modelcheck.model import stopping
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
@@ -38,6 +38,8 @@ from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
 from modelcheck.results.progress import Progress
 from modelcheck.results.reasons import NoTimeForTrace
 from modelcheck.running import runner
+from modelcheck.running.search import ENGINES
+from modelcheck.running.simulation import run_simulation
 from tests.in_process import InProcess
 from tests.searching import plain_search
 from tests.system.robustness.endless import (
@@ -55,7 +57,7 @@ ENDLESS = IN_STATES | AFTER_THE_SEARCH
 SHORT = Limits(seconds=0.2)
 _GUARD_SECONDS = 120
 
-engines = pytest.mark.parametrize("engine", api.ENGINES)
+engines = pytest.mark.parametrize("engine", ENGINES)
 
 
 @pytest.fixture(autouse=True)
@@ -77,7 +79,7 @@ def no_grace(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def check_of(text: str) -> Check:
     Path("endless.model").write_text(text, encoding="utf-8")
-    return api.load("endless.model")["it"]
+    return loader.load("endless.model")["it"]
 
 
 def command(text: str, name: str, *arguments: str) -> Result:
@@ -183,7 +185,7 @@ def test_a_search_after_a_stopped_one_is_not_disturbed() -> None:
 
 @pytest.mark.parametrize("text", IN_STATES.values(), ids=IN_STATES)
 def test_the_time_limit_ends_a_simulation_within_a_state(text: str) -> None:
-    sampled = api.simulate(check_of(text), SimulationOptions(seconds=0.1, threads=2))
+    sampled = run_simulation(check_of(text), SimulationOptions(seconds=0.1, threads=2))
     assert_unfinished(sampled.outcome)
     assert (sampled.runs, sampled.empty) == (0, False)
 
@@ -210,12 +212,12 @@ def test_computing_the_initial_values_of_a_large_group_polls(members: int, wante
 
 @pytest.mark.parametrize("name", ["commit/two_phase", "fencing/fenced_leader"])
 def test_ordinary_models_do_not_poll(name: str) -> None:
-    file = api.load(name)
+    file = loader.load(name)
     assert not lower(file[next(iter(file))].model, 2).module.polls
 
 
 def test_polls_change_no_result(monkeypatch: pytest.MonkeyPatch) -> None:
-    check = api.load("fencing/fenced_leader")["read_before_fence"]
+    check = loader.load("fencing/fenced_leader")["read_before_fence"]
     plain = plain_search(check, keep_going=True)
     monkeypatch.setattr(polls, "LONG", 0)
     assert lower(check.model, 0).module.polls

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.report.reasons import stop_texts
 from tests.markers import nightly_after
@@ -242,7 +242,7 @@ def test_initial_states_without_end_meet_the_limit(text: str, limits: Limits) ->
 
 def test_a_limit_leaves_true_counts() -> None:
     text = model(state=DIGITS)
-    check = api.load_source(api.decode("test.model", text.encode()))["small"]
+    check = loader.load_source(loader.decode("test.model", text.encode()))["small"]
     with patience():
         outcome = plain_search(check, Limits(states=100))
     assert (outcome.stats.distinct, outcome.stats.generated, outcome.stats.depth) == (100, 100, 1)

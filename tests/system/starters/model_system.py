@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from modelcheck import Record
-from modelcheck.api.readable import plain
 from modelcheck.conformance.drive.adapters.python_adapter import _without_records
 from modelcheck.conformance.drive.adapters.python_names import method_names
 from modelcheck.model.model import Model
+from modelcheck.model.plain import plain
 from modelcheck.model.values import key_positions, show
 from modelcheck.reference.semantics import Instance, Semantics
 

@@ -19,10 +19,11 @@ import pytest
 from attrs import frozen
 
 import modelcheck
-from modelcheck import api, shipped
 from modelcheck.browse.site import Site
 from modelcheck.commands.new import STARTERS
 from modelcheck.conformance.drive import driver
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from tests.command import run
 from tests.markers import nightly_if, release_if
 from tests.searching import plain_search
@@ -39,7 +40,7 @@ class Starter:
 
     name: str
     path: Path
-    file: api.File
+    file: File
 
     @property
     def broken(self) -> str:

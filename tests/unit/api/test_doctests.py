@@ -11,21 +11,23 @@ from types import ModuleType
 
 import pytest
 
-import modelcheck.api
-import modelcheck.api.readable
+import modelcheck
+from modelcheck.api import checks, readable
+from modelcheck.loading import file, loader
+from modelcheck.model import plain
 
 ROOT = Path(__file__).resolve().parents[3]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "module", [modelcheck.api, modelcheck.api.readable], ids=lambda m: m.__name__
+    "module", [checks, readable, file, loader, plain], ids=lambda m: m.__name__
 )
 def test_the_examples_of_a_module_run(module: ModuleType, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(ROOT)
     report: list[str] = []
     runner = doctest.DocTestRunner()
-    for test in doctest.DocTestFinder().find(module):
+    for test in doctest.DocTestFinder().find(module, extraglobs={"load": modelcheck.load}):
         runner.run(test, out=report.append)
     failed, tried = runner.summarize(verbose=False)
     assert tried

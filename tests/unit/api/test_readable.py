@@ -9,7 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Record, state_as_dict, walk
-from modelcheck.api.readable import Plain, plain
+from modelcheck.model.plain import Plain, plain
 from modelcheck.model.settings import Settings
 from modelcheck.model.types import (
     BOOL,

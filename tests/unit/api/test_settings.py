@@ -7,11 +7,12 @@ from typing import Any
 import pytest
 
 import modelcheck
-from modelcheck.api.settings import as_overrides, read_line, read_options
+from modelcheck.loading.settings import as_overrides, read_line, read_options
 from modelcheck.model.settings import Settings
 from modelcheck.native.options import SearchOptions
 from modelcheck.parse import tree
 from modelcheck.parse.fragments import parse_budgets, parse_settings
+from modelcheck.running.proofs import run_proofs
 from tests import corpus
 from tests.searching import plain_search
 
@@ -115,7 +116,7 @@ def test_what_cannot_be_overridden_is_not_ignored() -> None:
     with pytest.raises(ValueError, match="cannot be overridden"):
         file.instance("fenced", Settings(restrictions={"init": "false"}))
     with pytest.raises(ValueError, match="cannot be overridden"):
-        file.prove(settings=Settings(budgets={"crash": 1}))
+        run_proofs(file, settings=Settings(budgets={"crash": 1}))
 
 
 def test_a_string_is_one_name_or_expression(tmp_path: Path) -> None:

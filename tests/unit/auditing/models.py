@@ -5,7 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import modelcheck
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.source import Source
 
 # The guard and its `<` are needed for `Safe`, and the update for `Filled`.
@@ -206,8 +207,8 @@ DOCS = Path(__file__).resolve().parents[3] / "docs"
 DEPOSITS = (DOCS / "examples" / "deposits.model").read_text("utf-8")
 
 
-def loaded(text: str) -> api.File:
-    return api.load_source(Source("example.model", text))
+def loaded(text: str) -> File:
+    return loader.load_source(Source("example.model", text))
 
 
 def audited(text: str, *checks: str, **settings) -> modelcheck.Audit:

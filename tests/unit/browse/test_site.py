@@ -7,11 +7,11 @@ from urllib.parse import urlencode
 
 import pytest
 
-from modelcheck import api, shipped
-from modelcheck.api.settings import read_line, read_options
 from modelcheck.browse.hints import hints
 from modelcheck.browse.outline import outline
 from modelcheck.browse.site import Site
+from modelcheck.loading import loader, shipped
+from modelcheck.loading.settings import read_line, read_options
 from modelcheck.model.model import ExpectHolds
 from modelcheck.model.settings import Settings
 from modelcheck.text import prose
@@ -20,8 +20,8 @@ from tests.searching import plain_search
 
 
 def test_the_list_of_files_loads_no_file(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delattr(api, "load_file")
-    monkeypatch.delattr(api, "load_source")
+    monkeypatch.delattr(loader, "load_file")
+    monkeypatch.delattr(loader, "load_source")
     page = Site(shipped.protocols(), plain_search).answer("", "")
     assert "fencing/fenced_leader" in page and "read_before_fence" in page
 
@@ -44,13 +44,13 @@ def test_a_page_has_the_settings_of_the_command_line(definitions: list[tuple[str
     name, settings = "fencing/fenced_leader", Settings.from_text(definitions)
     query = urlencode({"file": name, "check": "fenced", "set": str(settings), "then": ""})
     page = Site(shipped.protocols(), plain_search).answer("run", query)
-    assert str(api.load(name).instance("fenced", settings).model.settings) in page
+    assert str(loader.load(name).instance("fenced", settings).model.settings) in page
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("path", corpus.sweep())
 def test_the_outline_is_right_and_the_hints_are_accepted(path: Path) -> None:
-    file = api.load(path)
+    file = loader.load(path)
     about, entries = outline(path.stem, path)
     assert about == prose(file.about)
     checks = [each for each in entries if each["status"] != "matrix"]

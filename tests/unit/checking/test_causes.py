@@ -10,8 +10,9 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
 from modelcheck.checking.faults import causes
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
 from modelcheck.native.options import SearchOptions
@@ -20,6 +21,7 @@ from modelcheck.results.progress import STATES_OF_A_FAILED_CHECK
 from modelcheck.results.reasons import Undecided
 from modelcheck.running.causes import cause_search
 from modelcheck.running.options import CheckOptions
+from modelcheck.running.search import ENGINES
 from tests import command
 from tests.searching import plain_search
 
@@ -63,8 +65,8 @@ check known like large
 """
 
 
-def loaded(text: str) -> api.File:
-    return api.load_source(api.decode("main.model", text.encode()))
+def loaded(text: str) -> File:
+    return loader.load_source(loader.decode("main.model", text.encode()))
 
 
 def grid(name: str) -> Check:
@@ -93,7 +95,7 @@ def test_a_failed_search_ends_with_the_level_that_makes_it_large() -> None:
 def test_both_engines_end_at_the_same_level(monkeypatch: pytest.MonkeyPatch) -> None:
     for module in ("reference.engine", "native.search.breadth_first"):
         monkeypatch.setattr(f"modelcheck.{module}.STATES_OF_A_FAILED_CHECK", 200)
-    ours, right = (plain_search(grid("large"), engine=each) for each in api.ENGINES)
+    ours, right = (plain_search(grid("large"), engine=each) for each in ENGINES)
     assert 200 <= right.stats.distinct < 300
     assert ours.stats == right.stats
     assert [(e.verdict, e.reason) for e in ours.results] == [

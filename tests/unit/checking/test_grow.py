@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from modelcheck import api
 from modelcheck.cli import program
+from modelcheck.loading import loader
 from modelcheck.model.settings import Settings
 
 
@@ -130,7 +130,7 @@ BRANCH = "action finish\n  if node.term >= MAX\n    node.term := 0"
 )
 def test_a_parameter_is_either_raised_or_left_alone(guard: str, more: str, raised: bool) -> None:
     text = protocol("0..9", guard=guard, more=more)
-    growth = api.load_source(api.decode("terms.model", text.encode()))["c"].growth()
+    growth = loader.load_source(loader.decode("terms.model", text.encode()))["c"].growth()
     assert (growth.sizes, growth.left_alone) == (
         (Settings({"MAX": 2}), ()) if raised else (Settings(), ("MAX",))
     )

@@ -10,9 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, cache
+from modelcheck import cache
 from modelcheck.checking import search
 from modelcheck.checking.remembered_capacities import MOST_USES, RememberedCapacities
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.options import SearchOptions
@@ -43,7 +44,7 @@ check c
 
 
 def check_of(text: str = TEXT) -> Check:
-    return api.load_source(api.decode("counters.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("counters.model", text.encode()))["c"]
 
 
 @pytest.fixture(autouse=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.settings import Settings
 from modelcheck.report.checks import words
 from modelcheck.report.trace.deciding import deciding_of
@@ -32,7 +32,7 @@ SELL = "  limit shop.sold < 4\n  shop.sold += 1"
 
 
 def deciding(text: str, settings: Settings | None = None, name: str = "it") -> Deciding | None:
-    check = api.load_source(api.decode("m.model", text.encode())).instance(name, settings)
+    check = loader.load_source(loader.decode("m.model", text.encode())).instance(name, settings)
     outcome = plain_search(check, engine="reference")
     return deciding_of(outcome.check, words.most_relevant(outcome)[0])
 

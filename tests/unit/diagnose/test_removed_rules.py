@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from tests.searching import plain_search
 
 CONFLICT = """protocol Conflict
@@ -49,7 +49,7 @@ def notes(
     path.write_text(
         CONFLICT.format(test=test, variable=variable, without=without, expected=expected)
     )
-    outcome = plain_search(api.load_file(path)["blind"], engine="reference")
+    outcome = plain_search(loader.load_file(path)["blind"], engine="reference")
     return [each.headline for each in outcome.warnings if each.id == "removed-rule"]
 
 

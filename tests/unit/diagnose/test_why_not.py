@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.checking.nearest_enabled import first_taken, nearest_from
 from modelcheck.cli import program
 from modelcheck.diagnose.disabled import attempts
 from modelcheck.interpreter.frame import Frame
 from modelcheck.interpreter.terms import Evaluators
+from modelcheck.loading import loader
 from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.types import (
@@ -233,7 +233,7 @@ def test_a_question_that_cannot_be_asked(here: Path, arguments: tuple[str, ...],
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["fenced", "read_before_fence"])
 def test_the_attempts_are_the_enabled_instances_and_no_others(name: str) -> None:
-    semantics = Semantics(api.load(FENCED)[name].model)
+    semantics = Semantics(loader.load(FENCED)[name].model)
     run = explore(semantics, Limits(depth=7), lambda _: False)
     for state in run.graph.states[::19]:
         right = {
@@ -252,7 +252,7 @@ def test_the_attempts_are_the_enabled_instances_and_no_others(name: str) -> None
 
 @pytest.mark.slow
 def test_the_nearest_state_is_the_first_of_a_plain_search() -> None:
-    check = api.load(FENCED)["fenced"]
+    check = loader.load(FENCED)["fenced"]
     semantics = Semantics(check.model)
     run = explore(semantics, Limits(), lambda _: False)
     for action in check.model.actions:
@@ -352,7 +352,7 @@ def test_there_is_one_for_a_map_of_maps() -> None:
 def test_named_arguments_mean_the_same_in_both_engines(
     name: str, arguments: tuple[Value, ...]
 ) -> None:
-    check = api.load(FENCED)["fenced"]
+    check = loader.load(FENCED)["fenced"]
     action = next(each for each in check.model.actions if each.name == name)
     found = first_taken(check, action, arguments, Limits()).trace
     semantics = Semantics(check.model)

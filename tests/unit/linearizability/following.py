@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from functools import cache
 from typing import Any
 
-from modelcheck import api
 from modelcheck.linearizability.numbering import BEGIN, Tracker
+from modelcheck.loading import loader
 from modelcheck.model.events import Abandoned, Called, Caller, Returned
 from modelcheck.model.events import Event as Happened
 from modelcheck.model.types import BOOL, INT, Option
@@ -36,7 +36,7 @@ check only
 def tracker(of: Object, claim: str = "linearizable") -> Tracker:
     """That of a model which claims it of the object."""
     text = MODEL.format(file=of.file, name=of.name, bindings=of.bindings, claim=claim)
-    history = api.load_source(Source("claim.model", text))["only"].model.history
+    history = loader.load_source(Source("claim.model", text))["only"].model.history
     assert history is not None
     return Tracker(history.claims)
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
 from tests.cases.language.small import loaded, refused
@@ -337,14 +337,14 @@ def test_the_answer_of_another_operation_is_wrong_even_with_equal_bits(
     results: str, claim: str
 ) -> None:
     text = MIXED_UP.format(*results.split(), claim=claim)
-    outcome = plain_search(api.load_source(Source("mixed.model", text))["only"])
+    outcome = plain_search(loader.load_source(Source("mixed.model", text))["only"])
     assert (outcome["it"].verdict.value, outcome["it"].steps) == ("fails", 1)
 
 
 def test_a_set_may_be_returned_for_a_bag() -> None:
     results = "bag of Client up to 2", "{0}", "set of Client", "{0}"
     text = MIXED_UP.format(*results, claim="linearizable")
-    assert plain_search(api.load_source(Source("mixed.model", text))["only"]).verdict == "holds"
+    assert plain_search(loader.load_source(Source("mixed.model", text))["only"]).verdict == "holds"
 
 
 @pytest.mark.parametrize(
@@ -358,5 +358,5 @@ def test_a_step_property_does_not_compare_values_of_two_types(claim: str, refusa
     text = MIXED_UP.format("0..1", "n", "bool", "true", claim="linearizable")
     text += f"type Maybe = Client?\naction b(m in Maybe)\n  return 1 by 0\n{claim}\n"
     with pytest.raises(SpecError) as refused:
-        api.load_source(Source("mixed.model", text))
+        loader.load_source(Source("mixed.model", text))
     assert [each.id for each in refused.value.diagnostics if "unused" not in each.id] == [refusal]

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.reference import engine
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.trace import Trace
+from modelcheck.running.simulation import run_simulation
 from modelcheck.source import Source
 from tests.differential.native.agreement import compare
 from tests.markers import nightly_after, nightly_if
@@ -97,7 +99,7 @@ check only
 def wide(long: int) -> Check:
     items = ", ".join(["w"] * long)
     text = WIDE.format(long=long).replace(f"[each_{long} w]", f"[{items}]")
-    return api.load_source(Source("wide.model", text))["only"]
+    return loader.load_source(Source("wide.model", text))["only"]
 
 
 # Every object over a cell of wrong and right answers: it returns whatever it likes.
@@ -151,7 +153,7 @@ fault leave(c in Client) at most 1
     text = ANY.format(
         file=of.file, name=of.name, bindings=of.bindings, claim=claim, actions="".join(actions)
     )
-    return api.load_source(Source("any.model", text))["only"]
+    return loader.load_source(Source("any.model", text))["only"]
 
 
 def _term(answer: object) -> str:
@@ -166,7 +168,7 @@ def _term(answer: object) -> str:
             return str(answer)
 
 
-DEPTH = api.Limits(depth=5)
+DEPTH = Limits(depth=5)
 
 CHECKS = [
     pytest.param(lambda: cell()["only"], id="cell"),
@@ -231,5 +233,5 @@ def test_both_come_to_the_same_outcome(make, threads: int) -> None:
 
 
 def test_a_simulation_finds_what_the_search_finds() -> None:
-    sampled = api.simulate(shipped("single_copy")["two_servers"])
+    sampled = run_simulation(shipped("single_copy")["two_servers"])
     assert sampled.outcome["reg"].verdict.value == "fails"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.report.checks.json_output import check as as_record
 from modelcheck.report.trace.violation import report
@@ -67,7 +67,7 @@ def test_the_time_line_of_two_servers_stands_between_the_table_and_the_excerpt()
 
 
 def test_a_return_of_what_cannot_take_effect_says_so() -> None:
-    check = api.load_source(Source("lock.model", WRONG_LOCK))["only"]
+    check = loader.load_source(Source("lock.model", WRONG_LOCK))["only"]
     _, line, excerpt = shown(check, "lock")
     assert line.split("\n") == [
         "step  1               2 3               4 5               6",

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.model.limits import Limits
 from modelcheck.report.checks.json_output import check as as_record
 from modelcheck.report.trace.violation import report
 from modelcheck.results.outcome import Outcome, Verdict
+from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
 from .texts import cell, shipped, stronger
@@ -75,7 +76,7 @@ def test_seen_in_one_order_they_are_and_still_not_linearizable(engine: str) -> N
 
 @pytest.mark.slow
 def test_without_an_end_of_runs_there_is_no_end_of_states() -> None:
-    outcome = plain_search(cell(claim=WEAK)["only"], api.Limits(memory=16_000_000))
+    outcome = plain_search(cell(claim=WEAK)["only"], Limits(memory=16_000_000))
     assert outcome.verdict == "unfinished"
     assert outcome["cell"].verdict.value == "undecided"
 
@@ -145,7 +146,7 @@ action again(c in Client)
   call cell.read() by c
 """
     check = cell(more, "cell fails, undefined", claim=WEAK)["only"]
-    outcome = plain_search(check, api.Limits(depth=2), engine=engine, keep_going=True)
+    outcome = plain_search(check, Limits(depth=2), engine=engine, keep_going=True)
     assert outcome["cell"].steps == 1
     assert outcome["undefined"].steps == 2
 
@@ -171,5 +172,5 @@ def test_the_kind_and_the_operations_are_data() -> None:
 
 
 def test_random_runs_judge_it_too() -> None:
-    sampled = api.simulate(shipped("own_server")["roam"])
+    sampled = run_simulation(shipped("own_server")["roam"])
     assert sampled.outcome["reg"].verdict is Verdict.FAILS

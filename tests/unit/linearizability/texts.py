@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.source import Source
 
 HERE = Path(__file__).parent
@@ -56,20 +57,20 @@ check only
 
 def cell(
     more: str = "", expected: str = "holds", clients: int = 2, claim: str = "linearizable"
-) -> api.File:
+) -> File:
     """The file of one check, with more declarations."""
     text = CELL.format(more=more, expected=expected, clients=clients, claim=claim)
-    return api.load_source(Source("cell.model", text))
+    return loader.load_source(Source("cell.model", text))
 
 
-def shipped(name: str) -> api.File:
+def shipped(name: str) -> File:
     """A file of this folder."""
-    return api.load(HERE / f"{name}.model")
+    return loader.load(HERE / f"{name}.model")
 
 
-def stronger(name: str) -> api.File:
+def stronger(name: str) -> File:
     """The same with `linearizable` where it says `sequentially consistent`."""
     text = (HERE / f"{name}.model").read_text("utf-8")
     weak = "\nsequentially consistent "
     assert text.count(weak) == 1
-    return api.load_source(Source(f"{name}.model", text.replace(weak, "\nlinearizable ")))
+    return loader.load_source(Source(f"{name}.model", text.replace(weak, "\nlinearizable ")))

@@ -14,7 +14,8 @@ from types import SimpleNamespace
 import psutil
 import pytest
 
-from modelcheck import api, cache
+from modelcheck import cache
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.native import budget, engine, handover
 from modelcheck.native.budget import Budget
@@ -44,10 +45,10 @@ exec {1} "$@"
 """
 SEARCH = f"""
 import math, sys
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.native.search.prepare import prepare
 from modelcheck.native.tier_up import stop_optimising
-model = api.load_source(api.decode("p.model", {TEXT!r}.encode()))["c"].model
+model = loader.load_source(loader.decode("p.model", {TEXT!r}.encode()))["c"].model
 sys.executable = sys.argv[1] + "/compiler"
 program = prepare(model).program
 program.spent = math.inf
@@ -100,7 +101,7 @@ def test_the_next_search_starts_with_optimised_code(
     finally:
         if not _has_ended(pid):
             os.kill(pid, 9)
-    model = api.load_source(api.decode("p.model", TEXT.encode()))["c"].model
+    model = loader.load_source(loader.decode("p.model", TEXT.encode()))["c"].model
     assert prepare(model).program.is_final == is_kept
 
 
@@ -108,7 +109,7 @@ def test_only_an_interrupted_search_cancels_its_compiler(monkeypatch: pytest.Mon
     kept = list[bool]()
     for module in (engine, searcher):
         monkeypatch.setattr(module, "stop_optimising", lambda keep: kept.append(keep))
-    check = api.load_source(api.decode("p.model", TEXT.encode()))["c"]
+    check = loader.load_source(loader.decode("p.model", TEXT.encode()))["c"]
     plain_search(check)
     plain_search(check, Limits(depth=1))
 

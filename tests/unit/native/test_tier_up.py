@@ -11,7 +11,7 @@ from unittest import mock
 import pytest
 
 import modelcheck
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native import threads, tier_up
 from modelcheck.native.budget import current_budget
@@ -51,7 +51,7 @@ check c
 
 
 def check_of(text: str) -> Check:
-    return api.load_source(api.decode("p.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("p.model", text.encode()))["c"]
 
 
 @pytest.fixture(autouse=True)

@@ -9,7 +9,7 @@ import lark
 import pytest
 from lark.exceptions import LexError
 
-from modelcheck import api, shipped
+from modelcheck.loading import loader, shipped
 from modelcheck.parse import parser, stored, tree
 from modelcheck.parse.words import DECLARATIONS, RESERVED, STATEMENTS
 
@@ -82,7 +82,7 @@ def test_deferred_templates_are_those_of_the_whole_file(pattern: str) -> None:
 
     paths = list(shipped.specs_directory().rglob(pattern))
     assert paths
-    for source in map(api.read_source, paths):
+    for source in map(loader.read_source, paths):
         outline, whole = stored.parse_library(source), stored.parse(source)
         assert outline.doc == whole.doc
         for part, expected in zip(outline.declarations, whole.declarations, strict=True):
@@ -93,7 +93,7 @@ def test_deferred_templates_are_those_of_the_whole_file(pattern: str) -> None:
 def test_a_template_that_is_not_used_is_not_parsed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(stored, "_parse_template", lambda *_: pytest.fail("it is parsed"))
     text = 'protocol P\nimport "sql.model"\nstate\n  s\n    b: bool = true\n'
-    api.load_source(api.decode("p.model", f"{text}action a\n  s.b := not s.b\n".encode()))
+    loader.load_source(loader.decode("p.model", f"{text}action a\n  s.b := not s.b\n".encode()))
 
 
 def unload() -> None:

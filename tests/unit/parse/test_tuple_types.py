@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader
 from modelcheck.source import Source
 
 HEAD = "protocol Keys\nsort Event\ntemplate T(Key: type)\n  invariant I\n    true\n"
@@ -14,7 +14,7 @@ STATE = "state\n  box\n    x: bool = true\n"
 
 def error_in(text: str) -> Diagnostic:
     with pytest.raises(SpecError) as raised:
-        api.load_source(Source("keys.model", f"{HEAD}{STATE}{text}\n"))
+        loader.load_source(Source("keys.model", f"{HEAD}{STATE}{text}\n"))
     return raised.value.diagnostics[0]
 
 

@@ -9,6 +9,7 @@ import pytest
 
 import modelcheck
 from modelcheck import Settings, Status
+from modelcheck.running.proofs import run_proofs
 from tests.command import run
 
 from .test_default_proof import chosen, load, proved
@@ -141,7 +142,7 @@ def test_a_refinement_is_a_gap(tmp_path: Path, check: str) -> None:
     (result,) = modelcheck.prove(path)
     assert (result.verdict.value, result.status) == ("proved", Status.UNDECIDED)
     assert [gap.name for gap in result.caveats.open] == ["Abstract"]
-    assert modelcheck.load(path).prove(waive="Abstract")
+    assert run_proofs(modelcheck.load(path), waive="Abstract")
 
 
 @pytest.mark.slow

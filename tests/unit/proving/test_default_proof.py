@@ -7,13 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.proof import Proof
 from modelcheck.model.settings import Settings
 from modelcheck.proving import prove
 from modelcheck.report.proofs import default_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.source import Source
 from tests.command import run
@@ -46,12 +48,12 @@ EXPECT = "  expect Bounded holds, Zero fails\n"
 SMALL = f"check small\n  Node = 2\n{EXPECT}"
 
 
-def load(text: str) -> api.File:
-    return api.load_source(Source("example.model", text))
+def load(text: str) -> File:
+    return loader.load_source(Source("example.model", text))
 
 
 def proved(text: str, settings: Settings | None = None) -> ProofResult:
-    (result,) = load(text).prove(options=ProofOptions(self_check=False), settings=settings)
+    (result,) = run_proofs(load(text), options=ProofOptions(self_check=False), settings=settings)
     return result
 
 
@@ -218,7 +220,7 @@ def test_a_check_does_not_have_the_lemmas_of_a_module() -> None:
 
 @pytest.mark.slow
 def test_the_lemmas_of_a_module_are_proved_and_then_used() -> None:
-    (result,) = load(BOX).prove()
+    (result,) = run_proofs(load(BOX))
     (line,) = result.module_results
     assert result and line.queries and result.goal_results[0].lemma_text is None
     block = default_proof.block(result)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.interpreter import memo
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.terms import Evaluators
+from modelcheck.loading import loader
 from modelcheck.source import Source
 
 TEXT = """\
@@ -42,7 +42,7 @@ def value(meaning, *frame):
 @pytest.mark.parametrize("most", [2, 1000])
 def test_values_and_failures_are_those_of_the_plain_meaning(most, monkeypatch):
     monkeypatch.setattr(memo, "_MOST", most)
-    model = api.load_source(Source("sums.model", TEXT))["all"].model
+    model = loader.load_source(Source("sums.model", TEXT))["all"].model
     (even,), (grows,) = (each.parts for each in model.properties)
     plain, kept = Evaluators(), memo.MemoizingEvaluators()
     for right, ours in (plain.of(even), kept.of_state(even)), (plain.of(grows), kept.of(grows)):

@@ -5,7 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import modelcheck
-from modelcheck.api import File, load_source
+from modelcheck.loading.file import File
+from modelcheck.loading.loader import load_source
 from modelcheck.model.model import Check, Model
 from modelcheck.model.types import Type
 from modelcheck.source import Source

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.api.settings import read_options
+from modelcheck.loading.settings import read_options
 from modelcheck.model.model import Fairness
 from tests.searching import plain_search
 

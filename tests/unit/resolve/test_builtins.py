@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.types import Range
 from modelcheck.report.help.explanations import page
 from modelcheck.resolve.symbols.builtins import BUILTINS
@@ -30,4 +30,4 @@ def test_the_result_of_any_of_them_must_fit_64_bits(monkeypatch: pytest.MonkeyPa
     wide = evolve(BUILTINS["max"], build=lambda span, a, b: evolve(a, type=Range(0, 1 << 63)))
     monkeypatch.setitem(BUILTINS, "max", wide)
     with pytest.raises(SpecError, match="may overflow 64 bits"):
-        api.load_source(api.decode("a.model", b"let big = max(1, 2)\n"))
+        loader.load_source(loader.decode("a.model", b"let big = max(1, 2)\n"))

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome
 from tests.searching import plain_search
 
@@ -34,7 +34,7 @@ check c
 def checked(folder: Path, element: str = "int", domain: str = "s.xs", number: int = 9) -> Outcome:
     path = folder / "subsets.model"
     path.write_text(SUBSETS.format(element=element, domain=domain, number=number))
-    return plain_search(api.load_file(path)["c"], engine="reference")
+    return plain_search(loader.load_file(path)["c"], engine="reference")
 
 
 def error_of(folder: Path, element: str = "int", domain: str = "s.xs") -> Diagnostic:

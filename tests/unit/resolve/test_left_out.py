@@ -7,11 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
-from modelcheck.api.settings import as_line, read_line
 from modelcheck.commands.record import worth_keeping
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import unknown_check
+from modelcheck.loading.settings import as_line, read_line
 from modelcheck.model.settings import Settings
+from modelcheck.running.proofs import run_proofs
 from tests import command
 from tests.searching import plain_search
 
@@ -84,7 +86,7 @@ def written(folder: Path, text: str = DIAL) -> str:
 
 @pytest.mark.parametrize("engine", ["native", "reference"])
 def test_every_kind_of_property_can_be_left_out(tmp_path: Path, engine: str) -> None:
-    file = api.load(written(tmp_path))
+    file = loader.load(written(tmp_path))
     model = file["safety"].model
     assert [each.name for each in model.properties] == ["Small"] and model.history is None
     assert model.settings == file.checks[0].settings
@@ -95,7 +97,7 @@ def test_every_kind_of_property_can_be_left_out(tmp_path: Path, engine: str) -> 
 @pytest.mark.parametrize("name", LEFT_OUT)
 def test_like_inherits_the_line_and_with_restores_a_property(tmp_path: Path, name: str) -> None:
     again = f"check again like safety\n  with {name}\n  expect {name} fails\n"
-    check = api.load(written(tmp_path, DIAL + again))["again"]
+    check = loader.load(written(tmp_path, DIAL + again))["again"]
     assert {each.name for each in check.model.properties} == {"Small", name}
     assert plain_search(check, engine="reference").as_expected
 
@@ -121,21 +123,21 @@ def test_trace_says_that_the_property_is_left_out(tmp_path: Path) -> None:
 
 
 def test_the_hint_for_a_property_names_a_check_that_has_it(tmp_path: Path) -> None:
-    file = api.load(written(tmp_path, DIAL + "check all\n  Client = 1\n  expect holds\n"))
-    assert " all Ends`" in api.unknown_check("Ends", [file]).help[0]
+    file = loader.load(written(tmp_path, DIAL + "check all\n  Client = 1\n  expect holds\n"))
+    assert " all Ends`" in unknown_check("Ends", [file]).help[0]
 
 
 def test_a_witness_is_recorded_for_the_first_check_that_has_its_property(tmp_path: Path) -> None:
     more = "  without Top\nreachable Top\n  dial.n == 2\n"
     more += "".join(f"check {name} like safety\n  with Top\n  expect holds\n" for name in "ab")
-    file = api.load(written(tmp_path, DIAL + more))
+    file = loader.load(written(tmp_path, DIAL + more))
     outcomes = (plain_search(file[name], engine="reference") for name in file)
     assert [len(worth_keeping(file, each)) for each in outcomes] == [0, 1, 0]
 
 
 def test_a_check_that_leaves_a_property_out_is_still_its_cell_of_the_matrix(tmp_path: Path) -> None:
     fast = "check fast\n  Client = 1, FAST = true\n  expect Ends fails\n"
-    file = api.load(written(tmp_path, DIAL + fast))
+    file = loader.load(written(tmp_path, DIAL + fast))
     cell = file.cells("safety", ("true",))[0]
     assert cell.check.name == "fast" and not cell.check.model.settings.left_out
 
@@ -152,16 +154,16 @@ def test_a_check_that_leaves_a_property_out_is_still_its_cell_of_the_matrix(tmp_
 )
 def test_what_cannot_be_left_out(tmp_path: Path, more: str, message: str) -> None:
     with pytest.raises(SpecError, match=message):
-        api.load(written(tmp_path, f"{DIAL}{more}\n"))
+        loader.load(written(tmp_path, f"{DIAL}{more}\n"))
 
 
 def test_the_option_cannot_leave_out_an_expected_property_or_a_goal(tmp_path: Path) -> None:
-    file = api.load(written(tmp_path, DIAL + "  expect Small holds\n"))
+    file = loader.load(written(tmp_path, DIAL + "  expect Small holds\n"))
     without = Settings(properties={"Small": False})
     with pytest.raises(SpecError, match="expects a verdict"):
         file.instance("safety", without)
     with pytest.raises(SpecError, match="only a check"):
-        file.prove(settings=without)
+        run_proofs(file, settings=without)
 
 
 def test_settings_keep_properties_apart_from_rules() -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.shipped import specs_directory
+from modelcheck.loading.shipped import specs_directory
 from tests import corpus
 from tests.seeds import NewSeeds
 

@@ -2,7 +2,8 @@
 
 import pytest
 
-from modelcheck import SpecError, api
+from modelcheck import SpecError
+from modelcheck.loading import loader
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -25,10 +26,10 @@ check c
 def test_a_name_of_a_pattern_inside_the_subject_is_rejected() -> None:
     """Reading `v` would overwrite `u`, and the engines would disagree about the verdict."""
     with pytest.raises(SpecError) as rejected:
-        api.load_source(Source("subject.model", TEXT.replace("INNER", "u")))
+        loader.load_source(Source("subject.model", TEXT.replace("INNER", "u")))
     assert [diagnostic.id for diagnostic in rejected.value.diagnostics] == ["shadowed-name"]
 
 
 def test_another_name_inside_the_subject_is_accepted() -> None:
-    file = api.load_source(Source("subject.model", TEXT.replace("INNER", "w")))
+    file = loader.load_source(Source("subject.model", TEXT.replace("INNER", "w")))
     assert plain_search(file["c"], engine="reference").verdict == "holds"

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck.api import load_file
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading.loader import load_file
 
 from .files import opened
 

@@ -14,7 +14,8 @@ from typing import Any
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectProperty, Invariant
 from modelcheck.model.settings import Settings
@@ -25,6 +26,7 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.resolve.file import CheckInfo
 from modelcheck.resolve.proof import check_models, instances, open_proof
 from modelcheck.results.proof import Counterexample, ProofResult, ProofVerdict, Reach
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests import declared
 from tests.differential.solver.cross_check import happens_no_more_often
@@ -34,8 +36,8 @@ SETTINGS = ProofOptions(seconds=20.0, suggest=False)
 
 
 @cache
-def loaded(path: Path) -> api.File:
-    return api.load_file(path)
+def loaded(path: Path) -> File:
+    return loader.load_file(path)
 
 
 def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()) -> list[Any]:
@@ -48,13 +50,13 @@ def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()
 
 
 def is_proved(path: Path, name: str) -> None:
-    (proved,) = api.prove(loaded(path), name, SETTINGS)
+    (proved,) = run_proofs(loaded(path), name, SETTINGS)
     # A busy machine must not decide the test. The lines after an unknown one cannot assume it, and
     # may then have counterexamples, so the first line without a proof decides about a retry.
     done = (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL)
     verdicts = (each.verdict for each in proved.goal_results if each.verdict not in done)
     if next(verdicts, proved.verdict) is ProofVerdict.UNKNOWN:
-        (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, seconds=120.0))
+        (proved,) = run_proofs(loaded(path), name, evolve(SETTINGS, seconds=120.0))
     if proved.verdict is not ProofVerdict.PROVED:
         still_open = [q for line in proved.lines for q in line.queries if q.answer != "proved"]
         pytest.fail(f"{proved.verdict.value}, with these open queries: {still_open}", pytrace=False)
@@ -77,7 +79,7 @@ class Variant:
     failing: frozenset[str]
 
 
-def variants(file: api.File, info: CheckInfo) -> Iterator[Variant]:
+def variants(file: File, info: CheckInfo) -> Iterator[Variant]:
     """The proofs of what the check expects to fail."""
     failing = {
         each.name
@@ -101,8 +103,8 @@ def broken_variants(path: Path) -> list[Variant]:
     return [each for info in file.checks for each in variants(file, info)]
 
 
-def is_not_proved(file: api.File, variant: Variant) -> None:
-    (proved,) = api.prove(file, variant.proof, SETTINGS, settings=variant.switches)
+def is_not_proved(file: File, variant: Variant) -> None:
+    (proved,) = run_proofs(file, variant.proof, SETTINGS, settings=variant.switches)
     about = [
         each
         for each in proved.goal_results

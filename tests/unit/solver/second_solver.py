@@ -15,10 +15,10 @@ from unittest.mock import patch
 
 import pytest
 
-from modelcheck import api
 from modelcheck.model.settings import SettingsLike
 from modelcheck.proving import non_vacuity
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.certificate import INDEX
 from modelcheck.solver.queries import ProofOptions
 
@@ -69,7 +69,7 @@ def certified(
     # A busy machine must not decide the test, so the limits in seconds are generous.
     settings = ProofOptions(certificate=directory, seconds=120.0)
     with patch.object(non_vacuity, "_SECONDS", non_vacuity._SECONDS if is_large else 60.0):
-        (proved,) = api.prove(loaded(path), name, settings, settings=replaced)
+        (proved,) = run_proofs(loaded(path), name, settings, settings=replaced)
     assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {

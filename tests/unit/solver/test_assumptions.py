@@ -6,11 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.report.proofs.report import proof_report
 from modelcheck.report.reports import ReportOptions
 from modelcheck.results.proof import ProofResult
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
@@ -44,8 +47,8 @@ def model(variables: str, declarations: str = "", n: str = "int") -> str:
     return FILE.format(variables=variables, declarations=declarations, n=n)
 
 
-def proved(file: api.File, **settings: int) -> ProofResult:
-    (result,) = file.prove(None, ProofOptions(self_check=False), settings)
+def proved(file: File, **settings: int) -> ProofResult:
+    (result,) = run_proofs(file, None, ProofOptions(self_check=False), settings=settings)
     assert result, describe(result)
     return result
 
@@ -105,7 +108,7 @@ def test_maps_whose_keys_agree_for_one_size_only_are_rejected() -> None:
     variables = "x: map Slot to bool = false\n    y: map Three to bool = false"
     text = model(variables, "type Three = 1..3\naction copy\n  v.x := v.y")
     with pytest.raises(SpecError) as rejected:
-        opened(text).prove()
+        run_proofs(opened(text))
     assert "the same keys" in describe(rejected.value)
     assert proved(opened(text), N=3)
 
@@ -160,7 +163,7 @@ def test_a_default_is_named_once_in_the_text_and_is_in_the_data() -> None:
 
 
 def test_an_overridden_default_is_not_named() -> None:
-    (result,) = opened(PAYMENT).prove(settings={"RETRIES": 1})
+    (result,) = run_proofs(opened(PAYMENT), settings={"RETRIES": 1})
     assert not result and "RETRIES = 1" in describe(result)
     assert "RETRIES = 0" not in describe(result)
 
@@ -169,4 +172,4 @@ def test_the_default_of_an_imported_file_is_named(tmp_path: Path) -> None:
     (tmp_path / "policy.model").write_text("param SPARE: int = 0\nlet spare = SPARE\n", "utf-8")
     text = PAYMENT.replace("param RETRIES: int = 0", 'import "./policy.model" (spare)')
     (tmp_path / "payment.model").write_text(text.replace("RETRIES", "spare"), "utf-8")
-    assert "policy.SPARE = 0" in proved(api.load(tmp_path / "payment.model")).caveats.assumptions
+    assert "policy.SPARE = 0" in proved(loader.load(tmp_path / "payment.model")).caveats.assumptions

@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.commands.bug_report import save
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 
 COUNTER = """\
 protocol Counter
@@ -23,15 +24,15 @@ COMMAND = ["modelcheck", "prove", "{}"]
 
 
 @pytest.fixture
-def counter(tmp_path: Path) -> api.File:
+def counter(tmp_path: Path) -> File:
     (tmp_path / "lib").mkdir()
     (tmp_path / "lib" / "numbers.model").write_text(NUMBERS, encoding="utf-8")
     (tmp_path / "counter.model").write_text(COUNTER, encoding="utf-8")
-    return api.load(tmp_path / "counter.model")
+    return loader.load(tmp_path / "counter.model")
 
 
 def test_a_reproducer_has_the_files_the_command_and_the_findings(
-    counter: api.File, tmp_path: Path
+    counter: File, tmp_path: Path
 ) -> None:
     saved = save(counter, COMMAND, "planted", tmp_path)
     assert (saved / "counter.model").read_text("utf-8") == COUNTER
@@ -40,14 +41,14 @@ def test_a_reproducer_has_the_files_the_command_and_the_findings(
     assert (saved / "findings.txt").read_text("utf-8") == "planted\n"
 
 
-def test_a_saved_bug_overwrites_none(counter: api.File, tmp_path: Path) -> None:
+def test_a_saved_bug_overwrites_none(counter: File, tmp_path: Path) -> None:
     first, second = (save(counter, COMMAND, "findings", tmp_path) for _ in range(2))
     assert first != second
 
 
 def test_the_copy_of_a_shipped_file_finds_its_imports(tmp_path: Path) -> None:
-    file = api.load("fencing/fenced_leader")
+    file = loader.load("fencing/fenced_leader")
     directory = save(file, COMMAND, "findings", tmp_path)
     own = (directory / "command.txt").read_text("utf-8").split()[-1]
-    copied = api.load(str(directory / own))
+    copied = loader.load(str(directory / own))
     assert list(copied) == list(file)

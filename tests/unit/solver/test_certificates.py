@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks.proofs.files import WITH_LEMMAS
-from modelcheck import api
+from modelcheck.loading import loader
 from tests.markers import release_after
 
 from .proof_checks import loaded, proofs
@@ -61,4 +61,4 @@ def test_a_false_certificate_is_not_confirmed(tmp_path: Path) -> None:
         last = max(i for i, line in enumerate(lines) if line.startswith("(assert"))
         weaker.write_text("\n".join([*lines[:last], "(check-sat)"]))
         assert answer(weaker) == "sat"
-    assert api.load(str(path)).proofs
+    assert loader.load(str(path)).proofs

@@ -11,6 +11,7 @@ import pytest
 
 from benchmarks.proofs.files import FILES
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 
 from .test_sums_and_loops import file
@@ -74,7 +75,7 @@ proof AnySize
 
 
 def verdict(text: str, settings: ProofOptions) -> ProofVerdict:
-    (result,) = opened(text).prove(None, settings)
+    (result,) = run_proofs(opened(text), None, settings)
     return result.verdict
 
 

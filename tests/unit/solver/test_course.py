@@ -13,11 +13,11 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.model.deadline import Deadline
 from modelcheck.results.proof import Interrupted, ProofVerdict
 from modelcheck.results.query_subject import BaseCase
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, Query, ask_all, build_query
@@ -90,7 +90,7 @@ def test_an_interruption_loses_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("place", ["proving.prove.suggest_lemma", "commands.prove.api.prove"])
+@pytest.mark.parametrize("place", ["proving.prove.suggest_lemma", "commands.prove.run_proofs"])
 def test_an_interruption_of_a_native_call_is_no_bug(
     place: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -109,7 +109,7 @@ def test_a_counterexample_is_kept_from_the_moment_that_it_is_found() -> None:
             interrupt()
 
     with pytest.raises(Interrupted) as raised:
-        api.prove(tokens(), progress=told)
+        run_proofs(tokens(), progress=told)
     standings = [each.verdict for each in raised.value.proof_result.goal_results]
     assert standings == [ProofVerdict.NOT_INDUCTIVE, ProofVerdict.CONDITIONAL]
 
@@ -142,7 +142,7 @@ def test_an_interrupted_search_keeps_the_violations_that_it_has_found(
 
     monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1.0)
     with pytest.raises(Interrupted) as raised:
-        api.prove(opened(COUNTER), progress=told)
+        run_proofs(opened(COUNTER), progress=told)
     run = raised.value.proof_result.goal_results[0].counterexample
     assert run is not None and (run.name, run.initial, len(run.trace.steps)) == ("Small", True, 3)
 
@@ -166,7 +166,7 @@ def test_whenever_the_time_is_up_nothing_false_is_proved(monkeypatch: pytest.Mon
         monkeypatch.setattr(queries, "ask", counted)
         is_over = property(lambda _, a=asked, n=most: len(a) >= n)
         monkeypatch.setattr(Deadline, "has_expired", is_over)
-        (proved,) = file.prove()
+        (proved,) = run_proofs(file)
         if proved.goal_results[0].verdict is not ProofVerdict.UNKNOWN:
             break
         assert proved.stopped == "the time limit was reached"

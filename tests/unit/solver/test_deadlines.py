@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 
 from .tokens import opened
@@ -33,5 +34,5 @@ proof Any
 @pytest.mark.parametrize("method", ["induction", "pdr"])
 def test_two_billion_subformulas_are_not_built(top: str, method: str) -> None:
     file = opened(FILE.format(top=top, method=method))
-    (result,) = file.prove(None, ProofOptions().within(1.0))
+    (result,) = run_proofs(file, None, ProofOptions().within(1.0))
     assert result.verdict in (ProofVerdict.UNKNOWN, ProofVerdict.VIOLATED)

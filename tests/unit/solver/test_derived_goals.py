@@ -8,6 +8,7 @@ import pytest
 
 from modelcheck.results.proof import GoalResult, ProofVerdict
 from modelcheck.results.query_subject import Consequence, InductiveStep
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import queries
 from modelcheck.solver.queries import Answer, ProofOptions, Query
 
@@ -44,7 +45,7 @@ def line(monkeypatch: pytest.MonkeyPatch, text: str, *undecided: str) -> GoalRes
         return ask(query, *more)
 
     monkeypatch.setattr(queries, "ask", giving_up)
-    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
+    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
     return result.goal_results[0]
 
 
@@ -85,7 +86,7 @@ def test_a_line_gets_only_a_cheap_attempt_to_follow_from_earlier_lines(
     monkeypatch.setattr(queries, "_ask", recording)
     text = FILE.format(goal="v.x <= max(N, 0)", first="v.x > -2", using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
-    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
+    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED
     assert limited == {"Goal": True, "First": True}
     of_lemma = [each.about for each in result.goal_results[1].queries if each.name == "First"]
@@ -104,6 +105,6 @@ def test_a_lemma_that_does_not_follow_must_be_inductive(
     monkeypatch.setattr(queries, "_STRATEGIES", dict.fromkeys(groups, ()) | {"quick": only})
     text = FILE.format(goal="v.x > -1", first=lemma, using="First")
     text = text.replace("  Goal by", "  Second by induction\n  Goal by")
-    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
+    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.goal_results[0].verdict is ProofVerdict.PROVED
     assert (result.verdict is ProofVerdict.PROVED) == is_true

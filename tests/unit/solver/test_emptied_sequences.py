@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.results.result import Status
+from modelcheck.running.proofs import run_proofs
 from modelcheck.source import Source
 
 _TEXT = """\
@@ -39,4 +40,4 @@ def test_the_proof_fails_only_if_the_empty_sequence_is_read(
     element: str, guard: str, status: Status
 ) -> None:
     text = _TEXT.format(element=element, guard=guard)
-    assert api.prove(api.load_source(Source("emptied.model", text))).status is status
+    assert run_proofs(loader.load_source(Source("emptied.model", text))).status is status

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.source import Source
 
 _TEXT = """\
@@ -26,7 +26,7 @@ check small
 
 def _close(group: str, type_: str, n: int) -> None:
     text = _TEXT.format(group=group, type_=type_, n=n)
-    api.load_source(Source("empty.model", text)).instance("small")
+    loader.load_source(Source("empty.model", text)).instance("small")
 
 
 @pytest.mark.parametrize("group", ["w", "each k in Both"])

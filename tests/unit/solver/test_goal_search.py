@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
+from modelcheck.loading import loader
 from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.model.settings import Settings, SettingsLike
 from modelcheck.proving import table
@@ -15,6 +16,7 @@ from modelcheck.proving.proof_search import LIMITS, first_finding, search_model
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.resolve.proof import check_scopes, open_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import Answer, ProofOptions, Query
 from modelcheck.source import Source
 
@@ -72,8 +74,8 @@ def no_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def prove(text: str, replaced: SettingsLike = None, **settings: Any) -> ProofResult:
-    file = api.load_source(Source("tank.model", text))
-    (result,) = api.prove(file, None, ProofOptions(**settings), settings=replaced)
+    file = loader.load_source(Source("tank.model", text))
+    (result,) = run_proofs(file, None, ProofOptions(**settings), settings=replaced)
     return result
 
 
@@ -149,7 +151,7 @@ def test_the_report_says_when_only_a_lemma_is_false() -> None:
 
 def test_the_sizes_of_a_check_include_defaults_and_computed_values() -> None:
     text = TANK.replace("  without checks_limit", "  LIMIT = 2 * 4\n  without checks_limit")
-    file = api.load_source(Source("tank.model", text.replace("any LIMIT", "any LIMIT, STRICT")))
+    file = loader.load_source(Source("tank.model", text.replace("any LIMIT", "any LIMIT, STRICT")))
     scopes = check_scopes(file.resolved, open_proof(file.resolved, "AnySize"))
     assert [(each.sizes, each.budgets) for each in scopes] == [
         ({"LIMIT": 6, "STRICT": 1}, {}),
@@ -160,7 +162,7 @@ def test_the_sizes_of_a_check_include_defaults_and_computed_values() -> None:
 def test_only_a_check_of_the_same_variant_says_which_goals_fail() -> None:
     lax = "check lax\n  LIMIT = 7, STRICT = false\n  expect NoOverflow fails\n\n"
     text = TANK.replace("check correct", f"{lax}check correct")
-    file = api.load_source(Source("tank.model", text))
+    file = loader.load_source(Source("tank.model", text))
     scopes = check_scopes(file.resolved, open_proof(file.resolved, "AnySize"))
     assert (scopes[0].sizes, scopes[0].budgets) == ({"LIMIT": 6}, {})  # those of `correct`
     assert not any(each.expected_failures for each in scopes)
@@ -170,7 +172,7 @@ def test_a_false_lemma_does_not_end_the_search_for_a_runtime_error() -> None:
     text = BROKEN.replace("not tank.warm", "tank.level == 0").replace(
         "tank.level += 1\n  tank.warm", "tank.level += 2\n  tank.warm"
     )
-    model = api.load_source(Source("tank.model", text))["correct"].model
+    model = loader.load_source(Source("tank.model", text))["correct"].model
     names = [NO_RUNTIME_ERRORS.name, "StaysCold"]
     outcome = search_model(model, names, ProofOptions(), LIMITS)
     assert outcome is not None

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.running.proofs import run_proofs
 from modelcheck.source import Source
 
 SHOP = """\
@@ -33,6 +34,6 @@ proof AnySize
     ],
 )
 def test_init_and_computed_domains_may_exclude_sizes(lines: str, is_assumed: bool) -> None:
-    (result,) = api.prove(api.load_source(Source("shop.model", SHOP.format(lines))))
+    (result,) = run_proofs(loader.load_source(Source("shop.model", SHOP.format(lines))))
     assert result
     assert ("an initial state exists" in result.caveats.assumptions) == is_assumed

@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.reference.replay import replay
 from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 
 TRUTH = """
 protocol Truth
@@ -85,7 +86,7 @@ proof AnySize
 def proved(text: str, tmp_path: Path, name: str) -> ProofResult:
     path = tmp_path / "open.model"
     path.write_text(text.lstrip(), "utf-8")
-    (found,) = api.prove(api.load(path), name)
+    (found,) = run_proofs(loader.load(path), name)
     return found
 
 

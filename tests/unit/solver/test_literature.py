@@ -16,11 +16,12 @@ from attrs import evolve, frozen
 
 from benchmarks.proofs.files import WITH_LEMMAS
 from benchmarks.proofs.hints import without_lemmas
-from modelcheck import api
-from modelcheck.api.settings import as_overrides
 from modelcheck.auditing.mutation.mutants import Mutation, mutants_of
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
+from modelcheck.loading.settings import as_overrides
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, Invariant
 from modelcheck.model.proof import Proof
@@ -31,6 +32,7 @@ from modelcheck.resolve.proof import open_proof
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.results.query_subject import InductiveStep
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 from tests.markers import nightly_after, nightly_if
@@ -49,9 +51,9 @@ FIRST = ("hbase_region", "insert_registry", "locks_in_doubt", "lost_assignment",
 @pytest.mark.slow
 @pytest.mark.parametrize("name", nightly_after(6, WITH_LEMMAS))
 def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) -> None:
-    file = api.load_file(WITH_LEMMAS[name])
+    file = loader.load_file(WITH_LEMMAS[name])
     assert plain_search(file["small"], threads=1).as_expected
-    (proved,) = api.prove(file, PROOF, SETTINGS)
+    (proved,) = run_proofs(file, PROOF, SETTINGS)
     assert proved.verdict is ProofVerdict.PROVED, proved
 
 
@@ -59,9 +61,9 @@ def test_a_protocol_holds_in_its_check_and_is_proved_with_its_lemmas(name: str) 
 @pytest.mark.parametrize("name", WITH_LEMMAS)
 def test_without_its_lemmas_a_file_has_the_same_goal_and_no_hint(name: str) -> None:
     text = without_lemmas(WITH_LEMMAS[name].read_text("utf-8"))
-    bare = api.load_source(api.decode("bare.model", text.encode()))
+    bare = loader.load_source(loader.decode("bare.model", text.encode()))
     (after,) = open_proof(bare.resolved, PROOF).arguments
-    (before,) = open_proof(api.load_file(WITH_LEMMAS[name]).resolved, PROOF).arguments
+    (before,) = open_proof(loader.load_file(WITH_LEMMAS[name]).resolved, PROOF).arguments
     assert after.method == "pdr"
     assert [each.name for each in after.goals] == [each.name for each in before.goals]
     assert "\nlemma " not in text
@@ -80,7 +82,7 @@ class Broken:
     """
 
     name: str
-    file: api.File
+    file: File
     action: str
     claim: str
     line: int
@@ -93,7 +95,7 @@ def claims_of(proof: Proof) -> tuple[Invariant, ...]:
 
 def broken_variants(path: Path) -> Iterator[Broken]:
     """Of the file's first proof, in the sizes of its first check."""
-    source, original = api.read_source(path), api.load_file(path)
+    source, original = loader.read_source(path), loader.load_file(path)
     proof = original.proofs[0]
     values = original.checks[0].settings.values
     general = Settings({name: value for name, value in values.items() if name in proof.general})
@@ -106,7 +108,7 @@ def broken_variants(path: Path) -> Iterator[Broken]:
             continue
         mutated = mutant.applied(protocol.file)
         try:
-            file = api.load_parsed(
+            file = loader.load_parsed(
                 source, evolve(mutated, declarations=(*mutated.declarations, *proofs))
             )
         except SpecError:  # the guard has bound a name
@@ -132,7 +134,7 @@ def test_a_broken_variant_is_not_proved(name: str) -> None:
     variants = list(broken_variants(WITH_LEMMAS[name]))
     assert variants
     for each in variants:
-        (proved,) = api.prove(each.file, PROOF, SETTINGS)
+        (proved,) = run_proofs(each.file, PROOF, SETTINGS)
         assert proved.verdict is not ProofVerdict.PROVED, each.name
 
 
@@ -153,7 +155,7 @@ def test_the_same_step_is_proved_where_nothing_is_left_out() -> None:
     path = WITH_LEMMAS["decentralized_lock"]
     broken = next(broken_variants(path))
     assert not last_step_is_proved(broken)
-    assert last_step_is_proved(evolve(broken, file=api.load_file(path)), seconds=20)
+    assert last_step_is_proved(evolve(broken, file=loader.load_file(path)), seconds=20)
 
 
 def last_step_is_proved(broken: Broken, seconds: float = 1) -> bool:

@@ -9,8 +9,9 @@ from typing import Any
 import pytest
 import z3
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import queries
 from modelcheck.solver.formulas.algebra import NUMBER, TRUTH, applied, exists, for_all
 from modelcheck.solver.order import ordered
@@ -110,7 +111,7 @@ def test_drawn_questions_that_have_an_example_keep_it() -> None:
 
 @pytest.mark.slow
 def test_flexible_paxos_is_proved_with_numbers_for_ballots() -> None:
-    file = api.load_file(
+    file = loader.load_file(
         Path(__file__).parents[3] / "benchmarks/proofs/protocols/flexible_paxos.model"
     )
-    assert {each.verdict for each in file.prove()} == {ProofVerdict.PROVED}
+    assert {each.verdict for each in run_proofs(file)} == {ProofVerdict.PROVED}

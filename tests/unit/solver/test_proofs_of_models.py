@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from tests import corpus, declared
 from tests.markers import nightly_if
 from tests.samples import Sample
@@ -38,7 +38,7 @@ def test_a_proof_goes_through(path: Path, name: str) -> None:
 
 @pytest.mark.parametrize(("path", "name"), proofs(UNSAFE))
 def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
-    (proved,) = api.prove(loaded(path), name, evolve(SETTINGS, suggest=True))
+    (proved,) = run_proofs(loaded(path), name, evolve(SETTINGS, suggest=True))
     assert proved.verdict is ProofVerdict.VIOLATED
     proof_checks.judge(proved)
 

@@ -15,6 +15,7 @@ import modelcheck
 from modelcheck.cli import program
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.results.proof import ProofResult
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 
 from .tokens import (
@@ -237,10 +238,10 @@ def test_a_violation_that_a_bounded_search_meets_is_shown() -> None:
 
 
 def test_all_proofs_of_a_file_or_one_can_be_asked_for(solver: Solver) -> None:
-    (proved,) = tokens().prove()
+    (proved,) = run_proofs(tokens())
     assert proved.verdict is modelcheck.ProofVerdict.PROVED
-    (again,) = tokens().prove("Fencing")
+    (again,) = run_proofs(tokens(), "Fencing")
     assert again == proved
     assert modelcheck.describe(proved).startswith("PASS  Fencing  proved for any Node, MAX")
     with pytest.raises(modelcheck.SpecError):
-        tokens().prove("Nothing")
+        run_proofs(tokens(), "Nothing")

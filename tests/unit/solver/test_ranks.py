@@ -9,8 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.lsp.completion import complete
 from modelcheck.lsp.rename import rename
 from modelcheck.lsp.workspace import Workspace
@@ -22,6 +23,7 @@ from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.resolve.proof import open_proof
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.solver.task import Task
@@ -380,7 +382,7 @@ def test_a_step_that_changes_only_the_history_takes_a_fair_action(body: str, hol
     """A run that repeats `write` is then fair, so `finish` need never happen."""
     file = loaded(WITH_HISTORY.format(body=body))
     assert bool(plain_search(file["one"])) == holds
-    assert bool(api.prove(file)) == holds
+    assert bool(run_proofs(file)) == holds
 
 
 def test_a_loop_that_cannot_fail_is_counted_on() -> None:
@@ -415,7 +417,7 @@ def test_a_condition_that_is_not_decided_quickly_gets_the_full_time(
         return ask(query, settings) if has_time else Answer("unknown", 0.0, "timeout")
 
     monkeypatch.setattr("modelcheck.solver.rank.prover.ask", slow)
-    (result,) = loaded(box(DOWN)).prove(None, patient)
+    (result,) = run_proofs(loaded(box(DOWN)), None, patient)
     assert result.verdict is ProofVerdict.PROVED
 
 
@@ -547,8 +549,8 @@ def test_an_editor_completes_and_renames_the_names_of_a_rank(tmp_path: Path) -> 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", nightly_if(lambda name: name == "lease_queue", RAISED_BY))
 def test_an_example_is_proved_and_its_wrong_rank_refused(name: str) -> None:
-    file = api.load(EXAMPLES / f"{name}.model")
-    right, wrong = file.prove()
+    file = loader.load(EXAMPLES / f"{name}.model")
+    right, wrong = run_proofs(file)
     assert came(right) == "proved" and came(wrong) == "raised"
     met = wrong.goal_results[0].counterexample
     assert met is not None and met.witness is not None
@@ -566,7 +568,7 @@ def test_the_second_solver_confirms_the_certificate_of_an_example(
     from .second_solver import CONFIRMED, answer, certified
 
     path = EXAMPLES / f"{name}.model"
-    title = api.load(path).proofs[0].name
+    title = loader.load(path).proofs[0].name
     files = [each for each in certified(path, title, tmp_path) if each["answer"] == "unsat"]
     answers = [answer(tmp_path / title / each["file"]) for each in files]
     assert "sat" not in answers and answers.count("unsat") >= CONFIRMED * len(answers)
@@ -594,7 +596,7 @@ def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> N
             continue
         if not holds(file, goal):
             false += 1
-            (result,) = file.prove(file.proofs[0].name, ProofOptions(suggest=False))
+            (result,) = run_proofs(file, file.proofs[0].name, ProofOptions(suggest=False))
             assert came(result) != "proved", text
     assert false >= 4
 

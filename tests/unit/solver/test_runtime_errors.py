@@ -15,6 +15,7 @@ from modelcheck import describe
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import queries
 from modelcheck.solver.queries import ProofOptions
 
@@ -50,7 +51,7 @@ def file(variables: str, actions: str, declarations: str = "", method: str = "in
 
 
 def proved(text: str, **settings: bool) -> ProofResult:
-    (result,) = opened(text).prove(None, ProofOptions(**{"suggest": False, **settings}))
+    (result,) = run_proofs(opened(text), None, ProofOptions(**{"suggest": False, **settings}))
     assert describe(result) and json.dumps(proof_json.record(result))
     return result
 

@@ -11,6 +11,7 @@ from click.testing import CliRunner
 from modelcheck.cli import program
 from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import induction
 from modelcheck.solver.formulas import next_state, system
 from modelcheck.solver.formulas.algebra import at_most
@@ -43,7 +44,7 @@ FALSE_FOR_TWO = "invariant Goal\n  forall n in Node, m in Node: n.x == m.x"
 
 
 def standing(text: str, *, self_check: bool) -> ProofVerdict:
-    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=self_check))
+    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=self_check))
     return result.verdict
 
 
@@ -79,9 +80,9 @@ def test_an_edit_is_checked_although_an_earlier_round_has_passed(
         opened(FILE.format(guard="<", goal=each.replace("invariant", kind), method="induction"))
         for each in (TRUE, FALSE_FOR_TWO)
     )
-    assert true.prove(None, settings)
+    assert run_proofs(true, None, settings)
     with pytest.raises(Disagreement, match="`Goal` fails"):
-        false.prove(None, settings)
+        run_proofs(false, None, settings)
 
 
 def test_a_runtime_error_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -15,6 +15,7 @@ import z3
 
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.formulas import finite_sets
 from modelcheck.solver.formulas.choices import subsets_of
 from modelcheck.solver.induction import Induction
@@ -192,14 +193,14 @@ def variant(name: str, is_true: bool) -> str:
 @pytest.mark.parametrize("name", CASES)
 def test_the_true_variant_is_proved(name: str) -> None:
     settings = ProofOptions(suggest=False, self_check=False)
-    (result,) = opened(variant(name, True)).prove(None, settings)
+    (result,) = run_proofs(opened(variant(name, True)), None, settings)
     assert result.verdict is ProofVerdict.PROVED
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_the_false_variant_is_violated(name: str) -> None:
-    (result,) = opened(variant(name, False)).prove(None, ProofOptions(0.5, suggest=False))
+    (result,) = run_proofs(opened(variant(name, False)), None, ProofOptions(0.5, suggest=False))
     assert result.verdict is ProofVerdict.VIOLATED
 
 
@@ -265,5 +266,5 @@ def test_a_parameter_may_be_any_subset_of_a_set_of_records_that_contain_sets() -
         "(q in subset of v.known); v.picked := q",
         "v.picked subset v.known",
     ).replace("state\n", "type Team(event: Event, members: set of Node)\nstate\n")
-    (result,) = opened(text).prove(None, ProofOptions(suggest=False, self_check=False))
+    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False, self_check=False))
     assert result.verdict is ProofVerdict.PROVED

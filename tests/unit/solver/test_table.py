@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
+from modelcheck.loading.file import File
 from modelcheck.model.deadline import Deadline
 from modelcheck.proving import lemmas
 from modelcheck.report.proofs import text as proof_text
@@ -15,6 +16,7 @@ from modelcheck.report.proofs.json_output import record
 from modelcheck.report.proofs.problems import proof_problems
 from modelcheck.results.proof import Interrupted, ProofResult, ProofVerdict
 from modelcheck.results.query_subject import InductiveStep
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import queries
 from modelcheck.solver.queries import Answer, ProofOptions, Query
 
@@ -55,18 +57,18 @@ class _TableIsReady(Exception):
     pass
 
 
-def copies(lemma: str = "v.b >= 0", lines: str = "Goal by induction using Helper") -> api.File:
+def copies(lemma: str = "v.b >= 0", lines: str = "Goal by induction using Helper") -> File:
     return opened(COPIES.format(lemma=lemma, lines=lines))
 
 
-def table_of(file: api.File) -> ProofResult:
+def table_of(file: File) -> ProofResult:
     """The result that is reported before larger instances are searched and lemmas are suggested."""
 
     def stop(result: ProofResult) -> None:
         raise _TableIsReady(result)
 
     with pytest.raises(_TableIsReady) as raised:
-        api.prove(file, early=stop)
+        run_proofs(file, early=stop)
     result: ProofResult = raised.value.args[0]
     return result
 
@@ -153,7 +155,7 @@ def test_a_pair_without_an_answer_is_told_apart(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(queries, "ask", giving_up)
     monkeypatch.setattr("modelcheck.proving.prove._Run._search_larger_instances", lambda *_: None)
     monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: (None, False))
-    (final,) = api.prove(copies("v.source >= -1"), early=keep)
+    (final,) = run_proofs(copies("v.source >= -1"), early=keep)
     assert rows(early[0])[1::2] == [
         "not preserved by copy_a, copy_both",
         "no answer for raise (the solver has had only a short try)",
@@ -175,7 +177,7 @@ def test_a_limit_keeps_the_answered_queries_and_names_the_rest(is_interrupted: b
 
     options = ProofOptions(deadline=deadline)
     try:
-        (result,) = api.prove(copies("v.source >= 0"), None, options, stop_at_the_second_action)
+        (result,) = run_proofs(copies("v.source >= 0"), None, options, stop_at_the_second_action)
     except Interrupted as interrupted:
         result = interrupted.proof_result
     assert result.verdict is ProofVerdict.UNKNOWN
@@ -189,7 +191,7 @@ def test_a_suggestion_that_is_cut_off_says_so_and_names_pdr(
 ) -> None:
     monkeypatch.setattr(lemmas, "SUGGESTION_WORK", 100)
     monkeypatch.setattr("modelcheck.proving.prove._Run._search_larger_instances", lambda *_: None)
-    (result,) = tokens().prove()
+    (result,) = run_proofs(tokens())
     shown = " ".join(describe(result).split())
     assert "was cut off; to search for longer, write `by pdr`" in shown
     assert record(result)["arguments"][0]["suggestion_cut_off"]
@@ -205,6 +207,6 @@ def test_a_slow_machine_gets_the_same_suggestion() -> None:
         now += 3600 * text.endswith("running small instances")
 
     options = ProofOptions(deadline=Deadline(clock=lambda: now))
-    (result,) = api.prove(tokens(), None, options, wait)
+    (result,) = run_proofs(tokens(), None, options, wait)
     suggestion = result.goal_results[0].suggestion
     assert now > 0 and suggestion is not None and suggestion.proves

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.diagnostics import SpecError
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
@@ -41,7 +42,7 @@ def file(
 
 
 def proved(text: str) -> ProofResult:
-    (result,) = opened(text).prove(None, ProofOptions(suggest=False))
+    (result,) = run_proofs(opened(text), None, ProofOptions(suggest=False))
     return result
 
 
@@ -153,6 +154,6 @@ proof Any
 def test_a_proof_that_is_rejected_leaves_the_checks_alone(text: str, error: str) -> None:
     loaded = opened(text)
     assert plain_search(loaded["small"], engine="reference").as_expected
-    with pytest.raises(api.SpecError) as refused:
-        loaded.prove()
+    with pytest.raises(SpecError) as refused:
+        run_proofs(loaded)
     assert [each.id for each in refused.value.diagnostics] == [error]

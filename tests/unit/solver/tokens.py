@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from modelcheck.api import File, load_source
+from modelcheck.loading.file import File
+from modelcheck.loading.loader import load_source
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
 from modelcheck.resolve.proof import open_proof
 from modelcheck.resolve.proof_model import elaborate_proof

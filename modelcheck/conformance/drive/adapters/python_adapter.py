@@ -12,7 +12,6 @@ from functools import partial
 from operator import itemgetter, methodcaller
 from typing import Any
 
-from modelcheck.api.readable import Record, plain
 from modelcheck.conformance.drive.adapters import python_declarations as declarations
 from modelcheck.conformance.drive.adapters.adapter import (
     AdapterFailure,
@@ -35,6 +34,7 @@ from modelcheck.conformance.drive.schedule import Input
 from modelcheck.conformance.records.json_lines import RepeatedKey, unique_keys
 from modelcheck.conformance.tracking.patterns import SetItems
 from modelcheck.model.model import Model
+from modelcheck.model.plain import Record, plain
 from modelcheck.source import Span
 
 _MOST_NESTED_SETS = 6

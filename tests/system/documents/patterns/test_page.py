@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 import modelcheck
-from modelcheck.api import format_source
 from modelcheck.cli import program
+from modelcheck.loading.loader import format_source
 from modelcheck.report.help.topics import TOPICS
 from modelcheck.source import Source
 from tests.searching import plain_search

@@ -6,10 +6,11 @@ import json
 
 from attrs import evolve
 
-from modelcheck.api.readable import plain, state_as_dict
+from modelcheck.api.readable import state_as_dict
 from modelcheck.conformance.drive.adapters.json_values import as_json
 from modelcheck.conformance.drive.adapters.python_names import method_names
 from modelcheck.model.model import Model
+from modelcheck.model.plain import plain
 from modelcheck.reference.semantics import Semantics
 from modelcheck.report.trace.cells import lanes
 

@@ -15,12 +15,13 @@ import pytest
 from attrs import evolve
 
 import modelcheck
-from modelcheck import Limits, shipped
+from modelcheck import Limits
 from modelcheck.conformance.histories.checker import HistoryChecker
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.reasons import result_notes
 from modelcheck.conformance.histories.result import HistoryResult
 from modelcheck.conformance.tracking.patterns import UNKNOWN
+from modelcheck.loading import shipped
 from tests.markers import nightly_after
 from tests.random_logs import Line, write_log
 

@@ -8,10 +8,12 @@ from typing import Any
 import pytest
 
 import modelcheck
-from modelcheck import LogResult, api
+from modelcheck import LogResult
 from modelcheck.conformance.logs import hints
 from modelcheck.conformance.tracking.obstacles import NeedsSettings
 from modelcheck.interpreter import choices
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.source import Source
 from tests import corpus
 from tests.command import run
@@ -20,8 +22,8 @@ from tests.random_logs import Line, write_log
 STALE = Path(__file__).resolve().parents[4] / "docs/examples/logs/stale.jsonl"
 
 
-def loaded(text: str) -> api.File:
-    return api.load_source(Source("small.model", f"protocol Small\n{text}"))
+def loaded(text: str) -> File:
+    return loader.load_source(Source("small.model", f"protocol Small\n{text}"))
 
 
 MAIL = """

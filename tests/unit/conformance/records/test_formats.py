@@ -13,7 +13,9 @@ from typing import Any, TypeAlias
 import pytest
 
 import modelcheck
-from modelcheck import LogResult, SpecError, api
+from modelcheck import LogResult, SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.source import Source
 from tests.command import run
 from tests.random_logs import Line, write_log
@@ -45,12 +47,12 @@ NAMED = {"step": "event.name", "process": "node", "time": "ts"}
 
 
 @pytest.fixture(scope="module")
-def lock() -> api.File:
-    return api.load_source(Source("lock.model", LOCK))
+def lock() -> File:
+    return loader.load_source(Source("lock.model", LOCK))
 
 
 @pytest.fixture
-def conform(lock: api.File, tmp_path: Path) -> Conform:
+def conform(lock: File, tmp_path: Path) -> Conform:
     def check(*files: list[Line], **options: Any) -> LogResult:
         logs = [write_log(tmp_path / f"{n}.jsonl", lines) for n, lines in enumerate(files)]
         result = modelcheck.conform(lock, "two", logs, **options)
@@ -122,7 +124,7 @@ def test_of_a_large_state_the_members_of_the_event_are_shown(tmp_path: Path) -> 
     )
     lines = [{"step": "finish", "args": {"j": f"job-{n}"}} for n in (*range(70), 69)]
     log = write_log(tmp_path / "log.jsonl", lines)
-    result = modelcheck.conform(api.load_source(Source("jobs.model", text)), "two", log)
+    result = modelcheck.conform(loader.load_source(Source("jobs.model", text)), "two", log)
     assert "in the state\n  job-69.done = true\n  and 69 more" in modelcheck.describe(result)
 
 
@@ -390,14 +392,14 @@ def test_a_step_whose_argument_a_bound_excludes_is_not_disabled(
 ) -> None:
     second = {"step": "tick", "args": arguments, "mode": "if_enabled"}
     lines = [{"step": "tick"}, {"steps": [second], "after": {"clock.now": 1}}]
-    file, log = api.load_source(Source("ticks.model", TICKS)), write_log(tmp_path / "log", lines)
+    file, log = loader.load_source(Source("ticks.model", TICKS)), write_log(tmp_path / "log", lines)
     assert modelcheck.conform(file, "one", log).status.value == status
     assert modelcheck.conform(file, "one", log, settings={"MAX": 5}).verdict == "rejected"
 
 
 def test_an_opaque_argument_cannot_decide_whether_a_step_is_enabled(tmp_path: Path) -> None:
     lines = [{"steps": [{"step": "tick", "args": {"to": {"at": 7}}, "mode": "if_enabled"}]}]
-    file, log = api.load_source(Source("ticks.model", TICKS)), write_log(tmp_path / "log", lines)
+    file, log = loader.load_source(Source("ticks.model", TICKS)), write_log(tmp_path / "log", lines)
     with pytest.raises(SpecError, match="opaque argument"):
         modelcheck.conform(file, "one", log, opaque=["Time"])
 

@@ -8,17 +8,18 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
 from modelcheck.conformance.tracking.bounds import Instance, Request
 from modelcheck.conformance.tracking.incremental import Persistence, new_elements
 from modelcheck.conformance.tracking.patterns import UNKNOWN, candidates_for
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.model import Invariant
 from modelcheck.reference.semantics import Semantics
 from modelcheck.source import Source
 
 
-def loaded(text: str) -> api.File:
-    return api.load_source(Source("small.model", f"protocol Small\n{text}"))
+def loaded(text: str) -> File:
+    return loader.load_source(Source("small.model", f"protocol Small\n{text}"))
 
 
 CHANGING = """

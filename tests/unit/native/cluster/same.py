@@ -6,7 +6,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.report.checks import json_output
 from modelcheck.report.trace import violation
@@ -28,7 +28,7 @@ KINDS = {
 @cache
 def check_of(kind: str) -> Check:
     path, name = KINDS[kind]
-    return api.load(ROOT / path)[name]
+    return loader.load(ROOT / path)[name]
 
 
 def timeless(check: dict[str, Any]) -> dict[str, Any]:

@@ -18,9 +18,9 @@ from unittest.mock import patch
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.native.search import breadth_first, checkpoint, packets
 from modelcheck.native.search.breadth_first import Search
@@ -172,7 +172,7 @@ def test_no_memory_for_packets_is_a_warning_too(
 
 @pytest.mark.slow
 def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: list[int]) -> None:
-    check = api.load(ROOT / "benchmarks/search/models/twophase.model")["n8"]
+    check = loader.load(ROOT / "benchmarks/search/models/twophase.model")["n8"]
     for memory in (16, 12):  # the second has no room for what the first has written
         limits = Limits(memory=memory << 20)
         cut = plain_search(check, limits, symmetry=False, checkpoint=tmp_path, disk=False)
@@ -191,7 +191,7 @@ def test_small_levels_are_kept_when_time_is_up(tmp_path: Path, expansions: list[
             Stop(StopReason.SECONDS, 1) if search.store and search.store.inserted > 5_000 else None
         )
 
-    check = api.load(ROOT / "benchmarks/search/models/window.model")["l50000"]
+    check = loader.load(ROOT / "benchmarks/search/models/window.model")["l50000"]
     with patch.object(Search, "_ending", ending):
         cut = plain_search(check, checkpoint=tmp_path)
     assert cut.stats.depth > 100 and cut.stats.distinct < breadth_first._STATES_A_RECORD / 2
@@ -235,7 +235,7 @@ def test_only_the_same_model_goes_on(tmp_path: Path) -> None:
     """What an object does is in no machine code."""
 
     def verdict(text: str) -> str:
-        check = api.load_source(Source("p.model", text))["small"]
+        check = loader.load_source(Source("p.model", text))["small"]
         return plain_search(check, checkpoint=tmp_path).verdict
 
     assert verdict(REGISTER) == verdict(f"## A comment.{REGISTER}") == "holds"
@@ -250,7 +250,7 @@ def test_callers_keep_their_order_and_the_outcome_its_check(tmp_path: Path) -> N
         "sort Client", "sort Client\ntype Other = 5..5"
     )
     text = text.replace("get(c in Client)", "get(c in Other)").replace("store.value by", "0 by")
-    straight, check = (api.load_source(Source("p.model", text))["small"] for _ in range(2))
+    straight, check = (loader.load_source(Source("p.model", text))["small"] for _ in range(2))
     how: dict[str, Any] = {"checkpoint": tmp_path / "saved", "cache": tmp_path / "cache"}
     outcome = plain_search(check, **how)
     assert outcome.verdict == "violated" and said(outcome) == said(plain_search(straight))

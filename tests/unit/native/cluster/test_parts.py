@@ -13,10 +13,10 @@ from unittest.mock import patch
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.checking.search import native
 from modelcheck.commands import terminal
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.cluster import driver, owners, part
@@ -85,7 +85,7 @@ def machines(outcome: Outcome) -> Machines:
 
 
 def two_phase(name: str) -> Check:
-    return api.load(ROOT / "benchmarks/search/models/twophase.model")[name]
+    return loader.load(ROOT / "benchmarks/search/models/twophase.model")[name]
 
 
 def compare(check: Check, parts: InProcess, hand_over: int = 1, **how: Any) -> Outcome:
@@ -106,7 +106,7 @@ def corpus_checks() -> Iterator[Any]:
 @pytest.mark.slow
 @pytest.mark.parametrize(("path", "name"), list(corpus_checks()))
 def test_a_check_in_three_parts(path: Path, name: str) -> None:
-    check = api.load(path)[name]
+    check = loader.load(path)[name]
     with written_once():
         for symmetry in (True, False):
             compare(check, InProcess(3, memory=4 << 30), symmetry=symmetry, threads=1)
@@ -130,7 +130,7 @@ def test_a_check_in_three_parts(path: Path, name: str) -> None:
 )
 def test_a_benchmark_model_in_sixteen_parts(model: str, name: str) -> None:
     """Their counts are those of other checkers."""
-    check = api.load(ROOT / f"benchmarks/search/models/{model}.model")[name]
+    check = loader.load(ROOT / f"benchmarks/search/models/{model}.model")[name]
     outcome = compare(check, InProcess(16), 5_000 if "_bug" not in name else 500, symmetry=False)
     assert outcome.as_expected and machines(outcome).count == 16
 
@@ -174,7 +174,7 @@ def test_where_nothing_has_room(
 ) -> None:
     monkeypatch.setattr(part, "OUTBOX_WORDS", 1 if "twophase" in call else 20)
     monkeypatch.setattr(packets, "PACKET_WORDS", 5)
-    check = api.load(ROOT / f"benchmarks/search/models/{call.split()[0]}.model")[call.split()[1]]
+    check = loader.load(ROOT / f"benchmarks/search/models/{call.split()[0]}.model")[call.split()[1]]
     how = SearchOptions(symmetry=symmetry)
     spread = evolve(how, tuning=tuning, cluster=InProcess(3, threads=2), hand_over=4)
     assert said(native(check, spread)) == said(native(check, how))
@@ -201,7 +201,7 @@ check all
 def test_a_state_with_more_successors_than_an_outbox_holds(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(part, "OUTBOX_WORDS", 100)
     monkeypatch.setattr(part, "TURN_SECONDS", 0)
-    assert compare(api.load_source(Source("star.model", STAR))["all"], InProcess(3)).as_expected
+    assert compare(loader.load_source(Source("star.model", STAR))["all"], InProcess(3)).as_expected
 
 
 @pytest.mark.slow
@@ -226,7 +226,7 @@ def test_a_small_search_never_meets_the_cluster() -> None:
 def test_a_wrong_mapping_is_found_in_parts(seeded: Seeded, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(part, "PIECE_STATES", 7)
     text = seeded.path.read_text("utf-8").replace(seeded.right, seeded.wrong)
-    check = api.load_source(Source(str(seeded.path), text))[seeded.check]
+    check = loader.load_source(Source(str(seeded.path), text))[seeded.check]
     kept = tuple(each for each in check.model.properties if each.name == seeded.abstract)
     safety = tuple(evolve(each, liveness=False) for each in kept)
     check = evolve(
@@ -265,7 +265,7 @@ check small
     [("1", None), ("world.q[world.n]", "undefined"), ("world.n", "Consensus")],
 )
 def test_a_mapping_without_a_value_or_outside_its_type(mapped: str, broken: str | None) -> None:
-    check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", mapped)))["small"]
+    check = loader.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", mapped)))["small"]
     outcome = compare(check, Apart(2))
     assert outcome.as_expected if broken is None else outcome[broken].steps == 4
 
@@ -281,7 +281,7 @@ def test_a_part_that_hangs_in_a_refinement_leaves_it_undecided(
             return super().call(method, arguments, tick)
 
     monkeypatch.setattr(driver, "GRACE_SECONDS", 0.05)
-    check = api.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
+    check = loader.load_source(Source("chooser.model", CHOOSER.replace("MAPPED", "1")))["small"]
     parts = Hanging()
     outcome = plain_search(check, cluster=parts, hand_over=1, progress=lambda _: bool(parts.fatal))
     assert outcome.as_expected is None and "interruption" in reason_text(
@@ -363,7 +363,7 @@ def test_every_finding_outlasts_the_loss_of_its_trace(mapped: str, broken: str) 
             return super().call(method, arguments, tick)
 
     text = CHOOSER.replace("MAPPED", mapped).replace("stops when true", "")
-    check = api.load_source(Source("chooser.model", text))["small"]
+    check = loader.load_source(Source("chooser.model", text))["small"]
     outcome = plain_search(check, keep_going=True, cluster=Gone(2), hand_over=1)
     assert outcome.as_expected is False and outcome["deadlock"].steps == 6
     assert (outcome[broken].steps, outcome[broken].trace) == (4, None)
@@ -493,7 +493,7 @@ def test_an_end_within_a_level_keeps_a_violation_of_that_level(
 
 @pytest.mark.slow
 def test_liveness_that_fits_on_no_machine_is_undecided_and_says_why() -> None:
-    file = api.load(ROOT / "benchmarks/search/models/fenced_fair.model")
+    file = loader.load(ROOT / "benchmarks/search/models/fenced_fair.model")
     check = file.instance("one", {"WRITES": 1})
     outcome = plain_search(check, Limits(memory=24 << 20), symmetry=False, cluster=InProcess(4))
     assert outcome.complete and outcome["NoOlderAfterNewer"].verdict.value == "holds"

@@ -23,11 +23,12 @@ from unittest.mock import patch
 
 import llvmlite.binding as llvm
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.native import jit, memory
 from modelcheck.native.kernel.abi import FOLDER
 from modelcheck.running.search import search
+from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
 _LIBC = ctypes.CDLL(None)
@@ -91,7 +92,7 @@ def run(name: str, checks: int) -> None:
     from modelcheck.native.simulation.simulate import SimulationOptions
     from tests.in_process import InProcess
 
-    file = api.load(name)
+    file = loader.load(name)
     for check in map(file.instance, list(file)[:checks]):
         one, two = (plain_search(check, Limits(states=_STATES), threads=n) for n in (1, 2))
         assert one.as_expected is not False and one.results == two.results, check.name
@@ -107,7 +108,7 @@ def run(name: str, checks: int) -> None:
     on_disk = SearchOptions(limits=Limits(states=_STATES), threads=2, tuning=tuning, disk=True)
     other = search(check, on_disk)
     assert other.stats == one.stats, check.name
-    api.simulate(check, SimulationOptions(runs=200, threads=2))
+    run_simulation(check, SimulationOptions(runs=200, threads=2))
 
 
 def main() -> None:

@@ -10,7 +10,8 @@ from typing import Any
 import pytest
 from attrs import evolve
 
-from modelcheck import api, cache
+from modelcheck import cache
+from modelcheck.loading import loader
 from modelcheck.model.model import Check, Invariant, Model, Refinement
 from modelcheck.model.terms import Compare, Name, Number
 from modelcheck.model.types import Range
@@ -83,7 +84,7 @@ ALL = ["go", "crash", "Low"]
 
 
 def check_of(text: str = TEXT) -> Check:
-    return api.load_source(api.decode("p.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("p.model", text.encode()))["c"]
 
 
 def code(made: Program) -> tuple[object, ...]:
@@ -271,7 +272,7 @@ def test_equal_expressions_have_equal_code_whether_or_not_they_share_nodes() -> 
 @pytest.mark.slow
 def test_code_has_the_markers_of_its_own_history() -> None:
     def model() -> Model:
-        file = api.load(corpus.QUORUM_REGISTER)
+        file = loader.load(corpus.QUORUM_REGISTER)
         return file[next(iter(file))].model
 
     first, second, other = model(), model(), model()
@@ -289,9 +290,9 @@ def test_code_has_the_markers_of_its_own_history() -> None:
 )
 def test_a_second_search_finds_the_same(name: str, lowerings: list[str]) -> None:
     """With histories, refinement and violated liveness, whose code has addresses."""
-    for check in api.load(name):
-        first = plain_search(api.load(name)[check], threads=1)
+    for check in loader.load(name):
+        first = plain_search(loader.load(name)[check], threads=1)
         lowerings.clear()
-        second = plain_search(api.load(name)[check], threads=1)
+        second = plain_search(loader.load(name)[check], threads=1)
         assert first.as_expected and (first.check.model.history or not lowerings)
         assert not list(differences(second, first))

@@ -11,7 +11,7 @@ from unittest.mock import Mock, patch
 import pytest
 from attrs import evolve
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native import engine
 from modelcheck.native.lower import lending, steps
@@ -66,7 +66,7 @@ check c
 def lamps(bits: int = 0) -> Check:
     """The model, with this many bits more than the four that it needs."""
     text = LAMPS.format(padding=f"padding: 0..{2**bits - 1} = 0" if bits else "")
-    return api.load_source(Source("lamps.model", text))["c"]
+    return loader.load_source(Source("lamps.model", text))["c"]
 
 
 @pytest.fixture

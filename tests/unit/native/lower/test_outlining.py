@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native.lower.program import lower
 from modelcheck.source import Source
@@ -39,7 +39,7 @@ PLAIN = "b and (count j in 0..7: j + k > v.n + 3) > 2"
 
 def check_of(body: str, first: str, second: str) -> Check:
     text = TEXT.format(body=body, first=first, second=second)
-    return api.load_source(Source("p.model", text))["c"]
+    return loader.load_source(Source("p.model", text))["c"]
 
 
 @pytest.mark.slow

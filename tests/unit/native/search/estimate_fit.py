@@ -23,7 +23,7 @@ from unittest.mock import patch
 
 from attrs import frozen
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.settings import Settings
 from modelcheck.native.search import breadth_first
 from modelcheck.results.estimate import LEAST_LEVELS, WEIGHTS, Estimate, estimate, signs
@@ -84,7 +84,7 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
         so_far = search.levels.states, search.exact.distinct
         counts.setdefault(search, [(0, 0)]).append(so_far)
 
-    file = api.load(str(ROOT / row["file"]))
+    file = loader.load(str(ROOT / row["file"]))
     check = file.instance(row["check"], Settings.from_text(row["settings"].items()))
     with (
         patch.object(breadth_first, "_LOG_CAPACITY", 1),  # the kernel returns after each level

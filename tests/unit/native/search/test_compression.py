@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.checking import search
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.native.engine import Run
@@ -58,7 +58,7 @@ def agree(check: Check, *tunings: Tuning, limits: Limits | None = None) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 256])
 def test_parts_on_both_sides_of_each_border(bits: int) -> None:
-    check = api.load_source(api.decode("wide.model", WIDE.format(bits=bits).encode()))["c"]
+    check = loader.load_source(loader.decode("wide.model", WIDE.format(bits=bits).encode()))["c"]
     assert Run(check).shape.compressed == (bits >= 64)
     agree(check, SANITY)
 
@@ -67,13 +67,18 @@ def test_parts_on_both_sides_of_each_border(bits: int) -> None:
 @pytest.mark.parametrize(("name", "check"), [("mutex", "c8"), ("replicated_log", "e3n3")])
 def test_threads_share_dictionaries_that_grow(name: str, check: str) -> None:
     agree(
-        api.load(MODELS / f"{name}.model")[check], Tuning(), CRAMPED, limits=Limits(states=30_000)
+        loader.load(MODELS / f"{name}.model")[check],
+        Tuning(),
+        CRAMPED,
+        limits=Limits(states=30_000),
     )
 
 
 @pytest.mark.slow
 def test_dictionaries_count_for_the_limit_of_memory() -> None:
-    run = Run(api.load(MODELS / "mutex.model")["c8"], SearchOptions(limits=Limits(memory=8 << 20)))
+    run = Run(
+        loader.load(MODELS / "mutex.model")["c8"], SearchOptions(limits=Limits(memory=8 << 20))
+    )
     assert stop_texts(run.explored.limits) == ("memory: 8M",)
     assert run.explored.bytes <= 8 << 20
     assert all(run.store.index_of(code) >= 0 for code in run.codes(5))
@@ -86,7 +91,7 @@ def test_the_widest_states_that_are_compressed(keys: int) -> None:
     text += (
         f"action a(k in {{1, {keys}}}, b in {{1, 64}})\n  s.m[k] += b\ncheck c\n  expect holds\n"
     )
-    run = Run(api.load_source(api.decode("p.model", text.encode()))["c"])
+    run = Run(loader.load_source(loader.decode("p.model", text.encode()))["c"])
     assert (run.stats.distinct, run.shape.compressed) == (16, keys <= 256)
 
 
@@ -96,7 +101,7 @@ def counter(words: int, last: int) -> Check:
     text += "".join(f"    pad{i}: set of 1..64 = {{}}\n" for i in range(1, words))
     text += f"action a(k in 0..1)\n  when s.n < {last}\n  s.n := min(2 * s.n + k, {last})\n"
     text += f"stops when true\ninvariant Below\n  s.n < {last}\ncheck c\n  expect Below fails\n"
-    return api.load_source(api.decode("p.model", text.encode()))["c"]
+    return loader.load_source(loader.decode("p.model", text.encode()))["c"]
 
 
 @pytest.mark.parametrize("words", [4, 5])

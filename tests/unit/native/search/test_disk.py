@@ -20,7 +20,7 @@ import psutil
 import pytest
 from attrs import evolve
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits, StopReason
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.native import memory
@@ -76,7 +76,7 @@ def _code_is_written_once() -> Iterator[None]:
 
 @cache
 def grid(claims: str = "invariant Inside\n  s.x <= 30") -> Check:
-    return api.load_source(api.decode("grid.model", GRID.format(claims=claims).encode()))["c"]
+    return loader.load_source(loader.decode("grid.model", GRID.format(claims=claims).encode()))["c"]
 
 
 def cramped(check: Check, progress: Any = None, **how: Any) -> Outcome:
@@ -124,7 +124,7 @@ def test_counts_verdicts_and_traces_are_those_in_memory(kind: str) -> None:
 
 @pytest.mark.slow
 def test_dictionaries_grow_while_the_search_is_on_disk() -> None:
-    check = api.load(ROOT / "benchmarks/search/models/mutex.model")["c8"]
+    check = loader.load(ROOT / "benchmarks/search/models/mutex.model")["c8"]
     tuning = evolve(TINY, capacity=400)
     assert_as_in_memory(check, tuning=tuning, threads=2, limits=Limits(states=5000))
 
@@ -173,7 +173,7 @@ def test_a_trace_with_too_many_marked_states_is_still_a_shortest_one(
 @pytest.mark.slow
 def test_a_real_budget_is_kept_and_the_command_says_where_the_file_is(tmp_path: Path) -> None:
     seen = list[Snapshot]()
-    check = api.load(STACK).instance("b21", {"BITS": 19})
+    check = loader.load(STACK).instance("b21", {"BITS": 19})
     outcome = plain_search(check, Limits(memory=8 << 20), disk=tmp_path, progress=seen.append)
     assert (outcome.stats.distinct, outcome.stats.generated) == (2**20 - 1, 2**21 - 3)
     assert outcome.stats.measured is not None and outcome.stats.measured.disk is not None
@@ -280,7 +280,7 @@ def test_it_gives_up_rather_than_read_the_file_without_end(
 )
 def test_the_initial_states_and_the_successors_of_a_state_must_fit(text: str) -> None:
     text = f"protocol P\nstate\n  s\n    {text}\nstops when true\ncheck c\n  expect holds\n"
-    outcome = cramped(api.load_source(api.decode("p.model", text.encode()))["c"])
+    outcome = cramped(loader.load_source(loader.decode("p.model", text.encode()))["c"])
     assert (outcome.verdict, outcome.stop_reasons) == ("unfinished", {StopReason.MEMORY})
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck import api
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.model import Check
 from modelcheck.native.budget import OutOfTime
@@ -13,6 +12,7 @@ from modelcheck.report.reasons import reason_text
 from modelcheck.results import progress
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.progress import Snapshot
+from modelcheck.running.search import ENGINES
 from tests.fuzz.generate.loading import load
 from tests.searching import plain_search
 
@@ -100,7 +100,7 @@ def test_a_violation_in_a_level_that_was_cut_has_its_trace(
     assert outcome.stats.distinct > 999_000
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_search_that_is_ended_at_once_has_found_nothing(engine: str) -> None:
     outcome = plain_search(wide(), engine=engine, progress=lambda so_far: True)
     is_partial(outcome)
@@ -109,7 +109,7 @@ def test_a_search_that_is_ended_at_once_has_found_nothing(engine: str) -> None:
     assert {found.verdict for found in outcome.results} == {Verdict.UNDECIDED}
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_violation_is_told_before_the_search_has_ended(engine: str) -> None:
     def enough(so_far: Snapshot) -> bool:
         told.append(so_far)
@@ -133,7 +133,7 @@ def test_an_interruption_that_nobody_wants_goes_on() -> None:
         plain_search(wide(), progress=interrupt)
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_an_interruption_where_nobody_asks_keeps_what_was_told(
     engine: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -158,7 +158,7 @@ def test_an_interruption_where_nobody_asks_keeps_what_was_told(
 # --- what is wanted is known --------------------------------------------------------------
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_search_until_a_violation_ends_with_its_level(engine: str) -> None:
     outcome = plain_search(wide(), engine=engine, until=["Hoisted"])
     is_partial(outcome)
@@ -168,7 +168,7 @@ def test_a_search_until_a_violation_ends_with_its_level(engine: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_search_until_two_violations_goes_on_to_the_second(engine: str) -> None:
     outcome = plain_search(wide("small"), engine=engine, until=["Hoisted", "Late"])
     assert {outcome["Hoisted"].steps, outcome["Late"].steps} == {1, 3}
@@ -176,7 +176,7 @@ def test_a_search_until_two_violations_goes_on_to_the_second(engine: str) -> Non
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_search_until_what_never_comes_visits_everything(engine: str) -> None:
     outcome = plain_search(wide("small"), engine=engine, until=["Never"])
     assert outcome.complete

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.native import control_groups
 from modelcheck.native.budget import OutOfMemory
@@ -161,11 +161,11 @@ def test_levels_give_back_the_pieces_they_were_made_of(
 def test_no_room_for_a_trace_is_a_memory_error(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("modelcheck.native.search.marks._CHUNK_WORDS", 1 << 55)
     with pytest.raises(MemoryError):
-        plain_search(api.load(corpus.FENCED_LEADER)["read_before_fence"])
+        plain_search(loader.load(corpus.FENCED_LEADER)["read_before_fence"])
 
 
 @pytest.mark.slow
 def test_the_bytes_of_a_search_do_not_depend_on_its_budget() -> None:
-    check = api.load(corpus.FENCED_LEADER)["fenced"]
+    check = loader.load(corpus.FENCED_LEADER)["fenced"]
     small, large = (plain_search(check, Limits(memory=n << 30)).stats.measured for n in (1, 8))
     assert small.bytes == large.bytes

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from tests import corpus, declared
@@ -67,7 +67,7 @@ def checks(most: int) -> Iterator[Any]:
 @pytest.mark.sample(2)
 @pytest.mark.parametrize(("path", "name"), list(checks(2)))
 def test_files_of_the_repository(path: Path, name: str) -> None:
-    compare(api.load(path)[name], *EARLY)
+    compare(loader.load(path)[name], *EARLY)
 
 
 @pytest.mark.nightly
@@ -75,7 +75,7 @@ def test_files_of_the_repository(path: Path, name: str) -> None:
 @pytest.mark.parametrize("path", corpus.expensive_sweep())
 def test_more_checks_of_each_file_searched_further(path: Path) -> None:
     """To the end where that is near, else as far as the referee comes in a few seconds."""
-    file = api.load(path)
+    file = loader.load(path)
     for name in list(file)[:MOST_CHECKS]:
         compare(file[name], ({"keep_going": True}, Limits(states=MOST_STATES)), threads=(2,))
 
@@ -92,7 +92,7 @@ def test_an_initial_state_outside_the_constraint_triggers_an_invariant(tmp_path:
         "check small\n  expect Even fails\n",
         "utf-8",
     )
-    check = api.load(path)["small"]
+    check = loader.load(path)["small"]
     assert plain_search(check)["Even"].triggered
     compare(check, NEVER)
 
@@ -153,4 +153,4 @@ check small
 def test_a_the_that_nothing_fits_shows_no_value(tmp_path: Path) -> None:
     path = tmp_path / "the.model"
     path.write_text(WITHOUT_VALUE, "utf-8")
-    compare(api.load(path)["small"], *EARLY, NEVER, threads=(1, 2))
+    compare(loader.load(path)["small"], *EARLY, NEVER, threads=(1, 2))

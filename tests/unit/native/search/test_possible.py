@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.graph import liveness
 from modelcheck.native.passes import possible
@@ -52,7 +52,7 @@ def test_each_state_is_stepped_a_few_times(
     text: str, check: str, verdict: Verdict, work: list[int]
 ) -> None:
     states = 1 << 15  # several chunks, and each state has one step
-    instance = api.load_source(Source("cycle.model", text)).instance(check, {"N": states})
+    instance = loader.load_source(Source("cycle.model", text)).instance(check, {"N": states})
     assert plain_search(instance, threads=2)["Zero"].verdict is verdict
     assert len(work) == 1 and states - 2 <= work[0] <= 5 * states
 
@@ -66,7 +66,7 @@ def test_without_memory_for_the_search_the_sweeps_go_on(
             raise OutOfMemory("none is left")
 
     monkeypatch.setattr(possible, "Region", NoRegion)
-    assert plain_search(api.load_file(CYCLE)["cycle"])["Zero"].verdict is Verdict.HOLDS
+    assert plain_search(loader.load_file(CYCLE)["cycle"])["Zero"].verdict is Verdict.HOLDS
     assert work[0] > 5 * 256
 
 
@@ -133,5 +133,5 @@ def compare_with_ancestors(seeds: Iterable[int], monkeypatch: pytest.MonkeyPatch
         sets = ", ".join(f"{{{', '.join(map(str, each))}}}" for each in successors.values())
         text = GRAPH.format(size=size, successors=f"[{sets}]", properties=properties)
         found.clear()
-        plain_search(api.load_source(Source("graph.model", text))["all"], threads=1)
+        plain_search(loader.load_source(Source("graph.model", text))["all"], threads=1)
         assert found == [ancestors(successors, goal) for goal in goals], seed

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.native.search.breadth_first import Explored, Search
 from modelcheck.native.search.prepare import Prepared, combinations, prepare
@@ -70,7 +70,7 @@ def test_the_sanity_build_sees_the_same_of_more_states(path: str, name: str) -> 
 
 
 def compare(path: str, name: str, repeats: int) -> None:
-    model = api.load_file(ROOT / path)[name].model
+    model = loader.load_file(ROOT / path)[name].model
     right = seen(searched(prepare(model, Tuning()), 1))
     for threads in (1, 2):
         prepared = prepare(model, SANITY)

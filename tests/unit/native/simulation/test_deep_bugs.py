@@ -7,7 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from modelcheck.api import simulate
+from modelcheck import simulate
 from modelcheck.checking.simulate import Sampler
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.stopping import OutOfTime

@@ -15,7 +15,6 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.checking import hunt, simulate
 from modelcheck.diagnostics import SpecError
 from modelcheck.linearizability import numbering
@@ -31,6 +30,7 @@ from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import NOTHING, Progress, Snapshot
 from modelcheck.results.reasons import Undecided
 from modelcheck.running.search import search
+from modelcheck.running.simulation import run_simulation
 from tests import command
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.in_process import InProcess
@@ -177,7 +177,7 @@ check c
 def test_a_short_fair_loop_does_not_refute_the_expected_length_of_a_liveness_violation() -> None:
     check = texts.check_of(LATE_BLOCK)
     assert plain_search(check, engine="reference").as_expected is True
-    for outcome in (api.simulate(check).outcome, hunted(LATE_BLOCK, Limits(states=1))):
+    for outcome in (run_simulation(check).outcome, hunted(LATE_BLOCK, Limits(states=1))):
         assert (outcome["Done"].steps, outcome.as_expected) == (0, None)
 
 

@@ -7,8 +7,7 @@ from unittest.mock import Mock
 import pytest
 from attrs import evolve
 
-from modelcheck import load
-from modelcheck.api import simulate
+from modelcheck import load, simulate
 from modelcheck.diagnostics import SpecError
 from modelcheck.model import stopping
 from modelcheck.model.deadline import Deadline

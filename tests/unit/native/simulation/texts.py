@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.api import load_source
+from modelcheck.loading.loader import load_source
 from modelcheck.model.model import Check
 from modelcheck.source import Source
 

@@ -7,13 +7,15 @@ from functools import cache
 from pathlib import Path
 
 from benchmarks.proofs.files import FILES
-from modelcheck import api
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.proof import Proof
 from modelcheck.model.values import State
 from modelcheck.proving.lemmas.instance import Instance
 from modelcheck.resolve.proof import open_proof
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import GoalResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.counterexample import sizable
 from modelcheck.solver.queries import ProofOptions
 
@@ -297,12 +299,12 @@ proof Always
 
 
 @cache
-def loaded(text: str) -> api.File:
+def loaded(text: str) -> File:
     """A file with this text."""
     with tempfile.TemporaryDirectory() as scratch:
         path = Path(scratch) / "file.model"
         path.write_text(text, "utf-8")
-        return api.load_file(path)
+        return loader.load_file(path)
 
 
 def benchmark(name: str) -> str:
@@ -324,7 +326,7 @@ def small(text: str, run: bool = True) -> tuple[Proof, Instance, list[State]]:
 @cache
 def line(text: str, settings: ProofOptions = PATIENT) -> GoalResult:
     """The result of the last line of a file's only proof."""
-    (proved,) = loaded(text).prove(options=settings)
+    (proved,) = run_proofs(loaded(text), options=settings)
     return proved.goal_results[-1]
 
 

@@ -11,6 +11,7 @@ from modelcheck import describe
 from modelcheck.report.proofs import default_proof
 from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.results.proof import ProofResult, ProofVerdict
+from modelcheck.running.proofs import run_proofs
 
 from .files import PATIENT, line, loaded
 
@@ -52,7 +53,7 @@ BLOCK = "proof Always\n  Right, Quiet by pdr\n"
 
 @cache
 def failed(text: str) -> ProofResult:
-    (result,) = loaded(text).prove(options=PATIENT)
+    (result,) = run_proofs(loaded(text), options=PATIENT)
     assert result.verdict is ProofVerdict.UNKNOWN
     return result
 

@@ -9,6 +9,7 @@ import pytest
 from benchmarks.proofs import hints
 from benchmarks.proofs.files import BY_PDR
 from modelcheck.results.proof import ProofVerdict, Suggestion
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.markers import nightly_after, release_after
 
@@ -68,7 +69,7 @@ proof AnySize
 
 @pytest.mark.slow
 def test_a_limit_in_an_earlier_step_excludes_a_range_error() -> None:
-    (proof,) = loaded(LIMITED_EARLIER).prove(options=PATIENT)
+    (proof,) = run_proofs(loaded(LIMITED_EARLIER), options=PATIENT)
     assert proof.verdict is ProofVerdict.PROVED, proof
 
 
@@ -178,5 +179,7 @@ def test_protocols_of_the_benchmarks_need_no_lemmas(name: str) -> None:
 )
 def test_shipped_proofs_need_no_lemmas(path: str) -> None:
     for _, text in hints.proofs(path):
-        (proof,) = loaded(hints.without(text, hints.lemmas(text), "pdr")).prove(options=PATIENT)
+        (proof,) = run_proofs(
+            loaded(hints.without(text, hints.lemmas(text), "pdr")), options=PATIENT
+        )
         assert proof.verdict is ProofVerdict.PROVED

@@ -19,6 +19,7 @@ from modelcheck.proving.lemmas.separate import Separator
 from modelcheck.proving.lemmas.text import declaration, term_of
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.results.proof import ProofVerdict
+from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
@@ -53,7 +54,7 @@ def test_the_name_is_none_that_the_file_has() -> None:
 def test_each_line_has_a_name_of_its_own() -> None:
     more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
     text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
-    (proved,) = loaded(f"{text}  Asleep by pdr\n").prove(options=PATIENT)
+    (proved,) = run_proofs(loaded(f"{text}  Asleep by pdr\n"), options=PATIENT)
     assert [each.lemma_text for each in proved.goal_results] == [
         "lemma Found\n  not s.armed",
         "lemma Found2\n  not s.late",
@@ -277,7 +278,7 @@ def test_if_no_instance_can_be_encoded_the_result_says_why(monkeypatch: pytest.M
         raise Unsupported("this construct")
 
     monkeypatch.setattr(StepEncoding, "__init__", unsupported)
-    (proved,) = loaded(alarm("s.armed")).prove(options=PATIENT)
+    (proved,) = run_proofs(loaded(alarm("s.armed")), options=PATIENT)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "the solver does not support this construct" in modelcheck.describe(proved)
 
@@ -286,6 +287,6 @@ def test_if_the_file_has_no_instance_the_result_says_so() -> None:
     """There are too many subsets to choose from, however few nodes there are."""
     more = "sort Node\ntype Pair(by: Node, n: 0..99)\n"
     more += "action pick(p in subset of Pair)\n  s.ticked := true"
-    (proved,) = loaded(alarm("s.armed", more=more, general="Node")).prove(options=PATIENT)
+    (proved,) = run_proofs(loaded(alarm("s.armed", more=more, general="Node")), options=PATIENT)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "needs a small instance" in modelcheck.describe(proved)

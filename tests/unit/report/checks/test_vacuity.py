@@ -13,10 +13,11 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.cli import program
 from modelcheck.lint.vacuity import file_warnings
+from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome, Vacuity
+from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -91,12 +92,12 @@ LINES: list[tuple[str, list[Vacuity | None]]] = [
 
 
 def run(text: str, engine: str = "native") -> Outcome:
-    file = api.load_source(Source("counter.model", COUNTER + text + CHECK))
+    file = loader.load_source(Source("counter.model", COUNTER + text + CHECK))
     return plain_search(file["small"], engine=engine)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize(("text", "expected"), LINES, ids=lambda each: str(each)[:60])
 def test_each_line_has_its_reason(text: str, expected: list[Vacuity | None], engine: str) -> None:
     found = run(text, engine)["P"]
@@ -105,7 +106,7 @@ def test_each_line_has_its_reason(text: str, expected: list[Vacuity | None], eng
     assert found.triggered is (not expected or any(e in (None, ALWAYS) for e in expected))
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_condition_without_which_there_is_no_value_is_needed(engine: str) -> None:
     # At first `box.x` is 0 and the set is empty; elsewhere the right side is true.
     text = "invariant P\n  box.x > 0 implies max({i | i in 1..box.x}) == box.x"
@@ -114,7 +115,7 @@ def test_a_condition_without_which_there_is_no_value_is_needed(engine: str) -> N
     assert outcome["undefined"].verdict.value == "holds"
 
 
-@pytest.mark.parametrize("engine", api.ENGINES)
+@pytest.mark.parametrize("engine", ENGINES)
 def test_a_line_of_a_template_may_be_switched_off(engine: str) -> None:
     template = """
 template Agree(Event: type, agrees(e: Event): bool, done: bool)
@@ -179,7 +180,7 @@ def test_a_check_in_which_a_line_says_something_is_enough() -> None:
     )
     text += "invariant P\n  box.x == 2 implies box.x > 1\n"
     text += "\ncheck low\n  Node = 1, TOP = 1\n  expect holds\n"
-    file = api.load_source(Source("counter.model", text))
+    file = loader.load_source(Source("counter.model", text))
     low = plain_search(file["low"])
     high = plain_search(file.instance("low", {"TOP": 3}))
     assert [each.id for each in file_warnings([low]) if "`P`" in each.headline] == ["vacuous"]
@@ -231,7 +232,7 @@ SAFE = "\ncheck safe\n  SAFE = true\n  expect Small holds\n"
 
 def of_file(text: str, *, error: bool = False, keep_going: bool = False) -> list[tuple[str, str]]:
     """Severity and headline of what is told of all checks."""
-    file = api.load_source(Source("early.model", text))
+    file = loader.load_source(Source("early.model", text))
     outcomes = [plain_search(file[name], keep_going=keep_going) for name in file]
     assert all(outcome.as_expected for outcome in outcomes)
     return [(each.severity.value, each.headline) for each in file_warnings(outcomes, error=error)]

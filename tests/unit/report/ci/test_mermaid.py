@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from modelcheck import api
 from modelcheck.diagnose.replay import open_run
+from modelcheck.loading import loader
 from modelcheck.report.checks import recorded
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.mermaid import LONGEST, mermaid
@@ -29,7 +29,7 @@ for (const text of JSON.parse(readFileSync(0, "utf8")))
   await mermaid.parse(text).catch((error) => errors.push(`${error}\\n${text}`));
 console.log(JSON.stringify(errors));
 """
-load = cache(api.load)
+load = cache(loader.load)
 
 
 def diagrams(path: Path) -> Iterator[str]:
@@ -50,7 +50,7 @@ def test_mermaid_parses_every_diagram(folders, mermaid_module, sample: Sample):
     paths = [path for each in folders for path in sorted((KEPT / each).rglob("*.json"))]
     made = [diagram for path in sample(paths, 60) for diagram in diagrams(path)]
     Path("hostile.model").write_text(hostile(), "utf-8")
-    check = api.load("hostile.model")["it"]
+    check = loader.load("hostile.model")["it"]
     made.append(mermaid(picture_of_finding(check, plain_search(check).results[0])))
     assert max(map(len, made)) <= LONGEST and any(": down\n" in each for each in made)
     texts = [each.removeprefix("```mermaid\n").removesuffix("```") for each in made]

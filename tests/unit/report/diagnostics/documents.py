@@ -10,8 +10,8 @@ import pytest
 from attrs import evolve, frozen
 
 import modelcheck
-from modelcheck.api import load_file
 from modelcheck.diagnostics import Diagnostic
+from modelcheck.loading.loader import load_file
 from modelcheck.report import snippet
 
 ROOT = Path(__file__).resolve().parents[4]

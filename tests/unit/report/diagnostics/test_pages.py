@@ -13,8 +13,8 @@ from typing import get_args
 import pytest
 from click.testing import CliRunner
 
-from modelcheck.api import format_source
 from modelcheck.cli import program
+from modelcheck.loading.loader import format_source
 from modelcheck.report.help import explanations
 from modelcheck.results.outcome import PropertyKind
 from modelcheck.source import Source

@@ -9,7 +9,8 @@ from xml.etree import ElementTree
 
 import pytest
 
-from modelcheck import api, describe
+from modelcheck import describe
+from modelcheck.loading import loader
 from modelcheck.report.color import paint
 from modelcheck.report.trace.table import table
 from tests.command import run
@@ -100,7 +101,7 @@ def test_the_files_for_ci_have_it():
 
 def test_the_report_of_pytest_and_the_api_has_it():
     assert HEADLINE in describe(
-        plain_search(api.load("stock.model")["forgotten"], engine="reference")
+        plain_search(loader.load("stock.model")["forgotten"], engine="reference")
     )
 
 
@@ -143,7 +144,7 @@ check it
 
 
 def test_a_table_never_breaks_inside_a_name_with_its_key():
-    check = api.load_source(api.decode("webhook.model", WEBHOOK.encode()))["it"]
+    check = loader.load_source(loader.decode("webhook.model", WEBHOOK.encode()))["it"]
     trace = plain_search(check, engine="reference")["Unseen"].trace
     shown = [table(check.model, trace, width=width) for width in range(60, 130, 3)]
     assert {" step " in each for each in shown} == {True, False}, "both tables and lists"

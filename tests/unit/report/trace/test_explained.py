@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from textwrap import dedent
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.report.checks.words import unexpected_violations
 from modelcheck.report.trace.violation import by_trace, violation
 from modelcheck.results.outcome import Outcome
@@ -49,7 +49,7 @@ check small
 
 def outcome(rest: str) -> Outcome:
     text = PROTOCOL + dedent(rest).strip("\n") + CHECK
-    return plain_search(api.load_source(Source("shapes.model", text))["small"])
+    return plain_search(loader.load_source(Source("shapes.model", text))["small"])
 
 
 def explained(body: str) -> list[str]:

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.stepping import ManualStepper
+from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.report.trace.disabled import why_disabled
 from modelcheck.report.trace.picture.build import picture_of
@@ -28,7 +28,7 @@ PAYS = "enter(h1); charge(h1); accept(Call(Card, h1)); respond; await(h1)"
 
 @cache
 def check(*, private: bool = False) -> Check:
-    return api.load_file(MODEL).instance("two", private=private)
+    return loader.load_file(MODEL).instance("two", private=private)
 
 
 def trace(steps: str) -> Trace:
@@ -129,7 +129,9 @@ def test_a_waiting_call_is_explained_without_the_inside_of_its_module() -> None:
 
 def test_the_page_has_the_calls_and_knows_the_private_variables() -> None:
     steps = trace("enter(h1)")
-    page = run_document(api.load_file(MODEL), check(), steps, picture("enter(h1)"), next_steps=True)
+    page = run_document(
+        loader.load_file(MODEL), check(), steps, picture("enter(h1)"), next_steps=True
+    )
     assert page["steps"][1]["calls"] == ("mutex.acquire() -> 1",)
     hidden = {(each["lane"], each["name"]): each["hidden"] for each in page["variables"]}
     assert hidden["h1", "holds"] == "private variables"

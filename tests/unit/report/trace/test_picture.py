@@ -11,11 +11,12 @@ import attrs
 import pytest
 from click.testing import CliRunner
 
-from modelcheck import api
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.limits import Limits
 from modelcheck.report.checks import words
 from modelcheck.report.checks.finding_picture import picture_of_finding
@@ -40,7 +41,7 @@ FENCED = corpus.FENCED_LEADER, "read_before_fence"
 
 
 def by_hand(file: str, check: str, steps: str) -> Picture:
-    stepper = ManualStepper(api.load(file)[check].model)
+    stepper = ManualStepper(loader.load(file)[check].model)
     trace = stepper.follow(next(stepper.semantics.initial_states())[0], steps.split("; "))
     assert len(trace.steps) == len(steps.split("; "))
     return picture_of(stepper.model, trace)
@@ -52,7 +53,7 @@ def found_in(check) -> Picture:
 
 
 def of_text(text: str):
-    return api.load_source(api.decode("text.model", text.encode()))["it"]
+    return loader.load_source(loader.decode("text.model", text.encode()))["it"]
 
 
 def ways(picture: Picture, step: int) -> set[tuple[str | None, str | None, str]]:
@@ -68,7 +69,7 @@ def trace(*call: str) -> tuple[int, str]:
 
 
 def test_a_stale_read_names_its_variable():
-    picture = found_in(api.load(FENCED[0])[FENCED[1]])
+    picture = found_in(loader.load(FENCED[0])[FENCED[1]])
     assert [(m.sender, m.receiver, m.sent, m.ended) for m in picture.messages] == [
         ("n1", "store", 3, 8),
         ("n2", "store", 7, 9),
@@ -109,7 +110,7 @@ def test_a_majority_of_a_whole_set_hears_all_of_it():
 
 
 def test_of_a_queue_only_the_head_is_received():
-    picture = found_in(api.load(corpus.ALTERNATING_BIT)["overtaking"])
+    picture = found_in(loader.load(corpus.ALTERNATING_BIT)["overtaking"])
     packets = [(m.sent, m.ended) for m in picture.messages if m.sender == "sender"]
     assert packets == [(1, 3), (2, 8), (5, 7)]
 
@@ -171,19 +172,19 @@ def test_numbers_and_booleans_among_the_arguments_have_names():
 
 
 def test_a_write_of_what_is_there_already_does_not_look_refused():
-    picture = found_in(api.load(FENCED[0])["reused_token"])
+    picture = found_in(loader.load(FENCED[0])["reused_token"])
     assert ways(picture, 10) == {("n1", "store", "received")}
 
 
 def test_who_only_bears_the_effect_does_not_receive_the_message():
-    picture = found_in(api.load("exactly_once/seq_dedup")["no_deduplication"])
+    picture = found_in(loader.load("exactly_once/seq_dedup")["no_deduplication"])
     assert {m.receiver for m in picture.messages if m.sender == "sender" and m.arrives} == {
         "receiver"
     }
 
 
 def test_the_operation_without_a_place_is_marked():
-    picture = found_in(api.load(corpus.QUORUM_REGISTER)["returned_at_once"])
+    picture = found_in(loader.load(corpus.QUORUM_REGISTER)["returned_at_once"])
     assert [(o.lane, o.answer) for o in picture.operations if not o.placed] == [("Bob", "0")]
 
 
@@ -226,7 +227,7 @@ def test_every_trace_of_a_generated_model_is_drawn(seed):
             picture = picture_of_finding(check, found)
             ElementTree.fromstring(svg(picture, ""))
             assert mermaid(picture) and table(check.model, found.trace, width=60)
-            file = api.File("main.model", loaded.resolved)
+            file = File("main.model", loaded.resolved)
             json.dumps(run_document(file, check, found.trace, picture, next_steps=True))
 
 
@@ -242,7 +243,7 @@ def test_a_long_quiet_stretch_is_folded(steps, rows):
 
 
 def test_a_refinement_shows_both_levels():
-    check = api.load(corpus.PAXOS)["quorum_of_one"]
+    check = loader.load(corpus.PAXOS)["quorum_of_one"]
     found = plain_search(check, until=["Consensus"])["Consensus"]
     drawn = svg(picture_of_finding(check, found), "")
     assert ">a1<" in drawn and ">Consensus:outcome<" in drawn

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from modelcheck import api
+from modelcheck.loading import loader
 from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.report.trace.picture.build import LONGEST_WITH_NAMES
 from modelcheck.report.trace.picture.data import Picture
@@ -45,7 +45,7 @@ LONGEST_FIELD = LONGEST_WITH_NAMES - len("+ Put(key=1, =2)")
 
 
 def picture_with(field: str) -> Picture:
-    check = api.load_source(api.decode("mail.model", MAIL.format(field=field).encode()))["it"]
+    check = loader.load_source(loader.decode("mail.model", MAIL.format(field=field).encode()))["it"]
     return picture_of_finding(check, plain_search(check, engine="reference")["Never"])
 
 

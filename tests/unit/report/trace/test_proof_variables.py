@@ -7,15 +7,18 @@ import json
 import pytest
 from attrs import evolve
 
-from modelcheck import api
 from modelcheck.api import readable
 from modelcheck.browse.documents import run_document
 from modelcheck.diagnose.replay import follow
+from modelcheck.loading import loader
+from modelcheck.loading.file import File
 from modelcheck.model.stopping import stopping_when
 from modelcheck.report.checks import json_output, recorded
 from modelcheck.report.trace.cells import lane_names
 from modelcheck.report.trace.picture.build import picture_of
 from modelcheck.results.outcome import Outcome
+from modelcheck.running.proofs import run_bounded
+from modelcheck.running.simulation import run_simulation
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -45,9 +48,9 @@ check c
 
 def noted(
     declaration: str = "proof noted: 0..5 = 0", update: str = "past.noted := box.level"
-) -> api.File:
+) -> File:
     text = TEXT.format(declaration=declaration, update=update)
-    return api.load_source(Source("noted.model", text))
+    return loader.load_source(Source("noted.model", text))
 
 
 def values(outcome: Outcome, name: str = "Small") -> list[object]:
@@ -60,8 +63,8 @@ def values(outcome: Outcome, name: str = "Small") -> list[object]:
     [
         plain_search,
         lambda check: plain_search(check, engine="reference"),
-        lambda check: api.simulate(check).outcome,
-        lambda check: api.bounded(check, 5),
+        lambda check: run_simulation(check).outcome,
+        lambda check: run_bounded(check, 5),
     ],
     ids=["native", "reference", "simulation", "bounded"],
 )

@@ -7,7 +7,7 @@ import textwrap
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from modelcheck import api, shipped
+from modelcheck.loading import loader, shipped
 from modelcheck.parse import tree
 from modelcheck.parse.stored import parse
 from modelcheck.source import Source
@@ -71,13 +71,13 @@ def file_page(path: str) -> str:
     found = shipped.look_up(path)
     if found is None or not shipped.leads_to_model(found):
         return ""
-    return _page(parse(api.read_source(found))) or f"`{visible(path)}` declares no assumptions"
+    return _page(parse(loader.read_source(found))) or f"`{visible(path)}` declares no assumptions"
 
 
 def _specs_with(line: str) -> Iterator[Source]:
     """Yield the files of the library in which some line begins with a match of the pattern."""
     for path in sorted(shipped.specs_directory().rglob(f"*{shipped.SUFFIX}")):
-        source = api.read_source(path)
+        source = loader.read_source(path)
         if re.search(f"(?m)^{line}", source.text):
             yield source
 

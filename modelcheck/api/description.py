@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading.file import CheckOrigin
 from modelcheck.model.model import Check
 from modelcheck.recursion import (
     deep_recursion,
@@ -20,7 +21,6 @@ from modelcheck.results.outcome import Outcome
 from modelcheck.results.proof import ProofResult, ProofResults
 from modelcheck.results.result import Result
 from modelcheck.results.sample import SimulationResult
-from modelcheck.running.file import CheckOrigin
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.reports import columns_of, vacuity_line, whole_report
 from modelcheck.running.result import FileResult

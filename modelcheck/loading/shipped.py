@@ -21,7 +21,7 @@ from modelcheck.source import Source, is_local, real_path
 SUFFIX = ".model"
 LARGEST_FILE = 10_000_000
 _COPIES = Path("protocols")
-_PACKAGE = Path(__file__).resolve().parent
+_PACKAGE = Path(__file__).resolve().parents[1]
 
 
 def protocols_directory() -> Path:

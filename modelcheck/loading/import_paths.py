@@ -15,8 +15,8 @@ from pathlib import Path
 
 from attrs import evolve
 
-from modelcheck import shipped
 from modelcheck.diagnostics import SpecError
+from modelcheck.loading import shipped
 from modelcheck.source import NotAModelFile, is_local, real_path
 
 _IMPORT = re.compile(r'\bimport\s*"([^"\n]*)"')

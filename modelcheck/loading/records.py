@@ -6,9 +6,10 @@ import os
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from modelcheck import api, shipped
 from modelcheck.diagnose.replay import Departure
 from modelcheck.diagnostics import Diagnostic, SpecError
+from modelcheck.loading import shipped
+from modelcheck.loading.file import File
 from modelcheck.report.checks.recorded import Unreadable, read
 from modelcheck.results.recorded import Recorded
 
@@ -48,10 +49,10 @@ def read_record(path: Path) -> Recorded:
         raise _not_recorded(path, (error.strerror or type(error).__name__).lower()) from None
 
 
-def file_of(recorded: Recorded, path: Path, load: Callable[[str], api.File]) -> api.File:
+def file_of(recorded: Recorded, path: Path, load: Callable[[str], File]) -> File:
     """Load the model of the record at `path`. Raises Departure if it or the check is gone.
 
-    load  is `api.load`, with the caller's cache
+    load  is `loader.load`, with the caller's cache
     """
     called = _model_path(recorded.file, path)
     # A record may be a stranger's, and a syntax error would quote the file that it names.

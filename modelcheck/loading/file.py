@@ -1,0 +1,363 @@
+"""A loaded model file, and the instantiation of its checks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from math import prod
+from typing import TYPE_CHECKING
+
+from attrs import evolve
+
+from modelcheck.diagnostics import Diagnostic, SpecError, hint
+from modelcheck.lazy_attrs import frozen
+from modelcheck.loading import shipped
+from modelcheck.loading.long_chains import rejecting_long_chains
+from modelcheck.model.model import Check, ExpectHolds, ExpectProperty, has_only_scenarios
+from modelcheck.model.settings import Settings, SettingsLike, as_names
+from modelcheck.recursion import deep_recursion
+from modelcheck.source import Span
+
+if TYPE_CHECKING:
+    from modelcheck.model.capacities import Inferred
+    from modelcheck.model.view import Change
+    from modelcheck.parse import tree
+    from modelcheck.resolve.file import CheckInfo, ProofInfo, ResolvedFile
+    from modelcheck.results.matrix import Axis, Cell
+
+
+_MOST_CELLS = 10_000
+
+
+@frozen
+class File:
+    """A parsed and resolved model file, from which checks can be instantiated.
+
+    Iterating goes through the names of its checks, and `file[name]` is a check.
+
+    >>> file = load("fencing/fenced_leader")
+    >>> file.protocol, list(file)
+    ('FencedLeader', ['fenced', 'read_before_fence', 'reused_token'])
+    """
+
+    path: str
+    resolved: ResolvedFile
+
+    @property
+    def protocol(self) -> str | None:
+        """The protocol's name, None for a library."""
+        return self.resolved.protocol
+
+    @property
+    def syntax(self) -> tree.File:
+        """The file's syntax tree."""
+        assert self.resolved.module.file is not None
+        return self.resolved.module.file
+
+    @property
+    def about(self) -> str:
+        """The first paragraph of the file's doc comment, in one line; "" without one.
+
+        >>> load("fencing/fenced_leader").about.partition(":")[0]
+        'Fencing tokens'
+        """
+        return " ".join((self.syntax.doc or "").split("\n\n")[0].split())
+
+    @property
+    def checks(self) -> tuple[CheckInfo, ...]:
+        """The descriptions of the file's checks, in source order."""
+        return self.resolved.checks
+
+    @property
+    def proofs(self) -> tuple[ProofInfo, ...]:
+        """The descriptions of the file's proofs, in source order."""
+        return self.resolved.proofs
+
+    @property
+    def warnings(self) -> tuple[Diagnostic, ...]:
+        """The warnings that were found while resolving the file."""
+        return self.resolved.warnings
+
+    @property
+    def reachable(self) -> frozenset[str]:
+        """The names of the file's own `reachable` properties."""
+        from modelcheck.parse import tree
+
+        declared = self.syntax.declarations
+        return frozenset(each.name.name for each in declared if isinstance(each, tree.Reachable))
+
+    @property
+    def properties(self) -> frozenset[str]:
+        """The names of the file's properties, not including deadlock and runtime errors."""
+        return frozenset(self.resolved.table.properties)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(each.name for each in self.checks)
+
+    def require_checks(self) -> None:
+        """Raises SpecError if the file has no checks: running nothing must not count as success.
+
+        >>> load("fencing/fenced_leader").require_checks()
+        """
+        from modelcheck.report.usage_errors import no_checks
+
+        if not self.checks:
+            library = self.protocol is None
+            raise SpecError([no_checks(self.path, library=library, unset=self.resolved.unset)])
+
+    def _info(self, name: str) -> CheckInfo:
+        """Return the description of the check `name`. Raises SpecError."""
+        for each in self.checks:
+            if each.name == name:
+                return each
+        raise SpecError([unknown_check(name, [self])])
+
+    @rejecting_long_chains()
+    def proof_errors(self) -> tuple[Diagnostic, ...]:
+        """Return the errors for which `prove` would reject a proof. They do not affect checks.
+
+        >>> load("commit/two_phase").proof_errors()
+        ()
+        """
+        from modelcheck.resolve.proof import open_proof
+
+        errors: dict[object, Diagnostic] = {}
+        for each in self.proofs:
+            try:
+                open_proof(self.resolved, each.name)
+            except SpecError as spec_error:
+                for error in spec_error.diagnostics:
+                    errors.setdefault(error.order, error)
+        return tuple(errors.values())
+
+    def __getitem__(self, name: str) -> Check:
+        """Instantiate the check `name` with the file's own settings. Raises SpecError."""
+        return self.instance(name)
+
+    @rejecting_long_chains()
+    def instance(
+        self,
+        name: str,
+        settings: SettingsLike = None,
+        *,
+        shown: Sequence[str] = (),
+        private: bool = False,
+        change: Change | None = None,
+    ) -> Check:
+        """Instantiate the check `name`, overriding some of its settings. Raises SpecError.
+
+        settings  parameters and sorts by name, each with a number, a Boolean or the text of an
+                  expression; or `Settings`, which can also remove rules and set fault budgets
+        shown     expressions that traces show beside the state; they may name members, `n1.role`
+        private   whether traces show the private variables of modules
+        change    one of the `changes` of the check's model, which replaces an argument of a `use`
+
+        Raises TypeError if `settings` has another shape, and ValueError if it has restrictions.
+
+        >>> file = load("fencing/fenced_leader")
+        >>> file.instance("fenced", {"Node": 1}).model.settings.values
+        {'Node': 1, 'MAX_TOKEN': 2, 'MAX_VALUE': 2}
+        >>> print(file.instance("fenced", Settings(budgets={"crash": 1})).model.settings)
+        Node = 2, MAX_TOKEN = 2, MAX_VALUE = 2, faults crash = 1
+        """
+        from modelcheck.loading.settings import as_overrides
+        from modelcheck.parse import tree
+        from modelcheck.parse.fragments import parse_term
+        from modelcheck.resolve.instance import instantiate
+
+        self._info(name)
+        overrides = as_overrides(Settings.of(settings))
+        if change is not None:
+            for part in change.parts:
+                value = parse_term(part.value, str(change))
+                setting = tree.Identifier(part.setting, span=value.span)
+                argument = tree.ValueBinding(setting, None, value, span=value.span)
+                overrides = evolve(overrides, changed=(*overrides.changed, (part.module, argument)))
+        terms = tuple((text, parse_term(text, f"--show {text}")) for text in as_names(shown))
+        check = instantiate(self.resolved, name, evolve(overrides, shown=terms, private=private))
+        if change is not None:  # the settings alone would not give this check again
+            return check
+        return evolve(check, origin=CheckOrigin(self, Settings.of(settings)))
+
+    @property
+    def rules(self) -> tuple[str, ...]:
+        """The names of the rules that a check may remove.
+
+        >>> load("zoo/commit_broadcast").rules
+        ('tells_first',)
+        """
+        return tuple(self.resolved.table.rules)
+
+    @property
+    @deep_recursion()
+    def rule_guards(self) -> dict[str, list[Span]]:
+        """The lines of each of the file's own named rules that consists only of `when` lines.
+
+        >>> file = load("zoo/commit_broadcast")
+        >>> set(file.rule_guards) <= set(file.rules)
+        True
+        """
+        from modelcheck.resolve.declarations.rules import rule_guards
+
+        return rule_guards(self.resolved.module)
+
+    @property
+    def has_settings(self) -> bool:
+        """True if the file has checks, and a module with a `setting` line that `matrix` can use."""
+        from modelcheck.parse import tree
+        from modelcheck.resolve.declarations.parts import parts_of
+
+        parts = (each for each in parts_of(self.resolved.module) if each.outer is None)
+        lines = (line for each in parts for line in each.template.declaration.presentation)
+        return bool(self.checks) and any(isinstance(each, tree.SettingList) for each in lines)
+
+    @deep_recursion()
+    def axes(self, settings: SettingsLike = None) -> tuple[Axis, ...]:
+        """Return the axes of the file's matrix that `settings` does not fix. Raises SpecError.
+
+        >>> [axis.name for axis in load("streams/exactly_once_matrix").axes({"SINK": "Plain"})]
+        ['MECHANISM', 'DETERMINISTIC']
+        """
+        from modelcheck.resolve.axes import axes
+
+        given = Settings.of(settings).names
+        return tuple(axis for axis in axes(self.resolved) if axis.name not in given)
+
+    def matrix_axes(self, settings: SettingsLike = None) -> tuple[Axis, ...]:
+        """Return the matrix axes like `axes`; raise SpecError if the matrix is empty or too large.
+
+        >>> len(load("streams/exactly_once_matrix").matrix_axes())
+        3
+        """
+        from modelcheck.report.usage_errors import no_axes, too_many_cells
+
+        axes = self.axes(settings)
+        if not axes or not self.checks:
+            raise SpecError([no_axes(self.path, bool(self.checks))])
+        if (total := prod(len(axis.values) for axis in axes)) > _MOST_CELLS:
+            raise SpecError([too_many_cells(total)])
+        return axes
+
+    @deep_recursion()
+    def cells(
+        self,
+        name: str,
+        place: Sequence[str],
+        settings: SettingsLike = None,
+    ) -> tuple[Cell, ...]:
+        """Return the matrix cells for `place`, one for each matching check. Raises SpecError.
+
+        `place` has one value per axis. The check `name` comes first, the others in the order of the
+        file. If no check has these values, the one cell is like the check `name`, and expects that
+        everything holds. The rest is as for `instance`.
+
+        >>> file = load("streams/exactly_once_matrix")
+        >>> [each.check.name for each in file.cells("millwheel", ("KStreams", "true", "Plain"))]
+        ['kafka_streams_plain']
+        """
+        from modelcheck.resolve.axes import set_apart
+        from modelcheck.results.matrix import Cell
+
+        given = Settings.of(settings)
+        place = as_names(place)
+        axes = (axis.name for axis in self.axes(given))
+        own_settings = self._info(name).settings
+        overrides = given | Settings.from_text(zip(axes, place, strict=True))
+        wanted = set_apart(self.resolved, own_settings | overrides.excluding_faults())
+        # A check without an `expect` line is not searched, so it has no verdict for a cell.
+        searched = (e for e in self.checks if not has_only_scenarios(e.expectations))
+        own = [e.name for e in searched if set_apart(self.resolved, e.settings) == wanted]
+        # The check's own `faults`, `init` and `constraint` lines apply anyway, and each check
+        # leaves out its own properties.
+        values = evolve(own_settings.excluding_faults(), restrictions={}, properties={})
+        replaced = values | overrides
+        if own and not given.sets_faults:
+            own.sort(key=lambda each: each != name)
+            return tuple(Cell(place, self.instance(each, replaced), named=True) for each in own)
+        check = evolve(self.instance(name, replaced), expectations=(ExpectHolds(),))
+        return (Cell(place, check, named=False),)
+
+    @deep_recursion()
+    def unchanged_checks(self, settings: SettingsLike = None) -> tuple[str, ...]:
+        """The names of the checks that already have these settings; none if they set faults.
+
+        Values are compared as they are written.
+
+        >>> load("streams/exactly_once_matrix").unchanged_checks({"FAILURES": 2})
+        ('larger',)
+        """
+        from modelcheck.resolve.axes import set_apart
+
+        given = Settings.of(settings)
+        if given.sets_faults:
+            return ()
+
+        def is_unchanged(check: CheckInfo) -> bool:
+            replaced = check.settings | given
+            return set_apart(self.resolved, replaced) == set_apart(self.resolved, check.settings)
+
+        return tuple(check.name for check in self.checks if is_unchanged(check))
+
+
+@frozen
+class CheckOrigin:
+    """The value of `Check.origin`: a check's file, and the settings that override the file's."""
+
+    file: File
+    settings: Settings
+
+
+def selected_checks(file: File, names: Sequence[str]) -> list[str]:
+    """Return the named checks in file order, or all checks if there are no names."""
+    return [check.name for check in file.checks if not names or check.name in names]
+
+
+@rejecting_long_chains()
+def interpreted_instance(
+    file: File,
+    name: str,
+    settings: Settings,
+    capacities: Mapping[Inferred, int],
+) -> Check:
+    """Instantiate a check for the interpreter alone, without the native engine's size limits.
+
+    capacities  the sizes of inferred bounds; those that are missing get a default
+    """
+    from modelcheck.loading.settings import as_overrides
+    from modelcheck.resolve.instance import instantiate
+
+    file._info(name)
+    overrides = evolve(as_overrides(settings), interpreted=True)
+    return instantiate(file.resolved, name, overrides, dict(capacities))
+
+
+def sort_sizes(file: File, name: str) -> dict[str, int]:
+    """Return the sizes that a check gives to the sorts, without building it. Raises SpecError."""
+    from modelcheck.resolve.instance import sizes_and_budgets
+
+    sizes, _ = sizes_and_budgets(file.resolved, name)
+    return {each: size for each, size in sizes.items() if file.resolved.unset.get(each)}
+
+
+def unknown_check(name: str, files: Sequence[File]) -> Diagnostic:
+    """Build the error for an unknown check name, with a hint if the name is a property's."""
+    from modelcheck.text import command_line
+
+    names = [each for file in files for each in file]
+    for file in files:
+        if name in file.properties and file.checks:
+            about = [
+                check
+                for check in file.checks
+                for each in check.expectations
+                if isinstance(each, ExpectProperty) and each.name == name
+            ]
+            having = [each for each in file.checks if name not in each.settings.left_out]
+            check = (about or having or file.checks)[0].name
+            trace = command_line(["modelcheck", "trace", shipped.called(file.path), check, name])
+            return Diagnostic(
+                "unknown-check",
+                f"`{name}` is a property, not a check",
+                help=(f"`{trace}` shows its result in a check",),
+            )
+    help = hint(name, names)
+    return Diagnostic("unknown-check", f"no check `{name}`", help=(help,) if names else ())
