@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import codecs
+
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.source import Source, Span
 
@@ -11,12 +13,14 @@ def decode(path: str, data: bytes) -> Source:
 
     Raises SpecError with `not-utf8`; its place is the first character that cannot be read.
     """
+    # The mark is removed first, because the position of an error does not count its bytes.
+    data = data.removeprefix(codecs.BOM_UTF8)
     try:
-        return Source(path, data.decode("utf-8-sig"))
+        return Source(path, data.decode("utf-8"))
     except UnicodeDecodeError as error:
         # The rest is read as well as it can be, so that there is an excerpt to show.
-        source = Source(path, data.decode("utf-8-sig", errors="replace"))
-        at = len(data[: error.start].decode("utf-8-sig", errors="replace"))
+        source = Source(path, data.decode("utf-8", errors="replace"))
+        at = len(data[: error.start].decode("utf-8", errors="replace"))
         guess = _other_encoding(data)
         raise SpecError(
             [

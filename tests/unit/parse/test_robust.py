@@ -178,3 +178,12 @@ def test_utf16_is_recognised() -> None:
     with pytest.raises(SpecError) as caught:
         decode("test.model", "sort A\n".encode("utf-16"))
     assert "UTF-16" in caught.value.diagnostics[0].notes[0]
+
+
+@pytest.mark.parametrize("mark", [b"", b"\xef\xbb\xbf"])
+def test_a_byte_order_mark_does_not_move_the_place_of_an_invalid_byte(mark: bytes) -> None:
+    with pytest.raises(SpecError) as raised:
+        decode("a.model", mark + b"protocol \xff")
+    (diagnostic,) = raised.value.diagnostics
+    assert diagnostic.primary.span.start == len("protocol ")
+    assert diagnostic.primary.text == "invalid byte 0xff"
