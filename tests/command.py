@@ -5,15 +5,18 @@ Start a process only to test what needs one: signals, pipes, terminals, encoding
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 import time
 from contextlib import chdir
 from pathlib import Path
+from typing import NoReturn
+from unittest.mock import patch
 
 import psutil
 import pytest
-from attrs import frozen
+from attrs import field, frozen
 from click.testing import CliRunner
 
 from modelcheck import cli
@@ -26,25 +29,37 @@ class Ran:
     code: int
     out: str
     err: str
+    both: str = field(eq=False, repr=False)
+    """Both outputs, in the order in which they were written if that is known."""
+
+    @both.default
+    def _one_after_the_other(self) -> str:
+        return self.out + self.err
+
+    @property
+    def usage_error(self) -> str | None:
+        """The message with which the arguments were rejected, if they were."""
+        found = re.search(r"^Error: (.*)\n", self.err, re.MULTILINE | re.DOTALL)
+        return found[1] if found else None
 
 
 def run(*arguments: str, input: str | None = None, cwd: Path = Path(), **environment: str) -> Ran:
-    """Run `modelcheck` with these arguments, and with these further environment variables."""
-    return run_interleaved(*arguments, input=input, cwd=cwd, **environment)[0]
+    """Run `modelcheck` with these arguments, and with these further environment variables.
 
-
-def run_interleaved(
-    *arguments: str, input: str | None = None, cwd: Path = Path(), **environment: str
-) -> tuple[Ran, str]:
-    """As `run`, but also return both outputs in the order in which they were written."""
+    An exception that escapes from the command fails the test, even if it ignores the exit code.
+    """
     variables = {"FORCE_COLOR": None, "NO_COLOR": None, **environment}
     with chdir(cwd), CliRunner().isolation(input, variables) as streams:
-        with pytest.raises(SystemExit) as exited:
+        with patch.object(cli, "report_bug", _raise), pytest.raises(SystemExit) as exited:
             cli.main(list(arguments))
         sys.stdout.flush()
         sys.stderr.flush()
         out, err, both = (stream.getvalue().decode("utf-8") for stream in streams)
-    return Ran(exited.value.code, out, err), both
+    return Ran(exited.value.code, out, err, both)
+
+
+def _raise(_stage: str, error: BaseException) -> NoReturn:
+    raise error
 
 
 def wait_for_work(process: subprocess.Popen[str], cpu_seconds: float) -> None:

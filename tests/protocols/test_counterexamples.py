@@ -8,15 +8,14 @@ from pathlib import Path
 from xml.etree.ElementTree import fromstring
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.commands.record import INDEX, worth_keeping
 from modelcheck.diagnose.replay import follow, open_run
 from modelcheck.report.checks.recorded import read
 from modelcheck.report.checks.words import finding
 from modelcheck.report.trace.table import table
 from modelcheck.results.outcome import PropertyResult
+from tests.command import run
 from tests.searching import plain_search
 
 from .catalog import FILES, sweep
@@ -71,9 +70,12 @@ def test_a_record_is_what_a_search_gives_now(file: str) -> None:
     for each in exhibits_of(file):
         text, check = each.record.read_text("utf-8"), load(file)[each.check]
         assert text == searched_record(each), RECORD
-        for run in read(text).runs:
-            follow(check, run, plain_search)
-            opened, searched = open_run(check, run).result, outcome(file, each.check)[run.name]
+        for recorded_run in read(text).runs:
+            follow(check, recorded_run, plain_search)
+            opened, searched = (
+                open_run(check, recorded_run).result,
+                outcome(file, each.check)[recorded_run.name],
+            )
             assert isinstance(opened, PropertyResult), (each.check, str(opened))
             assert (finding(opened), opened.reason) == (finding(searched), searched.reason)
 
@@ -91,8 +93,8 @@ def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(fi
 
 def test_the_command_replays_a_folder_that_has_only_some_checks_of_a_file() -> None:
     folder = (FOLDER / "zoo" / "standby_master").as_posix()
-    result = CliRunner().invoke(program, ["replay", folder], standalone_mode=False)
-    assert result.return_value == 0 and "2 passed" in result.output
+    result = run("replay", folder)
+    assert result.code == 0 and "2 passed" in result.both
 
 
 def test_record_adds_nothing_to_the_gallery(
@@ -102,8 +104,8 @@ def test_record_adds_nothing_to_the_gallery(
     copy.mkdir()
     shutil.copy(FOLDER / INDEX, copy)
     monkeypatch.chdir(tmp_path)
-    result = CliRunner().invoke(program, ["record", "zoo/standby_master"], standalone_mode=False)
-    assert result.return_value == 2 and "--into" in result.output
+    result = run("record", "zoo/standby_master")
+    assert result.code == 2 and "--into" in result.both
     assert [path.name for path in copy.iterdir()] == [INDEX]
 
 

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
+from tests.command import run
 
 
 @pytest.mark.parametrize(
@@ -26,7 +25,7 @@ from modelcheck.cli import program
 def test_a_flaw_is_found_from_an_instance_that_holds(file: str, check: str, found: str) -> None:
     """The failure ends the search, long before the time does."""
     call = ["check", file, check, "-j", "1", "--grow", "3600s"]
-    done = CliRunner().invoke(program, call, standalone_mode=False)
-    assert done.return_value == 1
-    assert f"\nFAIL  {check}  " in done.output and "\n1 passed, 1 failed in " in done.output
-    assert f"FAILS for {found}" in done.output
+    done = run(*call)
+    assert done.code == 1
+    assert f"\nFAIL  {check}  " in done.both and "\n1 passed, 1 failed in " in done.both
+    assert f"FAILS for {found}" in done.both

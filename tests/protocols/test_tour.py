@@ -8,12 +8,11 @@ from pathlib import Path
 
 import pytest
 from attrs import asdict
-from click.testing import CliRunner
 from rich.cells import cell_len
 
-from modelcheck.cli import program
 from modelcheck.commands.tour import Section, Tour
 from modelcheck.text import wrap_prose
+from tests.command import run
 from tests.markers import nightly_after
 
 from .mechanisms import PROTOCOLS, ROOT
@@ -109,14 +108,14 @@ def test_a_section_that_an_edit_has_changed_ends_with_1(
     (tmp_path / "protocols" / "exactly_once").mkdir(parents=True)
     (tmp_path / "protocols" / name).write_text(text, "utf-8")
     monkeypatch.chdir(tmp_path)
-    result = CliRunner().invoke(program, ["tour", "1"], standalone_mode=False)
-    assert "\nFAIL  " in result.output and result.return_value == 1
+    result = run("tour", "1")
+    assert "\nFAIL  " in result.both and result.code == 1
 
 
 @pytest.mark.parametrize("chapter", ["0", "99", "1.99", "1.", "", "六"])
 def test_what_is_no_chapter_is_refused(chapter: str) -> None:
-    result = CliRunner().invoke(program, ["tour", chapter])
-    assert result.exit_code == 2 and "`modelcheck tour` lists them" in result.output
+    result = run("tour", chapter)
+    assert result.code == 2 and "`modelcheck tour` lists them" in result.both
 
 
 def test_chinese_breaks_between_characters_and_not_before_punctuation() -> None:

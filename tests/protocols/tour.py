@@ -12,10 +12,8 @@ from functools import cache
 from itertools import product
 from pathlib import Path
 
-from click.testing import CliRunner
-
-from modelcheck.cli import program
 from modelcheck.commands.tour import Section, Tour
+from tests.command import run
 
 from .gallery_list import linked
 from .mechanisms import ROOT, load, outcome, said
@@ -29,9 +27,9 @@ VERDICT = re.compile(r"(?<=\| )(holds|[\w.]+ (fails|blocks|livelocks)[^|]*)(?= \
 def output(command: str, *more: str) -> str:
     """What a command prints. It must end with 0."""
     words = [*shlex.split(command), *more]
-    result = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
-    assert result.return_value == 0, result.output
-    return result.output
+    result = run(*words)
+    assert result.code == 0, result.both
+    return result.both
 
 
 def picture_name(section: Section) -> str:

@@ -6,12 +6,11 @@ import json
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck import describe
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.source import Source
+from tests.command import run
 from tests.searching import plain_search
 
 COUNTER = """\
@@ -77,7 +76,7 @@ def test_a_refinement_says_that_it_ignores_the_abstract_budgets(tmp_path: Path) 
 def grown(path: Path, lines: str, *options: str) -> str:
     path.write_text(COUNTER.format(guard="when", lines=lines), "utf-8")
     arguments = ["check", str(path), "--engine", "reference", "--grow", "0.05s", *options]
-    return CliRunner().invoke(program, arguments, standalone_mode=False).stdout
+    return run(*arguments).out
 
 
 def test_growing_says_what_it_leaves_out(tmp_path: Path) -> None:

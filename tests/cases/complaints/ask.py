@@ -6,20 +6,18 @@ import json
 from pathlib import Path
 from typing import Any
 
-from click.testing import CliRunner
-
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome
 from modelcheck.source import Source
+from tests.command import run
 from tests.searching import plain_search
 
 
 def call(*words: str) -> tuple[int, str]:
     """The exit code and what is printed."""
-    result = CliRunner().invoke(program, words, standalone_mode=False)
-    assert result.exception is None, result.exception
-    return result.return_value, result.output
+    result = run(*words)
+    assert result.usage_error is None
+    return result.code, result.both
 
 
 def told(directory: Path, text: str, *options: str, command: str = "check") -> tuple[int, str]:

@@ -5,15 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck.checking.remembered_capacities import RememberedCapacities
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.native import engine
 from modelcheck.running.proofs import run_bounded, run_proofs
 from modelcheck.running.simulation import run_simulation
+from tests.command import run
 from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
@@ -145,9 +144,9 @@ def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
     monkeypatch.chdir(tmp_path)
     Path("t.model").write_text(LEAPS)
     for call in ("record t.model", "replay counterexamples", "why-not t.model c far"):
-        done = CliRunner().invoke(program, call.split(), standalone_mode=False)
-        assert done.return_value == 0, done.output
-    assert "after 4 steps from the start" in done.output
+        done = run(*call.split())
+        assert done.code == 0, done.both
+    assert "after 4 steps from the start" in done.both
     assert run_bounded(loader.load("t.model")["c"], 4).as_expected
 
 

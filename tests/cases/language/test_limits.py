@@ -5,15 +5,14 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck.checking.grow import grow
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome
 from modelcheck.running.simulation import run_simulation
+from tests.command import run
 from tests.searching import plain_search
 
 from .written import comes_out, load
@@ -103,10 +102,10 @@ check c
 def test_the_smallest_larger_instance_that_fails_is_shown(tmp_path: Path) -> None:
     (path := tmp_path / "t.model").write_text(GROWS)
     call = ["check", str(path), "--grow", "1000s"]
-    done = CliRunner().invoke(program, call, standalone_mode=False)
-    assert done.return_value == 1
-    assert "FAILS for MAX = 2, Node = 2, crash = 2: Fine fails after 6 steps" in done.output
-    assert "-D MAX=2 -D Node=2 --faults crash=2" in " ".join(done.output.split())
+    done = run(*call)
+    assert done.code == 1
+    assert "FAILS for MAX = 2, Node = 2, crash = 2: Fine fails after 6 steps" in done.both
+    assert "-D MAX=2 -D Node=2 --faults crash=2" in " ".join(done.both.split())
 
 
 def test_the_frontier_has_only_what_was_searched_to_its_end() -> None:

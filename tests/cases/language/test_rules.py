@@ -6,11 +6,10 @@ import json
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.model.settings import Settings
 from modelcheck.running.proofs import run_proofs
+from tests.command import run
 from tests.searching import plain_search
 
 from .written import comes_out, load, refusal
@@ -83,12 +82,10 @@ def test_python_and_the_matrix_know_them() -> None:
 def test_the_command_line_knows_them(tmp_path: Path) -> None:
     (path := tmp_path / "t.model").write_text(f"protocol T\n{RULES}")
     call = ["check", str(path), "all", "--without", "logged"]
-    assert "all Grows --without logged" in " ".join(
-        CliRunner().invoke(program, call).output.split()
-    )
-    data = json.loads(CliRunner().invoke(program, [*call, "--format", "json"]).stdout)
+    assert "all Grows --without logged" in " ".join(run(*call).both.split())
+    data = json.loads(run(*call, "--format", "json").out)
     assert data["files"][0]["checks"][0]["without"] == ["logged"]
-    assert "without low" in CliRunner().invoke(program, ["list", str(path)]).output
+    assert "without low" in run("list", str(path)).both
 
 
 def test_a_proof_fails_without_its_rule() -> None:

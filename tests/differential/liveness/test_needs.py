@@ -5,16 +5,15 @@ from __future__ import annotations
 import json
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck.checking.fairness_needed import with_fairness_needed
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.report.checks.fairness import needs
 from modelcheck.results.outcome import Verdict
 from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
+from tests.command import run
 from tests.searching import plain_search
 
 # `door` is open every other moment: to go through it in the end takes strong fairness. `rest` is
@@ -151,11 +150,11 @@ def test_the_command_line_and_json(tmp_path):
     path = tmp_path / "two.model"
     path.write_text(TWO, "utf-8")
     words = ["audit", str(path), "--strict", "-j", "1"]
-    result = CliRunner().invoke(program, words, standalone_mode=False)
-    assert result.return_value == 1  # each `fair` can be dropped, so its mutant survives
-    assert "Lights needs no single `fair` mark" in result.output
-    result = CliRunner().invoke(program, [*words, "--format", "json"], standalone_mode=False)
-    (check,) = json.loads(result.output)["files"][0]["checks"]
+    result = run(*words)
+    assert result.code == 1  # each `fair` can be dropped, so its mutant survives
+    assert "Lights needs no single `fair` mark" in result.both
+    result = run(*words, "--format", "json")
+    (check,) = json.loads(result.both)["files"][0]["checks"]
     mark = {
         "strong": False, "needed": None, "weakened": None, "dropped": "holds"
     }  # fmt: skip
@@ -166,10 +165,8 @@ def test_the_command_line_and_json(tmp_path):
             "without_any": "livelocks",
         }
     ]
-    plain = CliRunner().invoke(
-        program, ["check", str(path), "--format", "json"], standalone_mode=False
-    )
-    assert json.loads(plain.output)["files"][0]["checks"][0]["fairness"] is None
+    plain = run("check", str(path), "--format", "json")
+    assert json.loads(plain.both)["files"][0]["checks"][0]["fairness"] is None
 
 
 def test_what_a_limit_leaves_open_is_neither_needed_nor_not():

@@ -5,14 +5,13 @@ from __future__ import annotations
 import json
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck.analysis.fairness_instances import promises, too_many
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
 from tests import corpus
+from tests.command import run
 
 POST = """\
 protocol Post
@@ -93,10 +92,10 @@ def test_it_is_said_with_the_check(tmp_path, engine):
     path = tmp_path / "post.model"
     path.write_text(POST, "utf-8")
     words = ["check", str(path), "--stats", "--engine", engine, "--depth", "1"]
-    out = CliRunner().invoke(program, words, standalone_mode=False).output
+    out = run(*words).both
     assert "note: fairness is checked separately for 1,200 choices, 900 of them of `deliver`" in out
     assert "fairness applies to 1,200 action instances: deliver 900, lose_one 300" in out
-    out = CliRunner().invoke(program, [*words, "--format", "json"], standalone_mode=False).output
+    out = run(*words, "--format", "json").both
     assert json.loads(out)["files"][0]["checks"][0]["stats"]["fairness_instances"] == 1_200
 
 
@@ -105,5 +104,5 @@ def test_it_is_said_with_the_check(tmp_path, engine):
     [(corpus.TWO_PHASE, "correct", True), ("benchmarks/search/models/twophase", "n2", False)],
 )
 def test_stats_have_the_time_of_liveness_only_if_it_was_judged(file, check, judged):
-    out = CliRunner().invoke(program, ["check", file, check, "--stats"], standalone_mode=False)
-    assert ("`always possible` checked in" in out.output) is judged
+    out = run("check", file, check, "--stats")
+    assert ("`always possible` checked in" in out.both) is judged

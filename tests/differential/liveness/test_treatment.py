@@ -6,9 +6,7 @@ import random
 
 import pytest
 from attrs import evolve
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.diagnose.fair_loop import with_loop_fairness
 from modelcheck.loading import loader
 from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
@@ -18,6 +16,7 @@ from modelcheck.results.outcome import Verdict
 from modelcheck.results.trace import Step, Trace
 from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
+from tests.command import run
 from tests.searching import plain_search
 
 from .check_lasso import _unfair
@@ -129,9 +128,9 @@ def test_an_unfair_loop_is_a_bug_of_ours(tmp_path, monkeypatch):
     path = tmp_path / "ring.model"
     path.write_text(RING, "utf-8")
     monkeypatch.setattr("modelcheck.reference.fair_loop._taken", lambda model, trace: {})
-    result = CliRunner().invoke(program, ["check", str(path)], standalone_mode=False)
-    assert result.return_value == 70
-    assert "UnfairLoop: the loop is unfair to `forward`" in result.stderr
+    result = run("check", str(path))
+    assert result.code == 70
+    assert "UnfairLoop: the loop is unfair to `forward`" in result.err
 
 
 @pytest.mark.parametrize("seed", range(60))

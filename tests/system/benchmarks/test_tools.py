@@ -8,13 +8,12 @@ from pathlib import Path
 
 import pytest
 from attrs import evolve
-from click.testing import CliRunner
 
 from benchmarks.cases import Case, Failed, Figures, Output
 from benchmarks.measure import Settings, measure
 from benchmarks.search.tables import against_partial_order, against_peers
 from benchmarks.search.tools import read_check, read_rumur, read_spin, read_tlc, read_yardstick
-from modelcheck import cli
+from tests.command import run
 
 # The output of TLC was written by hand in its format; the other two were recorded.
 SPIN, RUMUR, TLC = (
@@ -44,7 +43,7 @@ def test_the_output_of_a_tool_is_read(read: Reader, text: str, more: Figures) ->
 def test_our_own_command_reports_the_expected_figures() -> None:
     case = against_peers("twophase-n2")
     _, _, _, *arguments = case.programs[0].command
-    figures = read_check(Output(CliRunner().invoke(cli.program, arguments).stdout, written=112))
+    figures = read_check(Output(run(*arguments).out, written=112))
     assert {name: figures[name] for name in case.expected} == case.expected
     assert (figures["stored"], figures["written/state"]) == (56, 2.0)
 

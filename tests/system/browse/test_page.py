@@ -8,9 +8,8 @@ from pathlib import Path
 from statistics import median
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
+from tests.command import run
 from tests.markers import nightly_after
 from tests.protocols.gallery_list import FOLDER, exhibits
 from tests.unit.report.runs import hostile, relay
@@ -45,8 +44,8 @@ def written(tmp_path_factory):
         if text:
             out.with_suffix(".model").write_text(text, "utf-8")
             call = "trace", str(out.with_suffix(".model"))
-        done = CliRunner().invoke(program, [*call, "--html", str(out)], standalone_mode=False)
-        assert done.return_value == 0, done.output
+        done = run(*call, "--html", str(out))
+        assert done.code == 0, done.both
         return out
 
     return write

@@ -5,10 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.commands.new import text_of
+from tests.command import run
 
 LEASE = text_of("lease")
 FAULT = "fault pause\n  store.token := 0\n"
@@ -33,4 +32,4 @@ def test_a_slip_is_answered(
     monkeypatch.chdir(tmp_path)
     Path("lease.model").write_text(LEASE, "utf-8")
     Path("a.model").write_text(text, "utf-8")
-    assert said in CliRunner().invoke(program, ["check", "a.model", *more.split()]).output
+    assert said in run("check", "a.model", *more.split()).both

@@ -6,15 +6,14 @@ import json
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner, Result
 
 from modelcheck.browse.stepping import ManualStepper
 from modelcheck.checking.nearest_enabled import nearest_from
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.reference.replay import replay
 from modelcheck.reference.semantics import Semantics
+from tests.command import Ran, run
 from tests.searching import plain_search
 
 CUT = """\
@@ -50,8 +49,10 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
 
 
-def call(line: str) -> Result:
-    return CliRunner().invoke(program, line.split(), standalone_mode=False, catch_exceptions=False)
+def call(line: str) -> Ran:
+    ran = run(*line.split())
+    assert ran.usage_error is None
+    return ran
 
 
 def load(text: str) -> File:
@@ -59,11 +60,11 @@ def load(text: str) -> File:
     return loader.load("cut.model")
 
 
-def replayed(before: str, after: str) -> Result:
+def replayed(before: str, after: str) -> Ran:
     """Record one text, and replay the record against the other."""
     load(before)
-    assert call("record cut").return_value == 0
-    assert call("replay counterexamples").return_value == 0
+    assert call("record cut").code == 0
+    assert call("replay counterexamples").code == 0
     load(after)
     return call("replay counterexamples")
 
@@ -84,25 +85,25 @@ def test_replay_differs_at_the_first_step_from_outside_the_constraint(
 ) -> None:
     text = CUT.replace("Low fails", expected)
     result = replayed(text, f"{text}{constraint}\n")
-    assert result.return_value == (0 if step is None else 1)
+    assert result.code == (0 if step is None else 1)
     if step is not None:
-        assert f"step {step}: `up` starts in a state that violates the constraint" in result.output
+        assert f"step {step}: `up` starts in a state that violates the constraint" in result.both
 
 
 @pytest.mark.parametrize(("bound", "code"), [(3, 1), (4, 0)])
 def test_a_state_outside_the_constraint_is_no_deadlock(bound: int, code: int) -> None:
     text = CUT.replace("Low fails", "deadlock")
-    assert replayed(text, f"{text}constraint s.n < {bound}\n").return_value == code
+    assert replayed(text, f"{text}constraint s.n < {bound}\n").code == code
 
 
 def test_an_error_in_a_guard_is_replayed_unless_the_constraint_ends_the_run_before_it() -> None:
     text = CUT.replace("Low fails", "undefined").replace("when s.n == 2", f"when {UNDEFINED} < 0")
-    assert replayed(text, f"{text}constraint s.n < 2\n").return_value == 1
+    assert replayed(text, f"{text}constraint s.n < 2\n").code == 1
 
 
 def test_an_error_in_the_constraint_is_replayed() -> None:
     text = CUT.replace("Low fails", "undefined")
-    assert replayed(f"{text}constraint {UNDEFINED} >= 0\n", text).return_value == 1
+    assert replayed(f"{text}constraint {UNDEFINED} >= 0\n", text).code == 1
 
 
 @pytest.mark.parametrize(("bound", "steps"), [(1, 1), (2, 2)])
@@ -123,16 +124,16 @@ def test_browse_and_the_reference_engine_stop_at_the_constraint(bound: int, step
 @pytest.mark.parametrize(("bound", "enabled"), [(2, False), (3, True)])
 def test_why_not_takes_no_step_from_outside_the_constraint(bound: int, enabled: bool) -> None:
     model = load(f"{CUT}constraint s.n < {bound}\n")["c"].model
-    answer = json.loads(call("why-not cut c at_two --trace Low --format json").output)["why_not"]
+    answer = json.loads(call("why-not cut c at_two --trace Low --format json").both)["why_not"]
     assert answer["enabled"] is answer["within_constraint"] is enabled
-    assert ("violates the constraint" in call("why-not cut c at_two --trace Low").output) != enabled
+    assert ("violates the constraint" in call("why-not cut c at_two --trace Low").both) != enabled
     way, _ = nearest_from(Semantics(model), (1,), model.actions[1], (), 100)
     assert (way is not None) == enabled
 
 
 def test_why_not_counts_no_state_outside_the_constraint_as_enabling() -> None:
     load(f"{CUT}constraint s.n < 2\n")
-    output = call("why-not cut c at_two").output
+    output = call("why-not cut c at_two").both
     assert "cannot be taken in any reachable state" in output
     assert "the closest attempt in 2 states is `at_two`" in output
 
@@ -140,7 +141,7 @@ def test_why_not_counts_no_state_outside_the_constraint_as_enabling() -> None:
 def test_why_not_without_an_initial_state_is_an_error() -> None:
     load(f"{CUT}  init (the k in 1..2: k == s.n) == 1\n")
     result = call("why-not cut c up")
-    assert result.return_value == 2 and "error[no-initial-state]" in result.output
+    assert result.code == 2 and "error[no-initial-state]" in result.both
 
 
 # --- lassos ----------------------------------------------------------------------------
@@ -189,15 +190,15 @@ check c
 )
 def test_a_recorded_lasso_must_itself_still_violate_the_property(line: str, said: str) -> None:
     result = replayed(LASSO, LASSO.replace("eventually s.n == 2", line))
-    assert said in result.output
-    assert result.return_value == (0 if said == "PASS" else 1)
+    assert said in result.both
+    assert result.code == (0 if said == "PASS" else 1)
 
 
 @pytest.mark.parametrize(("action", "code"), [("one", 1), ("two", 0)])
 def test_a_recorded_loop_must_still_be_fair(action: str, code: int) -> None:
     result = replayed(LASSO, LASSO.replace(f"action {action}", f"fair action {action}"))
-    assert result.return_value == code
-    assert ("its loop is not fair any more" in result.output) == bool(code)
+    assert result.code == code
+    assert ("its loop is not fair any more" in result.both) == bool(code)
 
 
 @pytest.mark.parametrize("damage", ["no findings", "no such loop"])
@@ -210,4 +211,4 @@ def test_a_damaged_record_does_not_fit(damage: str) -> None:
     else:
         record["findings"][0]["loop"] = 1
     path.write_text(json.dumps(record), "utf-8")
-    assert call("replay counterexamples").return_value == 2
+    assert call("replay counterexamples").code == 2

@@ -10,11 +10,11 @@ import sys
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 import modelcheck
 from modelcheck.cli import program
 from modelcheck.commands.new import STARTERS, renamed, text_of
+from tests.command import run
 from tests.markers import nightly_if
 
 
@@ -23,12 +23,12 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.chdir(tmp_path)
 
 
-def run(call: str) -> tuple[int, str]:
-    """The exit code, and all that was printed."""
-    done = CliRunner().invoke(program, shlex.split(call), standalone_mode=False)
-    if done.exception is not None:
-        return 2, done.exception.format_message()
-    return done.return_value, done.output
+def typed(call: str) -> tuple[int, str]:
+    """The exit code, and the usage error or else all that was printed."""
+    done = run(*shlex.split(call))
+    if done.usage_error is not None:
+        return done.code, done.usage_error
+    return done.code, done.both
 
 
 def proposed(output: str) -> list[str]:
@@ -42,34 +42,34 @@ def proposed(output: str) -> list[str]:
     "starter", nightly_if(lambda name: name in ("migration", "outbox", "pipeline"), STARTERS)
 )
 def test_a_starter_checks_at_once_and_what_it_proposes_works(starter: str) -> None:
-    code, output = run(f"new {starter} 'my designs/first try'")
+    code, output = typed(f"new {starter} 'my designs/first try'")
     assert code == 0 and "\n2 passed in " in output and "warning" not in output
     assert output.count("assumed: ") <= 2
     most_steps = 12 if starter == "pipeline" else 8  # each of its stages runs to its end
     trace, without, browse = proposed(output)
-    code, output = run(trace)
+    code, output = typed(trace)
     steps = re.search(r"(?:fails|blocks) after (\d+) steps, as expected", output)
     assert code == 0 and steps and int(steps[1]) <= most_steps
-    code, output = run(without)
+    code, output = typed(without)
     assert code == 1 and "FAIL  " in output
     assert browse == "browse 'my designs/first try.model' correct"
-    assert run("format --check 'my designs'")[0] == 0
+    assert typed("format --check 'my designs'")[0] == 0
     file = modelcheck.load("my designs/first try")
     assert file.protocol == "FirstTry" and file.reachable
 
 
 def test_a_new_file_may_have_the_name_of_a_library_file_that_it_imports() -> None:
     assert 'import "sql.model"' in text_of("payment")
-    assert run("new payment sql")[0] == 0
+    assert typed("new payment sql")[0] == 0
 
 
 def test_the_command_can_be_repeated_until_the_file_is_edited() -> None:
-    assert run("new lock")[0] == 0
-    code, output = run("new lock")
+    assert typed("new lock")[0] == 0
+    code, output = typed("new lock")
     assert code == 0 and "\n2 passed in " in output
     assert output.startswith("lock.model already contains this starter\n")
     Path("lock.model").write_text(text_of("lock") + "# mine\n", "utf-8")
-    assert run("new lock")[0] == 2
+    assert typed("new lock")[0] == 2
 
 
 def test_every_starter_is_offered_and_is_short() -> None:
@@ -77,7 +77,7 @@ def test_every_starter_is_offered_and_is_short() -> None:
     assert {path.stem for path in folder.iterdir()} == set(STARTERS)
     for starter in STARTERS:
         assert 35 <= text_of(starter).count("\n") <= 75
-        assert starter in run("new --help")[1]
+        assert starter in typed("new --help")[1]
 
 
 @pytest.mark.parametrize(
@@ -93,15 +93,15 @@ def test_the_protocol_is_called_after_the_file_where_it_can_be(stem: str, name: 
 def test_a_file_is_never_replaced() -> None:
     Path("lock.model").write_text("mine", "utf-8")
     for call in ("new lock", "new lease lock", "new lock ."):
-        code, output = run(call)
+        code, output = typed(call)
         assert code == 2 and "cannot write `lock.model`: the file already exists" in output
     assert Path("lock.model").read_text("utf-8") == "mine"
-    assert run(re.findall(r"`modelcheck (.*)`", output)[0])[0] == 0
+    assert typed(re.findall(r"`modelcheck (.*)`", output)[0])[0] == 0
 
 
 def test_a_file_that_cannot_be_written_is_refused() -> None:
     Path("plain").touch()
-    code, output = run("new lock plain/lock.model")
+    code, output = typed("new lock plain/lock.model")
     assert code == 2 and "error[unwritable-file]" in output
 
 
@@ -114,7 +114,7 @@ def test_a_file_that_cannot_be_written_is_refused() -> None:
     ],
 )
 def test_without_a_starter_and_a_terminal_the_starters_are_listed(call: str, said: str) -> None:
-    code, output = run(call)
+    code, output = typed(call)
     assert code == 2 and said in output and not os.listdir()
     assert re.findall(r"^  (\w+)  +[A-Z]", output, re.MULTILINE) == list(STARTERS)
 
@@ -136,9 +136,9 @@ def test_in_a_terminal_it_asks_until_it_has_a_starter() -> None:
 
 
 def test_alone_it_shows_three_commands_that_work_and_is_no_success() -> None:
-    code, output = run("")
+    code, output = typed("")
     assert code == 2
-    assert [run(each)[0] for each in proposed(output)] == [0, 0, 0]
+    assert [typed(each)[0] for each in proposed(output)] == [0, 0, 0]
 
 
 @pytest.mark.parametrize(
@@ -148,23 +148,23 @@ def test_alone_it_shows_three_commands_that_work_and_is_no_success() -> None:
 )  # fmt: skip
 def test_a_file_in_place_of_a_command_is_checked(call: str) -> None:
     Path("mine.model").write_text(text_of("lock"), "utf-8")
-    assert run(f"{call} --engine reference") == run(f"check {call} --engine reference")
+    assert typed(f"{call} --engine reference") == typed(f"check {call} --engine reference")
 
 
 def test_a_command_wins_over_a_file_of_its_name() -> None:
     Path("explain.model").touch()
-    assert run("explain --list")[0] == 0
+    assert typed("explain --list")[0] == 0
 
 
 def test_a_mistyped_word_is_compared_with_commands_and_files() -> None:
     Path("payment.model").touch()
-    assert run("chekc payment") == (2, "no command or file `chekc`; did you mean `check`?")
-    assert run("paymnet") == (2, "no command or file `paymnet`; did you mean `payment`?")
-    assert run("zzz") == (2, "no command or file `zzz`")
+    assert typed("chekc payment") == (2, "no command or file `chekc`; did you mean `check`?")
+    assert typed("paymnet") == (2, "no command or file `paymnet`; did you mean `payment`?")
+    assert typed("zzz") == (2, "no command or file `zzz`")
 
 
 def test_the_help_begins_with_new_and_has_every_command_once() -> None:
-    listed = re.findall(r"^  ([a-z][a-z-]+)  ", run("--help")[1], re.MULTILINE)
+    listed = re.findall(r"^  ([a-z][a-z-]+)  ", typed("--help")[1], re.MULTILINE)
     assert listed[0] == "new" and sorted(listed) == sorted(program.commands)
 
 
@@ -174,8 +174,8 @@ def test_the_help_begins_with_new_and_has_every_command_once() -> None:
 def test_a_file_without_checks_is_given_one_to_copy() -> None:
     text = text_of("lease").partition("\ncheck ")[0].replace("TOKEN: int = 3", "TOKEN: int")
     Path("mine.model").write_text(text, "utf-8")
-    code, output = run("mine.model")
+    code, output = typed("mine.model")
     check = output.split("\n\n")[1].replace("\n" + " " * 10, "\n").strip()
     assert (code, check) == (2, "check small\n  MAX_TOKEN = ..., Node = 2\n  expect holds")
     Path("mine.model").write_text(f"{text}\n{check.replace('...', '2')}\n", "utf-8")
-    assert run("mine.model")[0] == 0
+    assert typed("mine.model")[0] == 0

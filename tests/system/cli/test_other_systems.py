@@ -8,9 +8,8 @@ import sys
 from pathlib import Path, PureWindowsPath
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
+from tests.command import run
 
 LAMP = """\
 ## Überall gleich: ∀
@@ -36,7 +35,7 @@ def test_a_record_stays_in_its_folder_whatever_a_path_begins_with(
 ) -> None:
     monkeypatch.setattr("modelcheck.commands.record.PurePath", PureWindowsPath)
     (model := tmp_path / "lamp.model").write_text(LAMP, "utf-8")
-    CliRunner().invoke(program, ["record", str(model), "--into", str(tmp_path / "into")])
+    run("record", str(model), "--into", str(tmp_path / "into"))
     assert tmp_path.joinpath("into", *tmp_path.parts[1:], "lamp", "one.json").exists()
 
 

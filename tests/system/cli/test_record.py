@@ -5,10 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner, Result
 
-from modelcheck.cli import program
 from modelcheck.loading import shipped
+from tests.command import Ran, run
 
 STORE = """\
 ## A store: it takes what is newer.
@@ -65,8 +64,10 @@ def store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return path
 
 
-def call(*arguments: str) -> Result:
-    return CliRunner().invoke(program, arguments, standalone_mode=False)
+def call(*arguments: str) -> Ran:
+    ran = run(*arguments)
+    assert ran.usage_error is None
+    return ran
 
 
 def change(store: Path, old: str, new: str) -> None:
@@ -78,10 +79,8 @@ def change(store: Path, old: str, new: str) -> None:
 @pytest.fixture
 def recorded(store: Path) -> Path:
     result = call("record", "store")
-    assert result.output.endswith("\nrecorded 2 counterexamples\n3 passed in 0.0 s\n"), (
-        result.output
-    )
-    assert result.return_value == 0
+    assert result.both.endswith("\nrecorded 2 counterexamples\n3 passed in 0.0 s\n"), result.both
+    assert result.code == 0
     return Path("counterexamples")
 
 
@@ -102,12 +101,12 @@ def test_each_failing_check_has_a_trace_a_page_and_a_line_in_the_index(recorded:
 
 def test_what_was_recorded_fits(recorded: Path) -> None:
     result = call("replay", "counterexamples")
-    assert result.output.splitlines() == [
+    assert result.both.splitlines() == [
         "PASS  store lazy  Full livelocks, as recorded",
         "PASS  store untested  NeverFalls fails, as recorded",
         "2 passed in 0.0 s",
     ]
-    assert result.return_value == 0
+    assert result.code == 0
 
 
 @pytest.mark.parametrize(
@@ -137,20 +136,20 @@ def test_a_change_of_the_protocol_is_named(
 ) -> None:
     change(store, old, new)
     result = call("replay", "counterexamples/store/untested.json")
-    assert said in result.output
-    assert result.return_value == (0 if said == "PASS" else 1)
+    assert said in result.both
+    assert result.code == (0 if said == "PASS" else 1)
 
 
 def test_a_guard_in_the_way_is_shown_with_its_values(recorded: Path, store: Path) -> None:
     change(store, "or not TESTS", "")
-    output = call("replay", "counterexamples/store/untested.json").output
+    output = call("replay", "counterexamples/store/untested.json").both
     assert "disabled: take(Write(1))" in output
     assert "when w.number >= store.last" in output
 
 
 def test_a_livelock_that_is_none_any_more_is_told(recorded: Path, store: Path) -> None:
     change(store, "\naction send", "\nfair action send")
-    output = call("replay", "counterexamples/store/lazy.json").output
+    output = call("replay", "counterexamples/store/lazy.json").both
     assert "FAIL  store lazy  `Full` now holds; the record says `livelocks`" in output
 
 
@@ -158,7 +157,7 @@ def test_what_fails_no_more_is_removed_when_the_file_is_recorded_again(
     recorded: Path, store: Path
 ) -> None:
     change(store, "GOAL = 2\n  expect Full livelocks", "expect holds")
-    assert "\nrecorded 1 counterexample\n" in call("record", "store").output
+    assert "\nrecorded 1 counterexample\n" in call("record", "store").both
     assert not list(recorded.glob("store/lazy.*"))
     assert "lazy" not in (recorded / "README.md").read_text("utf-8")
 
@@ -166,8 +165,8 @@ def test_what_fails_no_more_is_removed_when_the_file_is_recorded_again(
 def test_what_was_not_decided_stays_as_it_was_recorded(recorded: Path, store: Path) -> None:
     before = (recorded / "store/untested.json").read_text("utf-8")
     result = call("record", "store", "--seconds", "0")
-    assert result.return_value == 3
-    assert result.output.endswith("\nnot recorded: tested, untested, lazy\n3 undecided in 0.0 s\n")
+    assert result.code == 3
+    assert result.both.endswith("\nnot recorded: tested, untested, lazy\n3 undecided in 0.0 s\n")
     assert (recorded / "store/untested.json").read_text("utf-8") == before
 
 
@@ -177,10 +176,10 @@ def test_files_that_are_no_records_are_left_alone(store: Path) -> None:
     for path in notes:
         path.write_text("[]", encoding="utf-8")
     result = call("record", "store.model", "--into", ".")
-    assert "`README.md` would be overwritten" in result.output
-    assert result.return_value == 2
+    assert "`README.md` would be overwritten" in result.both
+    assert result.code == 2
     notes.pop().unlink()
-    assert call("record", "store.model", "untested", "--into", ".").return_value == 0
+    assert call("record", "store.model", "untested", "--into", ".").code == 0
     assert [path.read_text("utf-8") for path in notes] == ["[]", "[]"]
     assert Path("store/untested.md").exists()
 
@@ -190,9 +189,9 @@ def test_nothing_is_written_outside_of_the_directory(
 ) -> None:
     Path("inside").mkdir()
     monkeypatch.chdir("inside")
-    assert call("record", "../store", "untested").return_value == 0
+    assert call("record", "../store", "untested").code == 0
     assert Path("counterexamples/store/untested.json").exists()
-    assert call("replay", "counterexamples").return_value == 0
+    assert call("replay", "counterexamples").code == 0
 
 
 def test_records_are_replayed_with_the_files_that_lie_with_them(
@@ -204,9 +203,9 @@ def test_records_are_replayed_with_the_files_that_lie_with_them(
     elsewhere.mkdir(parents=True)
     monkeypatch.chdir(elsewhere)
     for where in (here, Path("../..") / here.name, here / "store" / "lazy.json"):
-        assert call("replay", str(where)).return_value == 0
+        assert call("replay", str(where)).code == 0
     Path("store.model").write_text("protocol Other\n\nstate\n  a\n    b: bool = true\n", "utf-8")
-    assert call("replay", str(here)).return_value == 0
+    assert call("replay", str(here)).code == 0
 
 
 def test_a_record_without_its_file_says_where_that_was_looked_for(
@@ -215,9 +214,9 @@ def test_a_record_without_its_file_says_where_that_was_looked_for(
     alone = recorded.rename(tmp_path_factory.mktemp("elsewhere") / "kept")
     monkeypatch.chdir(alone / "store")
     result = call("replay", "lazy.json")
-    assert result.return_value == 1
+    assert result.code == 1
     said = "no file `store` in the record's parent directories or in the current directory"
-    assert result.output == f"FAIL  store lazy  {said}\n1 failed in 0.0 s\n"
+    assert result.both == f"FAIL  store lazy  {said}\n1 failed in 0.0 s\n"
 
 
 def test_a_shipped_file_does_not_stand_in_for_the_lost_model_of_a_record(
@@ -227,30 +226,30 @@ def test_a_shipped_file_does_not_stand_in_for_the_lost_model_of_a_record(
     store.rename("installed/store.model")
     monkeypatch.setattr(shipped, "protocols_directory", Path("installed").absolute)
     result = call("replay", "counterexamples")
-    assert result.return_value == 1
-    assert "no file `store`" in result.output
+    assert result.code == 1
+    assert "no file `store`" in result.both
 
 
 def test_a_directory_of_records_does_not_hide_the_model_of_its_name(store: Path) -> None:
-    assert call("record", "store", "untested", "--into", ".").return_value == 0
-    assert "Full livelocks" in call("trace", "store", "lazy").output
+    assert call("record", "store", "untested", "--into", ".").code == 0
+    assert "Full livelocks" in call("trace", "store", "lazy").both
 
 
 def test_a_directory_that_cannot_be_written_is_refused(store: Path) -> None:
     Path("file").write_text("", encoding="utf-8")
     result = call("record", "store", "untested", "--into", "file/inside")
-    assert "error[unwritable-file]: cannot write" in result.output
-    assert result.return_value == 2
+    assert "error[unwritable-file]: cannot write" in result.both
+    assert result.code == 2
 
 
 def test_what_does_not_come_out_as_expected_is_not_recorded(store: Path) -> None:
     change(store, "fails in 4 steps", "fails in 5 steps")
     result = call("record", "store", "untested", "--into", "kept")
-    assert result.return_value == 1
-    assert result.output.endswith("\nnot recorded: untested\n1 failed in 0.0 s\n")
+    assert result.code == 1
+    assert result.both.endswith("\nnot recorded: untested\n1 failed in 0.0 s\n")
     assert not list(Path("kept").rglob("*.json"))
     both = call("record", "store", "untested", "lazy", "--into", "kept")
-    assert "\nrecorded 1 counterexample; not recorded: untested\n" in both.output
+    assert "\nrecorded 1 counterexample; not recorded: untested\n" in both.both
 
 
 @pytest.mark.parametrize(
@@ -268,13 +267,13 @@ def test_a_record_that_was_spoiled_is_refused(recorded: Path, old: str, new: str
     assert old in text
     path.write_text(text.replace(old, new, 1), encoding="utf-8")
     result = call("replay", path.as_posix())
-    assert "something is missing or misplaced in it" in result.output
-    assert result.return_value == 2
+    assert "something is missing or misplaced in it" in result.both
+    assert result.code == 2
 
 
 def test_a_folder_with_the_name_of_a_record_is_passed_over(recorded: Path) -> None:
     (recorded / "store/odd.json").mkdir()
-    assert call("record", "store").return_value == 0
+    assert call("record", "store").code == 0
 
 
 @pytest.mark.parametrize(
@@ -284,8 +283,8 @@ def test_a_folder_with_the_name_of_a_record_is_passed_over(recorded: Path) -> No
 def test_what_is_no_record_is_refused(store: Path, text: str) -> None:
     Path("odd.json").write_text(text, encoding="utf-8")
     result = call("replay", "odd.json")
-    assert "error[not-recorded]: cannot replay `odd.json`" in result.output
-    assert result.return_value == 2
+    assert "error[not-recorded]: cannot replay `odd.json`" in result.both
+    assert result.code == 2
 
 
 # --- witnesses -------------------------------------------------------------------------
@@ -308,14 +307,14 @@ check named like untested
 @pytest.fixture
 def witnessed(store: Path) -> Path:
     store.write_text(store.read_text("utf-8") + WITNESSES, encoding="utf-8")
-    assert "\nrecorded 3 counterexamples, 3 witnesses\n" in call("record", "store").output
+    assert "\nrecorded 3 counterexamples, 3 witnesses\n" in call("record", "store").both
     return Path("counterexamples")
 
 
 def test_witnesses_are_kept_of_the_first_check_that_holds_and_where_they_are_listed(
     witnessed: Path,
 ) -> None:
-    assert call("replay", "counterexamples").output.splitlines()[:4] == [
+    assert call("replay", "counterexamples").both.splitlines()[:4] == [
         "PASS  store lazy  Full livelocks, as recorded",
         "PASS  store named  NeverFalls fails, Taken is reached, as recorded",
         "PASS  store tested  Overtaken is reached, Taken is reached, as recorded",
@@ -328,7 +327,7 @@ def test_witnesses_are_kept_of_the_first_check_that_holds_and_where_they_are_lis
 
 
 def test_which_check_has_the_witnesses_does_not_depend_on_the_call(witnessed: Path) -> None:
-    assert "\nrecorded 0 counterexamples\n" in call("record", "store", "again").output
+    assert "\nrecorded 0 counterexamples\n" in call("record", "store", "again").both
 
 
 @pytest.mark.parametrize(
@@ -337,5 +336,5 @@ def test_which_check_has_the_witnesses_does_not_depend_on_the_call(witnessed: Pa
 def test_a_witness_that_leads_there_no_more_is_told(witnessed: Path, store: Path, new: str) -> None:
     change(store, "reachable Taken\n  store.last == 1", new)
     result = call("replay", "counterexamples/store/tested.json")
-    assert "its last step no longer reaches `Taken`" in result.output
-    assert result.return_value == 1
+    assert "its last step no longer reaches `Taken`" in result.both
+    assert result.code == 1

@@ -8,14 +8,13 @@ from pathlib import Path
 
 import pytest
 from attrs import evolve
-from click.testing import CliRunner
 
 from modelcheck.checking import smaller_instances
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.model.limits import INTERRUPTION, Limits
 from modelcheck.model.settings import Settings
 from modelcheck.results.outcome import Outcome, Proposal
+from tests.command import run
 from tests.searching import plain_search
 
 SWITCHES = """protocol Switches
@@ -40,8 +39,8 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def call(*words: str) -> tuple[int, str]:
-    done = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
-    return done.return_value, done.stdout
+    done = run(*words)
+    return done.code, done.out
 
 
 def check(*options: str, more: str = "", expect: str = "holds") -> str:

@@ -8,9 +8,8 @@ import shutil
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
+from tests.command import run
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -22,7 +21,7 @@ def block(page: str, kind: str) -> str:
 
 
 def output(*words: object) -> str:
-    return CliRunner().invoke(program, [str(word) for word in words]).stdout
+    return run(*[str(word) for word in words]).out
 
 
 def test_the_axes_are_those_of_the_shipped_matrix() -> None:

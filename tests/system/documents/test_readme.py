@@ -21,7 +21,7 @@ from pathlib import Path
 import pytest
 from attrs import frozen
 
-from tests.command import run_interleaved
+from tests.command import run
 from tests.markers import nightly_if
 from tests.stopped_clock import STOPPED_TIME
 
@@ -100,11 +100,11 @@ def commands(documents: list[Path] = DOCUMENTS) -> list[Command]:
     return found
 
 
-def run(command: Command) -> tuple[str, int]:
+def execute(command: Command) -> tuple[str, int]:
     match command.words:
         case [_, "-m", "modelcheck", *arguments]:
-            ran, output = run_interleaved(*arguments, cwd=ROOT, NO_COLOR="1")
-            return output, ran.code
+            ran = run(*arguments, cwd=ROOT, NO_COLOR="1")
+            return ran.both, ran.code
         case _:
             return run_in_a_process(command)
 
@@ -171,7 +171,7 @@ def test_a_command_prints_what_the_document_shows(session: list[Command], accept
             if path.is_dir():
                 shutil.rmtree(path)
     for command in session:
-        output, code = run(command)
+        output, code = execute(command)
         place = f"{command.document}:{command.line}"
         assert code == command.code, f"{place}\n{output}"
         if same(command.output, output):

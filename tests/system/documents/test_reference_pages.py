@@ -8,13 +8,13 @@ from pathlib import Path
 
 import pytest
 import yaml
-from click.testing import CliRunner
 
 import modelcheck
 from modelcheck.cli import program
 from modelcheck.report.help.markdown_source import FENCED
 from modelcheck.report.help.reference_pages import BY_SECTION, WHOLE
 from modelcheck.resolve.symbols.builtins import BUILTINS
+from tests.command import run
 
 from .test_language_page import ROOT, Chapter, chapters, checked
 
@@ -32,9 +32,9 @@ CORRECT = Path(__file__).with_name("mistakes.model")
 
 
 def explain(*words: str) -> str:
-    result = CliRunner().invoke(program, ["explain", *words])
-    assert result.exit_code == 0, result.output
-    return result.output
+    result = run("explain", *words)
+    assert result.code == 0, result.both
+    return result.both
 
 
 def test_the_skill_is_short_and_stands_alone() -> None:
@@ -86,9 +86,7 @@ def test_an_example_passes_its_checks(chapter: Chapter, tmp_path: Path) -> None:
 def test_the_proof_on_the_syntax_sheet_succeeds(tmp_path: Path) -> None:
     (chapter,) = (each for each in chapters((SYNTAX,)) if each.title == "Proofs")
     (path := tmp_path / "example.model").write_text(chapter.text, "utf-8")
-    assert (
-        CliRunner().invoke(program, ["prove", str(path)], standalone_mode=False).return_value == 0
-    )
+    assert run("prove", str(path)).code == 0
 
 
 def test_the_syntax_sheet_shows_every_keyword_and_built_in_function() -> None:

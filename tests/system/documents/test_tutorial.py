@@ -15,10 +15,8 @@ from functools import partial
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
-from tests.command import run_interleaved
+from tests.command import run
 
 from .elision import updated
 from .test_readme import BLOCK, ROOT, blocks, same
@@ -47,14 +45,14 @@ def changed(text: str, diff: str) -> str:
     return text
 
 
-def run(command: re.Match[str]) -> str:
+def transcript(command: re.Match[str]) -> str:
     """The command as the page should show it."""
     words = shlex.split(command["words"])
-    done = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
+    done = run(*words)
     output = command["output"]
-    if not same(output, done.output):
-        output = updated(output, done.output)
-    code = f"$ echo $?\n{done.return_value}\n" if done.return_value else ""
+    if not same(output, done.both):
+        output = updated(output, done.both)
+    code = f"$ echo $?\n{done.code}\n" if done.code else ""
     return f"{command['call']}{output}{code}"
 
 
@@ -62,7 +60,7 @@ def follow(file: Path, block: re.Match[str]) -> str:
     """Do what the block says; the block as the page should show it."""
     kind, text = block["kind"], block["text"]
     if kind == "console":
-        return f"```console\n{COMMAND.sub(run, text)}```"
+        return f"```console\n{COMMAND.sub(transcript, text)}```"
     before = file.read_text("utf-8") if file.exists() else ""
     if kind == "diff":
         file.write_text(changed(before, text), "utf-8")
@@ -103,7 +101,7 @@ def test_the_pipeline_in_the_readme_is_that_of_its_file() -> None:
 def test_the_picture_in_the_readme_is_that_of_its_example(tmp_path: Path, accept: bool) -> None:
     ((_, _, model),) = blocks("model", [README])
     (tmp_path / ELECTION).write_text(model, "utf-8")
-    ran, _ = run_interleaved("trace", str(ELECTION), "--svg", "run.svg", cwd=tmp_path)
+    ran = run("trace", str(ELECTION), "--svg", "run.svg", cwd=tmp_path)
     assert ran.code == 1
     drawn = (tmp_path / "run.svg").read_text("utf-8")
     shown = ROOT / "docs" / "images" / "election.svg"

@@ -11,14 +11,13 @@ from typing import Any
 
 import psutil
 import pytest
-from click.testing import CliRunner
 from lsprotocol import types as lsp
 from pygls.exceptions import JsonRpcException
 from pygls.uris import to_fs_path
 
-from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
 from modelcheck.loading import loader, shipped
+from tests.command import run
 from tests.markers import nightly_after
 from tests.unit.report.diagnostics.documents import MAIN, examples, spelled, write_files
 
@@ -104,9 +103,9 @@ def shown(editor: Editor, folder: Path) -> set[tuple[Any, ...]]:
 
 def told(path: Path, command: str = "check") -> set[tuple[Any, ...]]:
     """The diagnostics of the command line, in the same form."""
-    result = CliRunner().invoke(program, [command, str(path), "--format", "json"])
+    result = run(command, str(path), "--format", "json")
     found = set()
-    for each in json.loads(result.stdout)["diagnostics"]:
+    for each in json.loads(result.out)["diagnostics"]:
         start = {"line": 1, "column": 1}
         place = each["primary"] or {"file": path, **start, "end": start}
         source = loader.read_source(file := Path(place["file"]).absolute())
@@ -142,9 +141,9 @@ def test_what_takes_a_search_is_at_the_same_place_after_a_run(
 ) -> None:
     text = bad_example(id, tmp_path)
     path = saved(editor, tmp_path / MAIN, text)
-    run = lsp.Command("", "modelcheck.run", arguments=[path.as_uri(), ""])
-    editor.wait(editor.click(run))
-    report = CliRunner().invoke(program, ["check", str(path)]).output
+    command = lsp.Command("", "modelcheck.run", arguments=[path.as_uri(), ""])
+    editor.wait(editor.click(command))
+    report = run("check", str(path)).both
     wanted = re.findall(r"^\w+\[([\w-]+)\].*\n(?: *--> .*:(\d+):(\d+))?", report, re.MULTILINE)
     found = [
         (each.code, str(each.range.start.line + 1), str(each.range.start.character + 1))
@@ -306,11 +305,11 @@ def test_the_outline_has_declarations_with_their_parts(editor: Editor, leader: P
 def test_a_lens_shows_verdict_and_picture_until_the_next_edit(editor: Editor, leader: Path) -> None:
     text = LEADER.replace("when w.token >= store.fence", "when true")
     editor.write(leader, text)
-    (run,) = lenses(editor, leader, "fenced")
-    editor.wait(editor.click(run))
+    (command,) = lenses(editor, leader, "fenced")
+    editor.wait(editor.click(command))
     assert editor.messages == ["save leader.model first: a check reads the file from disk"]
     leader.write_text(text, "utf-8")
-    editor.wait(editor.click(run))
+    editor.wait(editor.click(command))
     verdict, picture = lenses(editor, leader, "fenced")
     assert verdict.title.startswith("FAIL expected to hold, but")
     assert "step" in editor.ids(leader)
@@ -338,8 +337,8 @@ def test_a_run_blocks_nothing_and_is_never_green_if_stopped(
     endless = USER.replace("0..4", "0..1000000000000").replace(":= 2", "+= 1")
     (tmp_path / "library.model").write_text(LIBRARY)
     path = saved(editor, tmp_path / "user.model", endless)
-    (run,) = lenses(editor, path, "small")
-    refreshes, answer = editor.refreshes, editor.click(run)
+    (command,) = lenses(editor, path, "small")
+    refreshes, answer = editor.refreshes, editor.click(command)
     editor.until(lambda: editor.refreshes > refreshes)
     (stop,) = lenses(editor, path, "small")
     assert stop.title == "Running: stop" and not answer.done()

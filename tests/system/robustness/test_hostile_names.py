@@ -8,13 +8,12 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 from cmarkgfm import github_flavored_markdown_to_html
 from cmarkgfm.cmark import Options
 
-from modelcheck.cli import program
 from modelcheck.report import markup
 from modelcheck.text import command_line
+from tests.command import run
 
 pytestmark = pytest.mark.skipif(os.name == "nt", reason="Windows allows no such names")
 
@@ -66,9 +65,10 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 def output_of(line: str) -> str:
     words = [word.replace("FILE", FILE).replace("NAME", NAME) for word in line.split()]
-    result = CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
-    assert result.return_value in (0, 1, 2, 3), result.output
-    return result.output
+    result = run(*words)
+    assert result.usage_error is None
+    assert result.code in (0, 1, 2, 3), result.both
+    return result.both
 
 
 def assert_harmless(text: str) -> None:

@@ -8,13 +8,12 @@ import sys
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck import describe
-from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
 from modelcheck.loading import import_paths, loader, shipped
 from modelcheck.lsp.workspace import Workspace
+from tests.command import run
 
 pytestmark = pytest.mark.skipif(sys.platform == "win32", reason="needs links and named pipes")
 
@@ -87,9 +86,9 @@ def test_a_record_cannot_name_another_kind_of_file(folder: Path) -> None:
     record = json.loads(RECORD.read_text("utf-8")) | {"file": "secret.env"}
     (folder / "record.json").write_text(json.dumps(record), "utf-8")
     arguments = ["replay", str(folder / "record.json")]
-    result = CliRunner().invoke(program, arguments, standalone_mode=False)
-    assert result.return_value == 1
-    assert "`secret.env` is not a `.model` file" in result.output
+    result = run(*arguments)
+    assert result.code == 1
+    assert "`secret.env` is not a `.model` file" in result.both
 
 
 def test_a_link_that_is_named_like_a_model_is_rejected_unread(folder: Path) -> None:

@@ -17,9 +17,7 @@ from pathlib import Path
 
 import pytest
 from attrs import evolve
-from click.testing import CliRunner, Result
 
-from modelcheck.cli import program
 from modelcheck.commands import console
 from modelcheck.interpreter.choices import subsets
 from modelcheck.loading import loader
@@ -40,6 +38,7 @@ from modelcheck.results.reasons import NoTimeForTrace
 from modelcheck.running import runner
 from modelcheck.running.search import ENGINES
 from modelcheck.running.simulation import run_simulation
+from tests.command import Ran, run
 from tests.in_process import InProcess
 from tests.searching import plain_search
 from tests.system.robustness.endless import (
@@ -82,10 +81,10 @@ def check_of(text: str) -> Check:
     return loader.load("endless.model")["it"]
 
 
-def command(text: str, name: str, *arguments: str) -> Result:
+def command(text: str, name: str, *arguments: str) -> Ran:
     Path("endless.model").write_text(text, encoding="utf-8")
     words = [name, "endless.model", *arguments]
-    return CliRunner().invoke(program, words, standalone_mode=False, catch_exceptions=False)
+    return run(*words)
 
 
 def once_stored(states: int) -> Progress:
@@ -272,15 +271,15 @@ FLIP = endless.protocol(
 )
 def test_every_command_ends_undecided(words: str, limit: str, no_grace) -> None:
     text = FLIP.replace("\nstate\n", "\naxis ON: bool\n\nstate\n") + "  ON = true\n"
-    assert command(text, *words.split(), limit, "0.2").return_value == 3
+    assert command(text, *words.split(), limit, "0.2").code == 3
 
 
 @pytest.mark.parametrize("limit", ["--seconds", "--total-seconds"])
 @pytest.mark.parametrize("text", CONSTANTS.values(), ids=CONSTANTS)
 def test_a_limit_ends_the_evaluation_of_constants(text: str, limit: str, no_grace) -> None:
     result = command(text, "check", limit, "0.1")
-    assert result.return_value == 3
-    assert f"stopped by {limit}" in result.output
+    assert result.code == 3
+    assert f"stopped by {limit}" in result.both
 
 
 @pytest.mark.parametrize("format_", ["text", "json"])
@@ -292,16 +291,16 @@ def test_a_violation_is_reported_without_an_explanation_that_takes_too_long(
     monkeypatch.setattr(violation, "blame", lambda _, frame: real(slow, frame))
     text = endless.protocol("invariant Low\n  s.x > 0")
     result = command(text, "check", "--engine=reference", "--seconds=0.5", "--format", format_)
-    assert result.return_value == 1
-    assert "no time was left to explain it" in result.output
-    assert format_ == "text" or json.loads(result.stdout)
+    assert result.code == 1
+    assert "no time was left to explain it" in result.both
+    assert format_ == "text" or json.loads(result.out)
 
 
 def test_a_record_is_kept_if_there_is_no_time_for_the_trace(no_grace) -> None:
     text = endless.SLOW_TRACE.replace("expect holds", "expect Low fails")
-    assert command(text.replace("1..16", "1..2"), "record").return_value == 0
+    assert command(text.replace("1..16", "1..2"), "record").code == 0
     before = {path: path.read_bytes() for path in Path("counterexamples").rglob("it.*")}
-    assert before and "not recorded: it" in command(text, "record", "--seconds", "0.3").output
+    assert before and "not recorded: it" in command(text, "record", "--seconds", "0.3").both
     assert {path: path.read_bytes() for path in before} == before
 
 

@@ -11,11 +11,11 @@ from pathlib import Path
 from urllib.parse import unquote
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck.cli import program
 from modelcheck.commands.record import known
 from modelcheck.report.help import explanations
+from tests.command import run
 from tests.system.browse.conftest import browser, tab  # noqa: F401
 
 mkdocs_config = pytest.importorskip("mkdocs.config")
@@ -81,7 +81,7 @@ def test_the_reference_has_every_option_and_diagnostic(site: Path) -> None:
 
 
 def test_llms_txt_is_the_skill(site: Path) -> None:
-    printed = CliRunner().invoke(program, ["explain", "skill"]).output
+    printed = run("explain", "skill").both
     assert printed.startswith("---\nname: modelcheck\n")
     assert (site / "llms.txt").read_text("utf-8") == printed
 

@@ -6,11 +6,10 @@ import json
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner, Result
 
-from modelcheck.cli import program
 from modelcheck.loading import loader
 from modelcheck.model.settings import Settings
+from tests.command import Ran, run
 
 
 def protocol(
@@ -44,11 +43,11 @@ check c
 """
 
 
-def grow(text: str, *options: str) -> Result:
+def grow(text: str, *options: str) -> Ran:
     """Every protocol here fails or has nothing to raise, so the time never runs out."""
     Path("terms.model").write_text(text, "utf-8")
     call = ["check", "terms.model", "--grow", "1000s", "-j", "1", *options]
-    return CliRunner().invoke(program, call, standalone_mode=False, catch_exceptions=False)
+    return run(*call)
 
 
 @pytest.fixture(autouse=True)
@@ -70,10 +69,10 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 )
 def test_a_flaw_behind_a_bound_is_found(parts: dict[str, str]) -> None:
     result = grow(protocol(**parts), "--engine", "reference")
-    assert result.return_value == 1
-    assert "also holds for MAX <= 3\n" in result.output
-    assert "FAILS for MAX = 4: Early fails" in result.output
-    assert "not increased" not in result.output
+    assert result.code == 1
+    assert "also holds for MAX <= 3\n" in result.both
+    assert "FAILS for MAX = 4: Early fails" in result.both
+    assert "not increased" not in result.both
 
 
 COUNTER = """\
@@ -140,9 +139,9 @@ def test_a_parameter_is_either_raised_or_left_alone(guard: str, more: str, raise
 def test_the_parameters_that_were_left_alone_are_named(guard: str, value: int) -> None:
     text, setting = protocol(guard=guard), f"-DMAX={value}"
     result = grow(text, setting)
-    assert result.return_value == 0
-    assert "nothing to grow" in result.output and "not increased: MAX;" in result.output
-    (file,) = json.loads(grow(text, setting, "--format", "json").output)["files"]
+    assert result.code == 0
+    assert "nothing to grow" in result.both and "not increased: MAX;" in result.both
+    (file,) = json.loads(grow(text, setting, "--format", "json").both)["files"]
     assert file["checks"][0]["larger_instances"]["not_increased"] == ["MAX"]
 
 
@@ -184,17 +183,17 @@ def test_a_runtime_error_in_a_larger_instance_is_a_failure(
     variable: str, update: str, kind: str
 ) -> None:
     result = grow(POOL.format(variable, update))
-    assert result.return_value == 1
-    assert "also holds for Client <= 3" in result.output
-    assert f"FAILS for Client = 4: {kind} after 4 steps" in result.output
+    assert result.code == 1
+    assert "also holds for Client <= 3" in result.both
+    assert f"FAILS for Client = 4: {kind} after 4 steps" in result.both
 
 
 def test_an_instance_that_is_rejected_has_no_verdict() -> None:
     result = grow(protocol(guard="node.term < MAX").replace("MAX: int", "MAX: 1..3"))
-    assert result.return_value == 0
-    assert "no verdict for MAX = 4 or larger" in result.output
+    assert result.code == 0
+    assert "no verdict for MAX = 4 or larger" in result.both
 
 
 def test_an_instance_with_too_many_states_was_cut_short() -> None:
     result = grow(protocol(guard="node.term < MAX"), "--states", "4")
-    assert "no verdict for MAX = 3 or larger: the search was cut short (states: 4)" in result.output
+    assert "no verdict for MAX = 3 or larger: the search was cut short (states: 4)" in result.both

@@ -6,10 +6,8 @@ import json
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 from modelcheck.checking.nearest_enabled import first_taken, nearest_from
-from modelcheck.cli import program
 from modelcheck.diagnose.disabled import attempts
 from modelcheck.interpreter.frame import Frame
 from modelcheck.interpreter.terms import Evaluators
@@ -34,6 +32,7 @@ from modelcheck.model.values import Value, values_of
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from tests import corpus
+from tests.command import run
 
 FENCED = corpus.FENCED_LEADER
 NODE = Sort("Node", 2, "n")
@@ -104,10 +103,9 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def ask(*arguments: str) -> tuple[int, str]:
     words = ["why-not", "lamp.model", *arguments]
-    result = CliRunner().invoke(program, words, standalone_mode=False)
-    if isinstance(result.exception, Exception):
-        raise result.exception
-    return result.return_value, result.output
+    result = run(*words)
+    assert result.usage_error is None
+    return result.code, result.both
 
 
 def test_the_first_false_conjunct_is_marked_with_its_values(here: Path) -> None:
@@ -234,8 +232,8 @@ def test_a_question_that_cannot_be_asked(here: Path, arguments: tuple[str, ...],
 @pytest.mark.parametrize("name", ["fenced", "read_before_fence"])
 def test_the_attempts_are_the_enabled_instances_and_no_others(name: str) -> None:
     semantics = Semantics(loader.load(FENCED)[name].model)
-    run = explore(semantics, Limits(depth=7), lambda _: False)
-    for state in run.graph.states[::19]:
+    explored = explore(semantics, Limits(depth=7), lambda _: False)
+    for state in explored.graph.states[::19]:
         right = {
             (each.action.name, each.arguments)
             for each in semantics.successors(state)
@@ -254,18 +252,18 @@ def test_the_attempts_are_the_enabled_instances_and_no_others(name: str) -> None
 def test_the_nearest_state_is_the_first_of_a_plain_search() -> None:
     check = loader.load(FENCED)["fenced"]
     semantics = Semantics(check.model)
-    run = explore(semantics, Limits(), lambda _: False)
+    explored = explore(semantics, Limits(), lambda _: False)
     for action in check.model.actions:
         depths = [
-            run.graph.depths[number]
-            for number, state in enumerate(run.graph.states)
+            explored.graph.depths[number]
+            for number, state in enumerate(explored.graph.states)
             for each in semantics.successors(state)
             if each.action.name == action.name and each.after is not None
         ]
         anything = (None,) * len(action.binders)
         found = first_taken(check, action, anything, Limits()).trace
         assert (None if found is None else len(found.steps) - 1) == min(depths, default=None)
-        start = run.graph.states[0]
+        start = explored.graph.states[0]
         again, sure = nearest_from(semantics, start, action, anything, 100_000)
         assert sure and (again is None) is (found is None)
         if again is not None and found is not None:

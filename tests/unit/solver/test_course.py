@@ -11,9 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.model.deadline import Deadline
 from modelcheck.results.proof import Interrupted, ProofVerdict
 from modelcheck.results.query_subject import BaseCase
@@ -21,6 +19,7 @@ from modelcheck.running.proofs import run_proofs
 from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, Query, ask_all, build_query
+from tests.command import run
 
 from .test_instances import LATE
 from .tokens import PROOF, TOKENS, fencing, opened, tokens
@@ -37,8 +36,8 @@ def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 
 
 def prove(*arguments: str) -> tuple[int, str]:
-    result = CliRunner().invoke(program, ["prove", "-j", "1", *arguments], standalone_mode=False)
-    return result.return_value if result.exception is None else 130, result.stdout
+    result = run("prove", "-j", "1", *arguments)
+    return result.code, result.out
 
 
 def interrupt(*_: Any) -> None:
@@ -143,8 +142,12 @@ def test_an_interrupted_search_keeps_the_violations_that_it_has_found(
     monkeypatch.setattr("modelcheck.results.progress._BETWEEN_REPORTS_SECONDS", -1.0)
     with pytest.raises(Interrupted) as raised:
         run_proofs(opened(COUNTER), progress=told)
-    run = raised.value.proof_result.goal_results[0].counterexample
-    assert run is not None and (run.name, run.initial, len(run.trace.steps)) == ("Small", True, 3)
+    found = raised.value.proof_result.goal_results[0].counterexample
+    assert found is not None and (found.name, found.initial, len(found.trace.steps)) == (
+        "Small",
+        True,
+        3,
+    )
 
 
 def test_without_time_nothing_is_proved() -> None:

@@ -9,14 +9,13 @@ from typing import Any
 
 import pytest
 from attrs import define, field
-from click.testing import CliRunner, Result
 
 import modelcheck
-from modelcheck.cli import program
 from modelcheck.model.proof import Instances, Proof
 from modelcheck.results.proof import ProofResult
 from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
+from tests.command import Ran, run
 
 from .tokens import (
     PROOF,
@@ -61,14 +60,14 @@ def solver(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Solver:
     return played
 
 
-def prove(*arguments: str) -> Result:
-    result = CliRunner().invoke(program, ["prove", *arguments], standalone_mode=False)
-    assert result.exception is None or not isinstance(result.exception, Exception), result.output
+def prove(*arguments: str) -> Ran:
+    result = run("prove", *arguments)
+    assert result.usage_error is None
     return result
 
 
 def code(*arguments: str) -> int:
-    returned = prove(*arguments).return_value
+    returned = prove(*arguments).code
     assert isinstance(returned, int)
     return returned
 
@@ -86,7 +85,7 @@ def test_the_exit_code_says_what_came(
 
 def test_the_report_is_printed_with_the_command_that_repeats_it(solver: Solver) -> None:
     solver.answers = not_inductive()
-    shown = prove("tokens.model", "--query-seconds", "5", "--seed", "7").output
+    shown = prove("tokens.model", "--query-seconds", "5", "--seed", "7").both
     assert shown.startswith("FAIL  Fencing  not inductive; claimed for any Node, MAX")
     assert "reproduce: modelcheck prove --query-seconds 5 --seed 7 tokens.model Fencing" in shown
 
@@ -103,7 +102,7 @@ def test_what_is_set_on_the_command_line_is_no_longer_open(solver: Solver) -> No
     assert code("tokens.model", "-D", "MAX=1") == 0
     ((name, general),) = solver.general
     assert (name, general) == ("Fencing", ("Node",))
-    assert "error[unknown-setting]" in prove("tokens.model", "-D", "MOST=1").output
+    assert "error[unknown-setting]" in prove("tokens.model", "-D", "MOST=1").both
 
 
 def test_a_certificate_that_cannot_be_written_is_told(
@@ -114,8 +113,8 @@ def test_a_certificate_that_cannot_be_written_is_told(
 
     monkeypatch.setattr("modelcheck.proving.prove.prove", fail)
     result = prove("tokens.model", "--certificate", "out")
-    assert result.return_value == 2
-    assert "cannot write the certificate: no room in out" in result.output
+    assert result.code == 2
+    assert "cannot write the certificate: no room in out" in result.both
 
 
 def test_proofs_are_chosen_by_name(solver: Solver) -> None:
@@ -133,8 +132,8 @@ def test_of_a_directory_the_files_without_proofs_are_passed_over(solver: Solver)
     assert code("some") == 2, "there is nothing to prove"
     Path("some/tokens.model").write_text(TOKENS + PROOF, "utf-8")
     result = prove("some")
-    assert result.return_value == 0
-    assert "error[" not in result.output
+    assert result.code == 0
+    assert "error[" not in result.both
     assert code("some", "some/plain.model") == 0
     solver.general.clear()
     assert code("some/plain.model", "some/tokens.model") == 0
@@ -143,22 +142,22 @@ def test_of_a_directory_the_files_without_proofs_are_passed_over(solver: Solver)
 
 def test_a_file_without_goals_and_an_unknown_name_are_refused(solver: Solver) -> None:
     Path("plain.model").write_text("protocol P\nstate\n  a\n    b: bool = true\n", "utf-8")
-    assert "error[no-proofs]" in prove("plain.model").output
+    assert "error[no-proofs]" in prove("plain.model").both
     assert code("plain.model") == 2
-    assert "error[unknown-proof]" in prove("tokens.model", "Fence").output
+    assert "error[unknown-proof]" in prove("tokens.model", "Fence").both
     assert code("tokens.model", "Fence") == 2
 
 
 def test_a_file_that_cannot_be_used_is_refused_and_the_others_are_proved(solver: Solver) -> None:
     Path("broken.model").write_text("protocol Broken\n", "utf-8")
     shown = prove("broken.model", "tokens.model")
-    assert shown.return_value == 2
-    assert "PASS  Fencing  proved" in shown.output
+    assert shown.code == 2
+    assert "PASS  Fencing  proved" in shown.both
 
 
 def test_the_document_has_what_the_report_has(solver: Solver) -> None:
     solver.answers = not_inductive()
-    document = json.loads(prove("tokens.model", "--format", "json").output)
+    document = json.loads(prove("tokens.model", "--format", "json").both)
     assert document["schema"] == 1
     (file,) = document["files"]
     (proof,) = file["proofs"]
@@ -175,8 +174,8 @@ def test_the_document_has_what_the_report_has(solver: Solver) -> None:
     ],
 )
 def test_options_that_make_no_sense_are_refused(solver: Solver, arguments: list[str]) -> None:
-    result = CliRunner().invoke(program, ["prove", "tokens.model", *arguments])
-    assert result.exit_code == 2
+    result = run("prove", "tokens.model", *arguments)
+    assert result.code == 2
 
 
 # --- bounded -------------------------------------------------------------------------
@@ -202,20 +201,20 @@ def checks(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
 @pytest.mark.usefixtures("checks")
 def test_a_bounded_search_that_finds_nothing_has_decided_nothing() -> None:
     result = prove("--bounded", "1", "tokens.model", "fine")
-    assert result.return_value == 3
-    assert result.output.startswith("UNDECIDED  fine  no violation found")
+    assert result.code == 3
+    assert result.both.startswith("UNDECIDED  fine  no violation found")
 
 
 @pytest.mark.usefixtures("checks")
 def test_a_bounded_search_claims_no_depth_that_it_did_not_reach() -> None:
     result = prove("--bounded", "2", "tokens.model", "fine", "--seconds", "0")
-    assert (result.return_value, result.output.split()[0]) == (3, "UNDECIDED")
-    assert "the time limit was reached" in result.output and "2 steps" not in result.output
+    assert (result.code, result.both.split()[0]) == (3, "UNDECIDED")
+    assert "the time limit was reached" in result.both and "2 steps" not in result.both
 
 
 @pytest.mark.usefixtures("checks")
 def test_the_document_of_a_bounded_search_counts_nothing() -> None:
-    shown = prove("--bounded", "1", "tokens.model", "--format", "json").output
+    shown = prove("--bounded", "1", "tokens.model", "--format", "json").both
     fine, _ = json.loads(shown)["files"][0]["checks"]
     assert (fine["verdict"], fine["bound"], fine["distinct"]) == ("bounded", 1, None)
 
@@ -226,12 +225,12 @@ def test_a_violation_that_a_bounded_search_meets_is_shown() -> None:
     text = broken + CHECKS.replace("FenceWasGranted holds", "FenceWasGranted fails")
     Path("tokens.model").write_text(text, "utf-8")
     expected = prove("--bounded", "2", "tokens.model", "broken")
-    assert expected.return_value == 0
-    assert expected.output.startswith("PASS  broken  FenceWasGranted fails after 1 step")
+    assert expected.code == 0
+    assert expected.both.startswith("PASS  broken  FenceWasGranted fails after 1 step")
     surprise = prove("--bounded", "2", "tokens.model", "fine")
-    assert surprise.return_value == 1
+    assert surprise.code == 1
     again = "modelcheck prove --bounded 2 tokens.model fine"
-    assert f"= reproduce: {again}" in surprise.output
+    assert f"= reproduce: {again}" in surprise.both
 
 
 # --- the Python interface ------------------------------------------------------------

@@ -6,9 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.proving.solver_trace import Disagreement
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.running.proofs import run_proofs
@@ -20,6 +18,7 @@ from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank import conditions
 from modelcheck.solver.rank.prover import Prover
+from tests.command import run
 from tests.searching import plain_search
 
 from .tokens import opened
@@ -184,8 +183,8 @@ def test_the_command_exits_with_70_and_saves_a_reproducer(
     monkeypatch.chdir(tmp_path)
     text = FILE.format(guard="<", goal=FALSE_FOR_TWO, method="induction")
     Path("planted.model").write_text(text, "utf-8")
-    result = CliRunner().invoke(program, ["prove", "planted.model"], standalone_mode=False)
-    assert result.return_value == 70 and "proved" not in result.stdout
+    result = run("prove", "planted.model")
+    assert result.code == 70 and "proved" not in result.out
     (saved,) = tmp_path.glob("modelcheck-bug-planted-*")
     assert (saved / "planted.model").read_text("utf-8") == text
     assert (saved / "command.txt").read_text("utf-8") == "modelcheck prove planted.model Any\n"

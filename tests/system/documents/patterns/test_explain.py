@@ -6,22 +6,21 @@ import re
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
 import modelcheck
-from modelcheck.cli import program
 from modelcheck.report.help import explanations, glossary
 from modelcheck.report.help.reference_pages import BY_SECTION, WHOLE
 from modelcheck.report.help.topics import TOPICS, Topic, find, section
+from tests.command import run
 from tests.system.documents.test_language_page import ROOT, chapters
 
 HEADINGS = {each.name: f"# {each.heading}\n" for each in TOPICS}
 
 
 def explain(phrase: str, code: int = 0) -> str:
-    result = CliRunner().invoke(program, ["explain", *phrase.split()], env={"COLUMNS": "100"})
-    assert result.exit_code == code, result.output
-    return result.output
+    result = run("explain", *phrase.split(), COLUMNS="100")
+    assert result.code == code, result.both
+    return result.both
 
 
 @pytest.mark.parametrize(

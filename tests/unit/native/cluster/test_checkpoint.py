@@ -16,9 +16,7 @@ from typing import Any
 from unittest.mock import patch
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits, Stop, StopReason
@@ -27,6 +25,7 @@ from modelcheck.native.search.breadth_first import Search
 from modelcheck.report.reasons import stop_texts
 from modelcheck.source import Source
 from tests import corpus
+from tests.command import Ran, run
 from tests.markers import nightly_if, release_after
 from tests.samples import Sample
 from tests.searching import plain_search
@@ -269,17 +268,17 @@ def test_a_folder_has_one_user(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 def test_the_command_line_says_what_the_checkpoint_does(tmp_path: Path) -> None:
-    def run(*more: str, folder: Path = tmp_path) -> Any:
+    def checked(*more: str, folder: Path = tmp_path) -> Ran:
         call = ["check", corpus.FENCED_LEADER, "fenced", "--checkpoint", str(folder), *more]
-        return CliRunner().invoke(program, call, standalone_mode=False)
+        return run(*call)
 
-    cut = run("--depth", "4")
-    assert cut.return_value == 3 and "the checkpoint has 5 levels" in cut.stderr
-    resumed = run()
-    assert resumed.return_value == 0 and "resuming from the checkpoint" in resumed.stderr
-    refused = run(folder=files(tmp_path)[0] / "below a file")
-    assert refused.return_value == 2 and "error[no-checkpoint]" in refused.stdout
-    assert "requires the native engine" in str(run("--engine", "reference").exception)
+    cut = checked("--depth", "4")
+    assert cut.code == 3 and "the checkpoint has 5 levels" in cut.err
+    resumed = checked()
+    assert resumed.code == 0 and "resuming from the checkpoint" in resumed.err
+    refused = checked(folder=files(tmp_path)[0] / "below a file")
+    assert refused.code == 2 and "error[no-checkpoint]" in refused.out
+    assert "requires the native engine" in checked("--engine", "reference").err
 
 
 @pytest.mark.nightly

@@ -5,9 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
+from tests.command import run
 
 WATCH = """protocol Watch
 
@@ -46,7 +45,7 @@ def output(
     path = folder / "watch.model"
     path.write_text(WATCH.format(sync=sync, claim=claim, expected=expected))
     call = ["check", str(path), "--engine", engine, "--keep-going"]
-    return " ".join(CliRunner().invoke(program, call, standalone_mode=False).output.split())
+    return " ".join(run(*call).both.split())
 
 
 @pytest.mark.slow

@@ -11,14 +11,13 @@ import re
 from pathlib import Path
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.lint.vacuity import file_warnings
 from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome, Vacuity
 from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
+from tests.command import run
 from tests.searching import plain_search
 
 COUNTER = """\
@@ -91,7 +90,7 @@ LINES: list[tuple[str, list[Vacuity | None]]] = [
 ]
 
 
-def run(text: str, engine: str = "native") -> Outcome:
+def outcome_of(text: str, engine: str = "native") -> Outcome:
     file = loader.load_source(Source("counter.model", COUNTER + text + CHECK))
     return plain_search(file["small"], engine=engine)
 
@@ -100,7 +99,7 @@ def run(text: str, engine: str = "native") -> Outcome:
 @pytest.mark.parametrize("engine", ENGINES)
 @pytest.mark.parametrize(("text", "expected"), LINES, ids=lambda each: str(each)[:60])
 def test_each_line_has_its_reason(text: str, expected: list[Vacuity | None], engine: str) -> None:
-    found = run(text, engine)["P"]
+    found = outcome_of(text, engine)["P"]
     assert found.verdict.value == "holds"
     assert [each.vacuity for each in found.coverage] == expected
     assert found.triggered is (not expected or any(e in (None, ALWAYS) for e in expected))
@@ -110,7 +109,7 @@ def test_each_line_has_its_reason(text: str, expected: list[Vacuity | None], eng
 def test_a_condition_without_which_there_is_no_value_is_needed(engine: str) -> None:
     # At first `box.x` is 0 and the set is empty; elsewhere the right side is true.
     text = "invariant P\n  box.x > 0 implies max({i | i in 1..box.x}) == box.x"
-    outcome = run(text, engine)
+    outcome = outcome_of(text, engine)
     assert outcome["P"].coverage[0].vacuity is None
     assert outcome["undefined"].verdict.value == "holds"
 
@@ -124,14 +123,14 @@ template Agree(Event: type, agrees(e: Event): bool, done: bool)
 
 use Agree(Event = Node, agrees(e) = {}, done = box.x == 3)
 """
-    off = run(template.replace("{}", "true"), engine)["Agree.Same"]
+    off = outcome_of(template.replace("{}", "true"), engine)["Agree.Same"]
     assert [each.vacuity for each in off.coverage] == [None]
-    on = run(template.replace("{}", "e.n < 5"), engine)["Agree.Same"]
+    on = outcome_of(template.replace("{}", "e.n < 5"), engine)["Agree.Same"]
     assert [each.vacuity for each in on.coverage] == [ALWAYS]
 
 
 def headlines(*texts: str) -> list[str]:
-    return [each.headline for each in file_warnings([run(text) for text in texts])]
+    return [each.headline for each in file_warnings([outcome_of(text) for text in texts])]
 
 
 def only(text: str) -> list[str]:
@@ -155,7 +154,9 @@ def test_what_is_told_of_each_reason() -> None:
 
 def test_a_step_that_is_never_taken_is_told_as_such() -> None:
     (warning,) = (
-        each for each in file_warnings([run("step P on never(_)\n  true")]) if each.id == "vacuous"
+        each
+        for each in file_warnings([outcome_of("step P on never(_)\n  true")])
+        if each.id == "vacuous"
     )
     assert warning.headline == "`P` holds only because it is never triggered"
     assert warning.notes == ("no check takes a step that the property applies to",)
@@ -165,7 +166,9 @@ def test_a_step_that_is_never_taken_is_told_as_such() -> None:
 def test_the_place_is_the_condition_of_the_line() -> None:
     (warning,) = (
         each
-        for each in file_warnings([run("invariant P\n  box.x < 4\n  box.x == 4 implies false")])
+        for each in file_warnings(
+            [outcome_of("invariant P\n  box.x < 4\n  box.x == 4 implies false")]
+        )
         if each.id == "vacuous"
     )
     assert warning.primary is not None
@@ -274,9 +277,9 @@ def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def call(*arguments: str) -> tuple[int, str]:
-    result = CliRunner().invoke(program, ["check", *arguments], standalone_mode=False)
-    assert result.exception is None, result.exception
-    return result.return_value, result.output
+    result = run("check", *arguments)
+    assert result.usage_error is None
+    return result.code, result.both
 
 
 def test_a_warning_changes_no_exit_code(here: Path) -> None:

@@ -11,13 +11,12 @@ from pathlib import Path
 from typing import get_args
 
 import pytest
-from click.testing import CliRunner
 
-from modelcheck.cli import program
 from modelcheck.loading.loader import format_source
 from modelcheck.report.help import explanations
 from modelcheck.results.outcome import PropertyKind
 from modelcheck.source import Source
+from tests.command import run
 from tests.lint import lint
 from tests.stopped_clock import without_stopped_time
 
@@ -164,9 +163,9 @@ def session(body: str) -> str:
                 file.truncate(int(words[2]))
             continue
         assert words[0] == "modelcheck"
-        result = CliRunner().invoke(program, words[1:], standalone_mode=False)
-        assert result.exception is None, result.exception
-        lines += without_stopped_time(result.output.rstrip()).splitlines()
+        result = run(*words[1:])
+        assert result.usage_error is None
+        lines += without_stopped_time(result.both.rstrip()).splitlines()
     return "".join(f"{line}\n" for line in lines)
 
 

@@ -9,11 +9,9 @@ from xml.etree import ElementTree
 
 import attrs
 import pytest
-from click.testing import CliRunner
 
 from modelcheck.browse.documents import run_document
 from modelcheck.browse.stepping import ManualStepper
-from modelcheck.cli import program
 from modelcheck.diagnostics import SpecError
 from modelcheck.loading import loader
 from modelcheck.loading.file import File
@@ -28,6 +26,7 @@ from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import table
 from modelcheck.results.trace import Process
 from tests import corpus
+from tests.command import run
 from tests.differential.native.small import model
 from tests.fuzz.generate import generate
 from tests.fuzz.generate.loading import load
@@ -61,8 +60,8 @@ def ways(picture: Picture, step: int) -> set[tuple[str | None, str | None, str]]
 
 
 def trace(*call: str) -> tuple[int, str]:
-    done = CliRunner().invoke(program, ["trace", *call], standalone_mode=False)
-    return done.return_value, done.output
+    done = run("trace", *call)
+    return done.code, done.both
 
 
 # --- the data ---
@@ -281,8 +280,8 @@ def test_a_picture_is_written_in_its_theme(theme, tmp_path):
 
 
 def test_no_specification_is_written_over():
-    done = CliRunner().invoke(program, ["trace", *FENCED, "--html", "build/mine.model"])
-    assert done.exit_code == 2 and "specification" in done.output
+    done = run("trace", *FENCED, "--html", "build/mine.model")
+    assert done.code == 2 and "specification" in done.both
 
 
 @pytest.mark.parametrize(
