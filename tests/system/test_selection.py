@@ -40,19 +40,18 @@ QUICK = {"test_quick", "test_sizes[1]"}
 NIGHTLY = {"test_random", "test_sizes[two]"}
 
 
-@pytest.fixture
-def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytest.Pytester:
+@pytest.fixture(autouse=True)
+def _configuration(project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYTHONPATH", str(ROOT))
     monkeypatch.setenv("PYTEST_XDIST_AUTO_NUM_WORKERS", "1")
-    pytester.makepyprojecttoml((ROOT / "pyproject.toml").read_text("utf-8"))
-    pytester.makeconftest('pytest_plugins = ["tests.seeds", "tests.samples", "tests.selection"]')
-    pytester.makepyfile(
+    project.makepyprojecttoml((ROOT / "pyproject.toml").read_text("utf-8"))
+    project.makeconftest('pytest_plugins = ["tests.seeds", "tests.samples", "tests.selection"]')
+    project.makepyfile(
         **{
             "tests/unit/test_unit": UNIT_TESTS,
             "tests/system/test_system": "def test_system(): pass",
         }
     )
-    return pytester
 
 
 @pytest.mark.parametrize(

@@ -43,8 +43,7 @@ def write(path: str, text: str) -> Path:
 
 
 @pytest.fixture(autouse=True)
-def _project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def _files(here: Path) -> None:
     write("app/cfg.model", "param RETRIES: int = 0\n")
     write("lib/sender.model", SENDER)
     write("app/main.model", MAIN.format(cfg="./cfg.model", sender="../lib/sender.model"))

@@ -72,12 +72,11 @@ def recorded(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def stock(recorded: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def stock(recorded: Path, here: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The model, in a current directory that has its record. Any search fails."""
-    shutil.copytree(recorded, tmp_path, dirs_exist_ok=True)
-    monkeypatch.chdir(tmp_path)
+    shutil.copytree(recorded, here, dirs_exist_ok=True)
     monkeypatch.delattr("modelcheck.checking.engines.search")
-    return tmp_path / "stock.model"
+    return here / "stock.model"
 
 
 def served(route: str, **keys: str):

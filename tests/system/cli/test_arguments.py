@@ -49,8 +49,7 @@ def call(line: str) -> Ran:
 
 
 @pytest.fixture(autouse=True)
-def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def _files(here: Path) -> None:
     write("locks/a.model", LOCKS)
 
 

@@ -76,8 +76,7 @@ NAMES = ["in_time", "slow", "Disk.no_corruption", "Disk.no_loss", "Disk.synced"]
 
 
 @pytest.fixture(autouse=True)
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def _files(here: Path) -> None:
     Path("saving.model").write_text(MODEL, "utf-8")
 
 

@@ -54,13 +54,11 @@ TOO_FAR = COUNTER.replace("fails in 3 steps", "fails in 2 steps")
 BROKEN = COUNTER.replace("centre.ticks <= 2", "centre.tikcs <= 2")
 
 
-@pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+@pytest.fixture(autouse=True)
+def _files(here: Path) -> None:
     for name, text in (("counter", COUNTER), ("too_far", TOO_FAR), ("broken", BROKEN)):
-        (tmp_path / f"{name}.model").write_text(text, encoding="utf-8")
-    (tmp_path / "library.model").write_text("type Colour = Red | Blue\n", encoding="utf-8")
-    monkeypatch.chdir(tmp_path)
-    return tmp_path
+        (here / f"{name}.model").write_text(text, encoding="utf-8")
+    (here / "library.model").write_text("type Colour = Red | Blue\n", encoding="utf-8")
 
 
 def run_in_a_process(*arguments: str, input: str | None = None, **environment: str) -> Ran:

@@ -30,8 +30,7 @@ proof Safe
 
 
 @pytest.fixture(autouse=True)
-def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def folder(here: Path) -> None:
     Path("mine.model").write_text(MODEL)
     Path("mine.txt").touch()
     Path("models").mkdir()

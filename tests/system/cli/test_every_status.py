@@ -111,8 +111,7 @@ class Counter:
 
 
 @pytest.fixture(autouse=True)
-def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def _files(here: Path) -> None:
     for name, text in MODELS.items():
         Path(f"{name}.model").write_text(text, "utf-8")
     for name, events in LOGS.items():

@@ -16,6 +16,8 @@ from modelcheck.reference.semantics import Semantics
 from tests.command import Ran, run
 from tests.searching import plain_search
 
+pytestmark = pytest.mark.usefixtures("here")
+
 CUT = """\
 protocol Cut
 
@@ -42,11 +44,6 @@ check c
 """
 UNDEFINED = "(the k in 0..1: k == s.n)"
 """Has no value from `s.n == 2` on."""
-
-
-@pytest.fixture(autouse=True)
-def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def call(line: str) -> Ran:

@@ -95,12 +95,10 @@ check two
 SIGNALS = {"SIGINT": (130, "interrupted"), "SIGTERM": (143, "terminated")}
 
 
-@pytest.fixture(scope="module")
-def here(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    directory = tmp_path_factory.mktemp("interrupted")
-    (directory / "long.model").write_text(LONG, encoding="utf-8")
-    (directory / "short.model").write_text(SHORT, encoding="utf-8")
-    return directory
+@pytest.fixture(autouse=True)
+def _files(here: Path) -> None:
+    (here / "long.model").write_text(LONG, encoding="utf-8")
+    (here / "short.model").write_text(SHORT, encoding="utf-8")
 
 
 def started(here: Path, *command: str) -> subprocess.Popen[str]:

@@ -42,8 +42,7 @@ check red_and_bright like red
 
 
 @pytest.fixture
-def lamp(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.chdir(tmp_path)
+def lamp(here: Path) -> Path:
     path = Path("lamp.model")
     path.write_text(LAMP, encoding="utf-8")
     return path

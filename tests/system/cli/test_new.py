@@ -17,10 +17,7 @@ from modelcheck.commands.new import STARTERS, renamed, text_of
 from tests.command import run
 from tests.markers import nightly_if
 
-
-@pytest.fixture(autouse=True)
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+pytestmark = pytest.mark.usefixtures("here")
 
 
 def typed(call: str) -> tuple[int, str]:

@@ -53,8 +53,7 @@ check small
 
 
 @pytest.fixture(autouse=True)
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def _files(here: Path) -> None:
     Path("jobs.model").write_text(TEXT, "utf-8")
 
 

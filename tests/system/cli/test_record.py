@@ -57,8 +57,7 @@ check lazy like tested
 
 
 @pytest.fixture
-def store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.chdir(tmp_path)
+def store(here: Path) -> Path:
     path = Path("store.model")
     path.write_text(STORE.replace("fair action send", "action send"), encoding="utf-8")
     return path

@@ -12,7 +12,7 @@ from tests.command import run
 
 
 @pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+def work(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """A working directory, and a place for shipped files beside it."""
     root = tmp_path / "tool"
     for name in ("protocols/fencing/fenced_leader", "specs/register"):
@@ -32,48 +32,48 @@ def refusal(path: str) -> Diagnostic:
     return diagnostic
 
 
-def test_a_shipped_file_is_found_by_its_name(here: Path) -> None:
+def test_a_shipped_file_is_found_by_its_name(work: Path) -> None:
     assert shipped.find("fencing/fenced_leader").match("protocols/fencing/fenced_leader.model")
     assert shipped.find("register").as_posix().endswith("specs/register.model")
 
 
-def test_an_installed_package_looks_inside_itself(here: Path) -> None:
-    inside = here.parent / "tool" / "modelcheck" / "shipped" / "specs"
+def test_an_installed_package_looks_inside_itself(work: Path) -> None:
+    inside = work.parent / "tool" / "modelcheck" / "shipped" / "specs"
     inside.mkdir(parents=True)
     assert shipped.specs_directory() == inside
 
 
-def test_a_file_on_disk_wins(here: Path) -> None:
-    (here / "register.model").write_text("protocol Mine\n", encoding="utf-8")
+def test_a_file_on_disk_wins(work: Path) -> None:
+    (work / "register.model").write_text("protocol Mine\n", encoding="utf-8")
     assert shipped.find("register") == Path("register.model")
-    assert shipped.find(str(here / "register.model")) == Path("register.model")
+    assert shipped.find(str(work / "register.model")) == Path("register.model")
 
 
-def test_a_shipped_file_is_called_by_its_name_where_that_finds_it(here: Path) -> None:
+def test_a_shipped_file_is_called_by_its_name_where_that_finds_it(work: Path) -> None:
     path = shipped.find("fencing/fenced_leader").as_posix()
     assert shipped.called(path) == "fencing/fenced_leader"
-    (here / "fencing").mkdir()
-    (here / "fencing" / "fenced_leader.model").write_text("protocol Mine\n", encoding="utf-8")
+    (work / "fencing").mkdir()
+    (work / "fencing" / "fenced_leader.model").write_text("protocol Mine\n", encoding="utf-8")
     assert shipped.called(path) == path
     assert shipped.called("fencing/fenced_leader.model") == "fencing/fenced_leader.model"
 
 
-def test_a_directory_stands_for_all_its_files_in_order(here: Path) -> None:
+def test_a_directory_stands_for_all_its_files_in_order(work: Path) -> None:
     for name in ("b.model", "a/z.model", "a/b.txt", "c.model"):
-        (here / "all" / name).parent.mkdir(parents=True, exist_ok=True)
-        (here / "all" / name).touch()
+        (work / "all" / name).parent.mkdir(parents=True, exist_ok=True)
+        (work / "all" / name).touch()
     found = [path.as_posix() for path in shipped.files("all")]
     assert found == ["all/a/z.model", "all/b.model", "all/c.model"]
     assert len(shipped.files("fencing")) == 1
 
 
-def test_an_empty_directory_is_refused(here: Path) -> None:
-    (here / "nothing").mkdir()
+def test_an_empty_directory_is_refused(work: Path) -> None:
+    (work / "nothing").mkdir()
     assert refusal("nothing").id == "empty-directory"
 
 
-def test_a_missing_file_has_near_names_among_siblings_and_shipped_ones(here: Path) -> None:
-    (here / "two_phase.model").touch()
+def test_a_missing_file_has_near_names_among_siblings_and_shipped_ones(work: Path) -> None:
+    (work / "two_phase.model").touch()
     missing = refusal("two_fase.model")
     assert missing.id == "no-such-file"
     assert missing.help == ("did you mean `two_phase.model`?",)
@@ -82,19 +82,19 @@ def test_a_missing_file_has_near_names_among_siblings_and_shipped_ones(here: Pat
 
 
 @pytest.mark.parametrize("odd", ["", "\0", "a" * 5000, "no/such/dir/x"])
-def test_names_that_no_system_can_hold_are_just_missing(here: Path, odd: str) -> None:
+def test_names_that_no_system_can_hold_are_just_missing(work: Path, odd: str) -> None:
     assert refusal(odd).id == "no-such-file"
 
 
 def test_what_cannot_be_read_is_refused_with_a_reason(
-    here: Path, monkeypatch: pytest.MonkeyPatch
+    work: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    (here / "big.model").write_bytes(b"#" * 11)
+    (work / "big.model").write_bytes(b"#" * 11)
     monkeypatch.setattr(shipped, "LARGEST_FILE", 10)
     with pytest.raises(SpecError, match=r"`big\.model` is too large"):
         shipped.read(Path("big.model"))
     with pytest.raises(SpecError, match="is not a file"):
-        shipped.read(here)
+        shipped.read(work)
 
     def refuse(*_: object, **__: object) -> None:
         raise PermissionError(13, "Permission denied")
@@ -144,7 +144,7 @@ def test_a_broken_link_is_not_offered_in_its_own_place(tmp_path: Path) -> None:
     ],
     ids=repr,
 )
-def test_a_path_is_never_a_shipped_file(here: Path, path: str | Path) -> None:
+def test_a_path_is_never_a_shipped_file(work: Path, path: str | Path) -> None:
     with pytest.raises(SpecError, match="no file"):
         loader.load(path)
 
@@ -159,30 +159,30 @@ def test_no_command_takes_a_shipped_file_for_a_missing_one(tmp_path: Path, comma
     assert "use the name `atomic_commit`" in ran.out + ran.err
 
 
-def test_a_shipped_file_does_not_stand_in_for_a_broken_link(here: Path) -> None:
-    (here / "register.model").symlink_to("gone.model")
+def test_a_shipped_file_does_not_stand_in_for_a_broken_link(work: Path) -> None:
+    (work / "register.model").symlink_to("gone.model")
     assert refusal("register").id == "no-such-file"
 
 
-def test_a_directory_does_not_hide_the_model_of_its_name(here: Path) -> None:
-    (here / "a").mkdir()
-    (here / "a.model").touch()
+def test_a_directory_does_not_hide_the_model_of_its_name(work: Path) -> None:
+    (work / "a").mkdir()
+    (work / "a.model").touch()
     assert shipped.files("a") == [Path("a.model")]
-    (here / "a" / "b.model").touch()
+    (work / "a" / "b.model").touch()
     assert refusal("a").id == "ambiguous-argument"
     assert shipped.files("a/") == [Path("a/b.model")]
     assert shipped.files("a.model") == [Path("a.model")]
 
 
-def test_a_file_that_is_named_in_several_ways_is_loaded_once(here: Path) -> None:
-    (here / "a.model").write_text("type T = 0..1\n", "utf-8")
-    (here / "link.model").symlink_to("a.model")
+def test_a_file_that_is_named_in_several_ways_is_loaded_once(work: Path) -> None:
+    (work / "a.model").write_text("type T = 0..1\n", "utf-8")
+    (work / "link.model").symlink_to("a.model")
     assert run("list", "a.model", "../work/a.model", "link.model").out == "a.model  (library)\n"
 
 
-def test_the_list_of_shipped_files_has_none_of_the_users(here: Path) -> None:
+def test_the_list_of_shipped_files_has_none_of_the_users(work: Path) -> None:
     for path in [*shipped.protocols(), *shipped.library()]:
         path.write_text("type T = 0..1\n", "utf-8")
-    (here / "register.model").write_text("not a model", "utf-8")
+    (work / "register.model").write_text("not a model", "utf-8")
     ran = run("list")
     assert (ran.code, ran.out.count("(library)")) == (0, 2)

@@ -9,6 +9,8 @@ import pytest
 
 from tests.command import run
 
+pytestmark = pytest.mark.usefixtures("here")
+
 COUNTER = """\
 protocol Counter
 
@@ -36,11 +38,6 @@ check small
 proof Always
   Low by induction
 """
-
-
-@pytest.fixture(autouse=True)
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def output(command: str, expected: str) -> tuple[int, str]:

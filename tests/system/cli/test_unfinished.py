@@ -17,6 +17,8 @@ from modelcheck.results.outcome import Outcome, Proposal
 from tests.command import run
 from tests.searching import plain_search
 
+pytestmark = pytest.mark.usefixtures("here")
+
 SWITCHES = """protocol Switches
 sort Node
 state
@@ -31,11 +33,6 @@ check c
   expect {expect}
 """
 """It has 2^Node states."""
-
-
-@pytest.fixture(autouse=True)
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 def call(*words: str) -> tuple[int, str]:

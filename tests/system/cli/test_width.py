@@ -43,8 +43,7 @@ OFF = "THE_REPLICA_APPLIES_UNCOMMITTED_ENTRIES=false"
 
 
 @pytest.fixture(autouse=True)
-def wide(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def wide(here: Path) -> None:
     Path("wide.model").write_text(WIDE, "utf-8")
 
 

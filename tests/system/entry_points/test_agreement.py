@@ -50,13 +50,10 @@ FRAME = re.compile(r"|\w+\.model:|\d.* in 0\.0 s|the search ended without a verd
 """The lines around the reports: headings, the summary line, and pytest's hint."""
 
 
-@pytest.fixture
-def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytest.Pytester:
-    for name in ("PYTEST_ADDOPTS", "PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT"):
-        monkeypatch.delenv(name, raising=False)
+@pytest.fixture(autouse=True)
+def _configuration(project: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", str(WIDTH))
-    pytester.makeconftest(RECORDER)
-    return pytester
+    project.makeconftest(RECORDER)
 
 
 @pytest.fixture(autouse=True, scope="module")

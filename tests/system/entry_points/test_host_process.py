@@ -93,8 +93,7 @@ class CounterWithProxy(Counter):
 
 
 @pytest.fixture(autouse=True)
-def _users_process(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
-    monkeypatch.chdir(tmp_path)
+def _users_process(here: Path) -> Iterator[None]:
     Path(FILE).write_text(MODEL, "utf-8")
     Path("log.jsonl").write_text('{"step": "up"}\n' * 2, "utf-8")
     Path("history.jsonl").write_text("\n".join(map(json.dumps, HISTORY)), "utf-8")

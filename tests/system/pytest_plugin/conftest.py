@@ -62,14 +62,6 @@ def imported() -> None:
 
 
 @pytest.fixture
-def project(pytester: pytest.Pytester, monkeypatch: pytest.MonkeyPatch) -> pytest.Pytester:
-    """An empty project; `pytester.path` is its directory."""
-    for name in ("PYTEST_ADDOPTS", "PYTEST_XDIST_WORKER", "PYTEST_XDIST_WORKER_COUNT", "CI"):
-        monkeypatch.delenv(name, raising=False)
-    return pytester
-
-
-@pytest.fixture
 def lamp(project: pytest.Pytester) -> pytest.Pytester:
     """A project with a file whose two checks come out as expected."""
     project.makefile(".model", lamp=LAMP)

@@ -49,15 +49,13 @@ class Ran:
     err: str
 
 
-@pytest.fixture(scope="module")
-def here(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    directory = tmp_path_factory.mktemp("robust")
+@pytest.fixture(autouse=True)
+def _files(here: Path) -> None:
     for name, text in FILES.items():
-        (directory / name).write_text(text, encoding="utf-8", newline="\n")
-    (directory / "latin.model").write_bytes("# \u00fc\n".encode("latin-1") + GOOD.encode())
-    (directory / "folder").mkdir()
-    (directory / "file.model").mkdir()
-    return directory
+        (here / name).write_text(text, encoding="utf-8", newline="\n")
+    (here / "latin.model").write_bytes("# \u00fc\n".encode("latin-1") + GOOD.encode())
+    (here / "folder").mkdir()
+    (here / "file.model").mkdir()
 
 
 def command(*arguments: str) -> list[str]:

@@ -19,8 +19,7 @@ PROVE = ("prove", "m.model", "--certificate", "out")
 
 
 @pytest.fixture(autouse=True)
-def _here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def _files(here: Path) -> None:
     Path("m.model").write_text(MODEL, "utf-8")
     Path("out/m").mkdir(parents=True)
 

@@ -60,9 +60,8 @@ engines = pytest.mark.parametrize("engine", ENGINES)
 
 
 @pytest.fixture(autouse=True)
-def _guarded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+def _guarded(here: Path) -> Iterator[None]:
     """Machine code that is not stopped can only be ended with its process."""
-    monkeypatch.chdir(tmp_path)
     faulthandler.dump_traceback_later(_GUARD_SECONDS, exit=True, file=sys.__stderr__)
     yield
     faulthandler.cancel_dump_traceback_later()

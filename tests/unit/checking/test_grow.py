@@ -11,6 +11,8 @@ from modelcheck.loading import loader
 from modelcheck.model.settings import Settings
 from tests.command import Ran, run
 
+pytestmark = pytest.mark.usefixtures("here")
+
 
 def protocol(
     type_: str = "int", head: str = "", guard: str = "true", more: str = "", check: str = ""
@@ -48,11 +50,6 @@ def grow(text: str, *options: str) -> Ran:
     Path("terms.model").write_text(text, "utf-8")
     call = ["check", "terms.model", "--grow", "1000s", "-j", "1", *options]
     return run(*call)
-
-
-@pytest.fixture(autouse=True)
-def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
 
 
 @pytest.mark.parametrize(

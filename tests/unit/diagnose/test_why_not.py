@@ -94,11 +94,9 @@ check dark
 """
 
 
-@pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    (tmp_path / "lamp.model").write_text(LAMP, "utf-8")
-    monkeypatch.chdir(tmp_path)
-    return tmp_path
+@pytest.fixture(autouse=True)
+def _files(here: Path) -> None:
+    (here / "lamp.model").write_text(LAMP, "utf-8")
 
 
 def ask(*arguments: str) -> tuple[int, str]:

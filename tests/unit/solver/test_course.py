@@ -28,9 +28,8 @@ KEPT = "\nproof Kept\n  for any Node, MAX\n  FenceNeverFalls by induction using 
 
 
 @pytest.fixture(autouse=True)
-def files(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def files(monkeypatch: pytest.MonkeyPatch, here: Path) -> None:
     """A proof that goes through and one that lacks a lemma; no lemma is found."""
-    monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + KEPT + PROOF, "utf-8")
     monkeypatch.setattr("modelcheck.proving.prove.suggest_lemma", lambda *_: (None, False))
 

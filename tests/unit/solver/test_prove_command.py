@@ -51,9 +51,8 @@ class Solver:
 
 
 @pytest.fixture
-def solver(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Solver:
+def solver(monkeypatch: pytest.MonkeyPatch, here: Path) -> Solver:
     """A file `tokens.model`, and a solver played by hand."""
-    monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + PROOF, "utf-8")
     played = Solver()
     monkeypatch.setattr("modelcheck.proving.prove.prove", played.prove)
@@ -192,9 +191,8 @@ check broken
 
 
 @pytest.fixture
-def checks(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+def checks(here: Path) -> None:
     """A file with checks."""
-    monkeypatch.chdir(tmp_path)
     Path("tokens.model").write_text(TOKENS + CHECKS, "utf-8")
 
 

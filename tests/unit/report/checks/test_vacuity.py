@@ -267,13 +267,11 @@ def test_what_a_longer_search_could_refute_is_no_error() -> None:
 # --- the command line ------------------------------------------------------------------
 
 
-@pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.chdir(tmp_path)
+@pytest.fixture(autouse=True)
+def _files(here: Path) -> None:
     text = COUNTER + "invariant P\n  box.x == 4 implies false" + CHECK
     text += "\ncheck other like small\n  expect P holds\n"
     Path("counter.model").write_text(text, "utf-8")
-    return tmp_path
 
 
 def call(*arguments: str) -> tuple[int, str]:

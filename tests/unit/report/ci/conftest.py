@@ -11,11 +11,9 @@ NODE_MODULES = Path(__file__).resolve().parents[3] / "node_modules"
 
 
 @pytest.fixture(autouse=True)
-def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.chdir(tmp_path)
+def _outside_github(here: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     for name in ("GITHUB_WORKSPACE", "GITHUB_STEP_SUMMARY"):
         monkeypatch.delenv(name, raising=False)
-    return tmp_path
 
 
 def from_npm(path: str) -> Path:

@@ -38,7 +38,7 @@ WORKFLOW, UPLOAD, GITLAB, PRE_COMMIT = (local(text) for _, _, text in blocks("ya
 
 
 @pytest.fixture(autouse=True)
-def repository(project: Path) -> None:
+def repository(here: Path) -> None:
     Path("models").mkdir()
     Path("models/counter.model").write_text(TOO_FAR)
     Path("tools").mkdir()
@@ -159,10 +159,10 @@ def test_the_hooks_format_and_check():
 
 @pytest.mark.release
 @pytest.mark.skipif(not (ROOT / ".git").exists(), reason="pre-commit clones the repository")
-def test_pre_commit_installs_and_runs_the_hooks(project):
+def test_pre_commit_installs_and_runs_the_hooks(here):
     pytest.importorskip("pre_commit")
     commit = shell("git -C tools/modelcheck rev-parse HEAD", False).stdout.strip()
     Path(".pre-commit-config.yaml").write_text(PRE_COMMIT.replace("COMMIT", commit))
     script = f"git add models .pre-commit-config.yaml; {sys.executable} -m pre_commit run"
-    log = shell(script, False, PRE_COMMIT_HOME=str(project / "home")).stdout
+    log = shell(script, False, PRE_COMMIT_HOME=str(here / "home")).stdout
     assert re.search(r"format\.+Passed\n.*check\.+Failed", log) and "FAIL  " in log, log

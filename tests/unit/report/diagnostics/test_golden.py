@@ -66,12 +66,6 @@ def main_file(case: Case) -> str:
     return spelled(body)
 
 
-@pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.chdir(tmp_path)
-    return tmp_path
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=named)
 def test_a_broken_file_is_refused_as_recorded(case: Case, here: Path, accept: bool) -> None:

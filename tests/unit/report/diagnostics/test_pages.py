@@ -91,12 +91,6 @@ def page(id: str) -> Document:
     return read((PAGES / f"{id}.md").read_text("utf-8"))
 
 
-@pytest.fixture
-def here(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.chdir(tmp_path)
-    return tmp_path
-
-
 def test_the_pages_follow_the_conventions() -> None:
     lint(WITH_PAGE, is_headed_by_its_id)
     lint(WITH_PAGE, explains_and_shows_a_repair)

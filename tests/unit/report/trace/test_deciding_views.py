@@ -45,8 +45,7 @@ DETAIL = "With the rule, `shop.sold < 1` is false (`shop.sold` is 1)."
 
 
 @pytest.fixture(autouse=True)
-def _in_a_folder_with_the_model(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.chdir(tmp_path)
+def _in_a_folder_with_the_model(here: Path) -> None:
     Path("stock.model").write_text(STOCK, "utf-8")
 
 
