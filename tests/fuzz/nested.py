@@ -20,7 +20,7 @@ from modelcheck.model.model import AlwaysPossible, Check, Liveness, Refinement
 from modelcheck.native.layout import Unsupported
 from tests import outcomes
 from tests.differential.native.agreement import compare
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 
 DECLARATIONS = Path(__file__).with_suffix(".txt").read_text("utf-8").strip().split("\n\n")[1:]
 SIZES = 1, 2, 2, 3, 3, 3, 5, 13, 63, 64, 65, 100, 1000
@@ -145,7 +145,7 @@ def draw(seed: int) -> tuple[str, Check]:
             text = "\n".join([head.replace("state\n", "state\n" + "".join(groups)), *rest, _CHECK])
             try:
                 files = {"main.model": text, "wider.model": f"protocol Wider\n{wider}"}
-                return text, load(files).check("it")
+                return text, resolve_files(files).check("it")
             except SpecError as refused:
                 lines = {_line(each.primary.span) for each in refused.diagnostics if each.primary}
                 kept = [each for each in chosen if lines.isdisjoint(each.split("\n"))]

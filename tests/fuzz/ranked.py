@@ -10,7 +10,6 @@ from __future__ import annotations
 import sys
 from random import Random
 
-from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.resolve.proof import instances, open_proof
 from modelcheck.results.outcome import Verdict
@@ -19,7 +18,7 @@ from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.solver.task import Task
-from modelcheck.source import Source
+from tests.loading import load
 from tests.searching import plain_search
 
 _HEAD = """\
@@ -68,12 +67,8 @@ def drawn(seed: int) -> str:
     return _HEAD + "\n".join(lines) + "\n"
 
 
-def loaded(text: str) -> File:
-    return loader.load_source(Source("ranked.model", text))
-
-
 def proved(text: str) -> ProofResult:
-    (result,) = run_proofs(loaded(text), None, ProofOptions(suggest=False))
+    (result,) = run_proofs(load(text), None, ProofOptions(suggest=False))
     return result
 
 
@@ -88,7 +83,7 @@ def judged(seed: int) -> bool | None:
 
     The conditions may count on a step with a runtime error, which another line of a proof excludes.
     """
-    file = loaded(drawn(seed))
+    file = load(drawn(seed))
     proof = open_proof(file.resolved, "Any")
     (ranking,) = proof.arguments[0].rankings
     prover = Prover(Task(proof, instances(file.resolved, "Any"), ProofOptions()), ranking, ())

@@ -16,7 +16,7 @@ from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.limits import Limits
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Bag, Seq, Set
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.population import model
 from tests.samples import Sample
 from tests.searching import plain_search
@@ -51,6 +51,6 @@ def test_no_collection_exceeds_its_bound(
     monkeypatch.setattr(Evaluators, "_build", checking)
     for seed in sample(seeds, 80):
         with suppress(SpecError):  # it has no initial state, or grows for ever
-            check = load(model(seed).files).checks()[0]
+            check = resolve_files(model(seed).files).checks()[0]
             plain_search(check, Limits(states=20), "reference", keep_going=True)
     assert tighter["Collect"] and tighter["Combine"], tighter

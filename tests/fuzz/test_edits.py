@@ -23,7 +23,7 @@ from modelcheck.native.lower.program import lower
 from modelcheck.native.symmetry import symmetry_of
 from tests.fuzz.generate.drawn import generate
 from tests.fuzz.generate.generated import MAIN
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 from tests.seeds import NewSeeds
 from tests.uncached import cached, uncached
 
@@ -97,7 +97,7 @@ def edits_of(files: dict[str, str]) -> Iterator[dict[str, str]]:
 
 def models_of(files: dict[str, str]) -> list[Model]:
     try:
-        return [each.model for each in load(files).checks()]
+        return [each.model for each in resolve_files(files).checks()]
     except SpecError:
         return []
 

@@ -18,7 +18,7 @@ from modelcheck.results.reasons import Undecided
 from modelcheck.running.search import search
 from modelcheck.running.simulation import run_simulation
 from tests.differential.liveness.check_lasso import complaint
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.population import FEW_STATES, model
 from tests.samples import Sample
 from tests.searching import plain_search
@@ -26,7 +26,7 @@ from tests.searching import plain_search
 
 def compare(seed: int) -> Counter[str]:
     """Require that every verdict of a simulation is true, and count their kinds."""
-    check = evolve(load(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
+    check = evolve(resolve_files(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
     try:
         right = plain_search(check, FEW_STATES, "reference", keep_going=True)
     except SpecError:  # it has no initial state, or grows for ever
@@ -62,7 +62,7 @@ def test_the_same_on_many_more_protocols(sample: Sample) -> None:
 
 def compare_hunt(seed: int) -> int:
     """Require that a whole search has each violation that a hunt adds; return their number."""
-    check = evolve(load(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
+    check = evolve(resolve_files(model(seed).files).checks()[0], expectations=(ExpectHolds(),))
     options = SearchOptions(limits=Limits(states=1), hunt=Hunting(after=0, runs=50))
     try:
         right = plain_search(check, FEW_STATES, "reference", keep_going=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from examples.support.ties import Tie, read_log
 from tests.system.examples.ties import TIES
 
-from .mechanisms import load
+from .mechanisms import shipped_protocol
 
 WITHOUT_TIE = {
     "fencing/tas_epoch": "a general design, not a model of one system",
@@ -76,7 +76,7 @@ def _tested(tie: Tie) -> str:
             # A step that may not have happened is no evidence that the system takes it.
             logged.update(each.get("step") for each in steps if _is_certain(each))
             possible.update(each.get("step") for each in steps)
-    actions = [action.name for action in load(tie.model)[tie.check].model.actions]
+    actions = [action.name for action in shipped_protocol(tie.model)[tie.check].model.actions]
     unseen = [name for name in actions if name not in logged]
 
     parts = [

@@ -23,7 +23,7 @@ from modelcheck.report.checks import markdown, recorded
 from modelcheck.report.markup import plain
 
 from .gallery_list import FOLDER, Exhibit, exhibits
-from .mechanisms import ROOT, claims, load, outcome
+from .mechanisms import ROOT, claims, outcome, shipped_protocol
 
 # This index has no seal, so `record` refuses to write into the folder.
 HEAD = """\
@@ -44,7 +44,7 @@ FOOT = """\
 
 def searched_record(exhibit: Exhibit) -> str:
     """Run the check, and return the text of its record."""
-    file, found = load(exhibit.file), outcome(exhibit.file, exhibit.check)
+    file, found = shipped_protocol(exhibit.file), outcome(exhibit.file, exhibit.check)
     shown = worth_keeping(file, found)
     assert found.as_expected and shown, f"{exhibit.file} {exhibit.check} has nothing to record"
     return recorded.write(exhibit.file, file.about, found, shown)
@@ -55,7 +55,7 @@ def pages(exhibit: Exhibit) -> dict[str, str]:
 
     The pages name the model as it is called from the working directory, which should be ROOT.
     """
-    file = load(exhibit.file)
+    file = shipped_protocol(exhibit.file)
     check, results = file[exhibit.check], []
     for run in recorded.read(exhibit.record.read_text("utf-8")).runs:
         opened = open_run(check, run)

@@ -68,7 +68,7 @@ def claims() -> list[Claim]:
 
 
 @cache
-def load(file: str) -> File:
+def shipped_protocol(file: str) -> File:
     """A shipped protocol by its name, called as it is from the working directory."""
     return loader.load_file(shipped.shown(PROTOCOLS / f"{file}.model"))
 
@@ -76,7 +76,7 @@ def load(file: str) -> File:
 @cache
 def outcome(file: str, check: str) -> Outcome:
     """What comes of a check as the file has it."""
-    return plain_search(load(file)[check])
+    return plain_search(shipped_protocol(file)[check])
 
 
 def files(every: Iterable[Claim]) -> list[str]:
@@ -87,7 +87,7 @@ def files(every: Iterable[Claim]) -> list[str]:
 def section(file: str, every: Iterable[Claim]) -> str:
     """The section of the page about one file. Runs the checks of that file's claims."""
     lines = [
-        f"\n\n## {file}\n\n{load(file).about}\n",
+        f"\n\n## {file}\n\n{shipped_protocol(file).about}\n",
         "| mechanism | claim | shown by | verdict | states |",
         "|---|---|---|---|--:|",
         *(_row(claim, outcome(file, claim.check)) for claim in every if claim.file == file),
@@ -119,7 +119,7 @@ def said(outcome: Outcome) -> str:
 
 def expected(claim: Claim) -> list[str]:
     """What the check of the claim expects, as the file writes it."""
-    info = next(each for each in load(claim.file).checks if each.name == claim.check)
+    info = next(each for each in shipped_protocol(claim.file).checks if each.name == claim.check)
     return [expectation(each) for each in info.expectations]
 
 

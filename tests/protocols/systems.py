@@ -29,7 +29,7 @@ from modelcheck.source import Source
 
 from .evidence import evidence, short_evidence
 from .limits import LIMITS
-from .mechanisms import ROOT, load
+from .mechanisms import ROOT, shipped_protocol
 
 PAGE = ROOT / "docs" / "generated" / "systems.md"
 
@@ -183,7 +183,7 @@ def _overview() -> str:
 
 
 def _details(system: System) -> str:
-    file = load(system.model)
+    file = shipped_protocol(system.model)
     properties = "; ".join(
         f"{guarantee}: {_names(each.rpartition('.')[2] for each in names)}"
         for guarantee, names in system.guarantees.items()
@@ -274,7 +274,7 @@ def _expects_to_hold(check: CheckInfo, properties: tuple[str, ...]) -> bool:
 @cache
 def _opened(model: str) -> dict[str, Proof]:
     """Return the proofs of a model by name."""
-    file = load(model)
+    file = shipped_protocol(model)
     return {each.name: open_proof(file.resolved, each.name) for each in file.proofs}
 
 

@@ -21,7 +21,7 @@ from tests.searching import plain_search
 from .catalog import FILES, sweep
 from .gallery import index, pages, searched_record, unlisted
 from .gallery_list import FOLDER, exhibits, exhibits_of
-from .mechanisms import ROOT, load, outcome
+from .mechanisms import ROOT, outcome, shipped_protocol
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -68,7 +68,7 @@ def test_a_record_opens_without_a_search_and_its_page_is_current(
 @pytest.mark.parametrize("file", SHOWN)
 def test_a_record_is_what_a_search_gives_now(file: str) -> None:
     for each in exhibits_of(file):
-        text, check = each.record.read_text("utf-8"), load(file)[each.check]
+        text, check = each.record.read_text("utf-8"), shipped_protocol(file)[each.check]
         assert text == searched_record(each), RECORD
         for recorded_run in read(text).runs:
             follow(check, recorded_run, plain_search)
@@ -83,9 +83,9 @@ def test_a_record_is_what_a_search_gives_now(file: str) -> None:
 @pytest.mark.parametrize("file", sweep())
 @pytest.mark.timeout(1800)
 def test_a_trace_fits_80_columns_and_a_long_one_has_at_most_four_lines_a_step(file: str) -> None:
-    for check in (each for each in load(file) if each != "larger"):
+    for check in (each for each in shipped_protocol(file) if each != "larger"):
         found = outcome(file, check)
-        for trace in (each.trace for each in worth_keeping(load(file), found)):
+        for trace in (each.trace for each in worth_keeping(shipped_protocol(file), found)):
             lines = table(found.check.model, trace, width=80).splitlines()
             assert max(map(len, lines)) <= 80
             assert len(trace.steps) < 15 or len(lines) <= 4 * len(trace.steps), check

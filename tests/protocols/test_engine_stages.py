@@ -12,9 +12,8 @@ from typing import Any
 import pytest
 
 import modelcheck
-from modelcheck.loading import loader
 from modelcheck.loading.file import File
-from modelcheck.source import Source
+from tests.loading import load
 from tests.searching import plain_search
 
 from .mechanisms import outcome
@@ -174,13 +173,13 @@ def cases() -> list[Any]:
     ]
 
 
-def loaded(stage: str) -> File:
-    return loader.load_source(Source("one_stage.model", PIPELINE.replace("STAGE", stage)))
+def pipeline_with(stage: str) -> File:
+    return load(PIPELINE.replace("STAGE", stage), "one_stage.model")
 
 
 @pytest.mark.parametrize(("stage", "symptoms"), cases())
 def test_a_setting_has_exactly_these_symptoms(stage: str, symptoms: set[str]) -> None:
-    found = plain_search(loaded(stage)["all"], engine="reference", keep_going=True)
+    found = plain_search(pipeline_with(stage)["all"], engine="reference", keep_going=True)
     assert {name for name in SYMPTOMS if found[name].trace} == symptoms
     assert {each.name for each in found.results if each.trace} <= symptoms
 
@@ -196,7 +195,7 @@ def test_a_setting_has_exactly_these_symptoms(stage: str, symptoms: set[str]) ->
 )
 def test_what_the_vendor_rejects_is_an_error(stage: str, reason: str) -> None:
     with pytest.raises(modelcheck.SpecError, match=reason):
-        loaded(stage)["all"]
+        pipeline_with(stage)["all"]
 
 
 @pytest.mark.parametrize(

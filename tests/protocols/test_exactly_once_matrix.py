@@ -22,7 +22,7 @@ import pytest
 from modelcheck.model.model import ExpectHolds, ExpectProperty
 from modelcheck.results.outcome import Verdict
 
-from .mechanisms import load, outcome
+from .mechanisms import outcome, shipped_protocol
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -53,7 +53,7 @@ IN_CI = {("MillWheel", "false", "Idempotent"), ("FlinkBarriers", "false", "Trans
 
 
 def test_the_matrix_has_the_30_cells_of_the_comparison() -> None:
-    assert list(product(*(axis.values for axis in load(MATRIX).axes()))) == list(CELLS)
+    assert list(product(*(axis.values for axis in shipped_protocol(MATRIX).axes()))) == list(CELLS)
 
 
 @pytest.mark.parametrize(
@@ -64,7 +64,7 @@ def test_the_matrix_has_the_30_cells_of_the_comparison() -> None:
     ],
 )
 def test_a_cell_has_the_verdict_of_the_essay(place: tuple[str, str, str]) -> None:
-    cell = load(MATRIX).cells("millwheel", place)[0]
+    cell = shipped_protocol(MATRIX).cells("millwheel", place)[0]
     assert cell.named
     found, failing = outcome(MATRIX, cell.check.name), CELLS[place]
     assert found.as_expected is True
@@ -86,14 +86,14 @@ def test_a_cell_has_the_verdict_of_the_essay(place: tuple[str, str, str]) -> Non
     ],
 )
 def test_a_cell_has_only_its_own_stages(check: str, engine: set[str]) -> None:
-    stages = {each.name.partition(".")[0] for each in load(MATRIX)[check].model.actions}
+    stages = {each.name.partition(".")[0] for each in shipped_protocol(MATRIX)[check].model.actions}
     assert stages == {*engine, "table"}
 
 
 def expected_failures(file: str, check: str) -> set[str] | None:
     """The properties that a check expects to fail, as the matrix names them; None if all hold."""
     names = {"ExactlyOnce.OneEffect": DUPLICATES, "ExactlyOnce.Agree": WRONG_SUM}
-    (info,) = (each for each in load(file).checks if each.name == check)
+    (info,) = (each for each in shipped_protocol(file).checks if each.name == check)
     if list(info.expectations) == [ExpectHolds()]:
         return None
     listed = (each for each in info.expectations if isinstance(each, ExpectProperty))

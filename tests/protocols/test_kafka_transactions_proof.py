@@ -24,7 +24,7 @@ from modelcheck.solver.queries import Effort, ProofOptions, ask
 from modelcheck.source import Source
 from tests.searching import plain_search
 
-from .mechanisms import PROTOCOLS, load
+from .mechanisms import PROTOCOLS, shipped_protocol
 
 pytestmark = pytest.mark.nightly
 
@@ -85,7 +85,7 @@ each_variant = pytest.mark.parametrize("variant", VARIANTS, ids=lambda v: f"{v.g
 @cache
 def edited(edit: tuple[str, str] | None) -> File:
     if edit is None:
-        return load(MODEL)
+        return shipped_protocol(MODEL)
     text = (PROTOCOLS / f"{MODEL}.model").read_text("utf-8")
     assert text.count(edit[0]) == 1
     return loader.load_source(Source("kafka_transactions.model", text.replace(*edit)))
@@ -103,7 +103,7 @@ def induction_of(name: str, proof: Proof) -> Induction:
 
 
 def test_every_safety_property_is_the_goal_of_a_proof() -> None:
-    file = load(MODEL)
+    file = shipped_protocol(MODEL)
     properties = file["correct"].model.properties
     safety = {each.name for each in properties if isinstance(each, Invariant | StepProperty)}
     proofs = (open_proof(file.resolved, each.name) for each in file.proofs)

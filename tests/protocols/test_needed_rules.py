@@ -30,7 +30,7 @@ from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import Effort, ProofOptions, ask
 from tests import declared
 
-from .mechanisms import ROOT, load
+from .mechanisms import ROOT, shipped_protocol
 from .systems import EXACTLY_ONCE, SECTIONS
 
 PROVED = [
@@ -41,7 +41,7 @@ PROVED = [
 
 _FAILURE = re.compile(r"^\s+(?!#).*\bExactlyOnce\.(OneEffect|NoLoss) fails", re.MULTILINE)
 
-loaded = cache(load)
+loaded = cache(shipped_protocol)
 
 
 def broken_checks(name: str) -> list[str]:

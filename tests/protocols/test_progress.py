@@ -21,7 +21,7 @@ from modelcheck.solver.rank.prover import STUCK
 from tests.searching import plain_search
 
 from .catalog import path_of
-from .mechanisms import load
+from .mechanisms import shipped_protocol
 from .systems import PROGRESS, SECTIONS
 
 pytestmark = [pytest.mark.nightly, pytest.mark.timeout(1800)]
@@ -67,7 +67,7 @@ def only_progress(model: str) -> Outcome:
     case, goal = CASES[model], GOALS[model]
     # A search that needs larger capacities builds the model anew, so change it only afterwards.
     found = plain_search(
-        load(model).instance(case.check, Settings(case.settings, budgets=case.budgets))
+        shipped_protocol(model).instance(case.check, Settings(case.settings, budgets=case.budgets))
     )
     alone = evolve(found.check.model, properties=(found.check.model.property(goal),))
     return evolve(found, check=evolve(found.check, model=alone))
@@ -75,7 +75,7 @@ def only_progress(model: str) -> Outcome:
 
 @pytest.mark.parametrize("model", GOALS)
 def test_to_finish_is_to_reach_the_state_in_which_nothing_is_lost(model: str) -> None:
-    goal = load(model)["correct"].model.property(GOALS[model])
+    goal = shipped_protocol(model)["correct"].model.property(GOALS[model])
     assert isinstance(goal, Liveness)
     (line,) = goal.obligations
     assert line.premise is None
@@ -99,7 +99,7 @@ def test_a_job_finishes_after_faults_and_needs_each_fair_mark(model: str) -> Non
 
 @pytest.mark.parametrize("model", ["streams/flink_2pc_db", "streams/flink_2pc_kafka"])
 def test_covered_rows_become_visible_even_if_the_job_gets_no_further(model: str) -> None:
-    check = plain_search(load(model)["correct"]).check  # with its final capacities
+    check = plain_search(shipped_protocol(model)["correct"]).check  # with its final capacities
     job = ("invoke", "trigger_checkpoint", "snapshot_state", "complete_checkpoint")
     actions = (evolve(e, fairness=None) if e.name in job else e for e in check.model.actions)
     stalling = evolve(check, model=evolve(check.model, actions=tuple(actions)))
@@ -113,7 +113,7 @@ def test_covered_rows_become_visible_even_if_the_job_gets_no_further(model: str)
 @pytest.mark.parametrize("model", ["streams/kafka_streams_v2", "streams/flink_2pc_db"])
 def test_a_proof_by_rank_needs_each_fair_mark(model: str) -> None:
     """Fairness serves to prove one query: that some fair step decreases the rank."""
-    proof = open_proof(load(model).resolved, "Progress")
+    proof = open_proof(shipped_protocol(model).resolved, "Progress")
     (number,) = (i for i, each in enumerate(proof.arguments) if each.rankings)
     line = proof.arguments[number]
     earlier = (e for each in proof.arguments[: number + 1] for e in (*each.goals, *each.lemmas))

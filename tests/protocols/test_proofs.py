@@ -19,10 +19,11 @@ from modelcheck.solver import queries
 from modelcheck.solver.induction import Induction
 from modelcheck.solver.queries import ProofOptions, ask
 from tests import declared
+from tests.loading import load_once
 from tests.markers import nightly_if, sampled
 from tests.samples import Sample
 from tests.unit.solver import proof_checks
-from tests.unit.solver.proof_checks import SETTINGS, loaded, proofs
+from tests.unit.solver.proof_checks import SETTINGS, proofs
 
 from .catalog import PROVED, SAMPLE, SYSTEMS, path_of
 
@@ -95,7 +96,7 @@ def test_more_time_proves_a_query_that_exceeds_the_limits_on_work(
     for group, strategies in queries._STRATEGIES.items():
         unlimited = tuple(each for each in strategies if "rlimit" not in each.options)
         monkeypatch.setitem(queries._STRATEGIES, group, unlimited)
-    proof = open_proof(loaded(RAFT).resolved, "AnySize")
+    proof = open_proof(load_once(RAFT).resolved, "AnySize")
     number = next(i for i, e in enumerate(proof.arguments) if "Applied.NoRetraction" in e.names)
     earlier = (claim for line in proof.arguments[:number] for claim in line.claims)
     known = tuple(each for each in earlier if isinstance(each, Invariant))
@@ -122,7 +123,7 @@ def test_the_examples_that_the_guides_name_use_their_method(
     file: str, goal: str, method: str
 ) -> None:
     path = path_of(file)
-    opened = [open_proof(loaded(path).resolved, name) for name in declared.proofs(path)]
+    opened = [open_proof(load_once(path).resolved, name) for name in declared.proofs(path)]
     lines = [line for proof in opened for line in proof.arguments if goal in line.names]
     assert [line.method for line in lines] == [method]
 
@@ -147,12 +148,12 @@ def test_broken_variants_are_not_proved(path: Path, sample: Sample) -> None:
     if path.stem in LONG:
         broken = broken[:1]
     for each in sample(broken, 1 if is_large(path) else 2):
-        proof_checks.is_not_proved(loaded(path), each)
+        proof_checks.is_not_proved(load_once(path), each)
 
 
 @pytest.mark.release
 def test_raft_with_a_volatile_vote_is_not_proved() -> None:
-    resolved = loaded(RAFT).resolved
+    resolved = load_once(RAFT).resolved
     without = as_overrides(Settings(rules={"saves_vote": False})).settings
     proof = open_proof(resolved, "AnySize", without)
     first, *_ = proof.arguments

@@ -8,7 +8,7 @@ from modelcheck.model.model import ExpectError, ExpectHolds, ExpectProperty
 from tests import declared
 
 from .catalog import FILES, SYSTEMS, path_of, sweep
-from .mechanisms import load, outcome
+from .mechanisms import outcome, shipped_protocol
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each che
 def failures(file: str) -> list[tuple[str, str]]:
     """What the file's checks expect to fail: the check, and the property or error."""
     found = []
-    for check in load(file).checks:
+    for check in shipped_protocol(file).checks:
         for each in check.expectations:
             match each:
                 case ExpectProperty(name, verdict) if verdict != "holds":
@@ -30,7 +30,7 @@ def failures(file: str) -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize("file", SYSTEMS)
 def test_the_main_check_of_a_system_holds(file: str) -> None:
-    main = load(file).checks[0]
+    main = shipped_protocol(file).checks[0]
     assert ExpectHolds() in main.expectations
     assert outcome(file, main.name).as_expected is True
 
@@ -38,7 +38,7 @@ def test_the_main_check_of_a_system_holds(file: str) -> None:
 @pytest.mark.parametrize("file", sweep())
 @pytest.mark.timeout(1800)
 def test_every_check_comes_out_as_the_file_expects(file: str) -> None:
-    names = [name for name in load(file) if name != "larger"]
+    names = [name for name in shipped_protocol(file) if name != "larger"]
     assert {name for name in names if outcome(file, name).as_expected is not True} == set()
 
 
@@ -59,7 +59,7 @@ which everybody begins, which answers at once."""
 @pytest.mark.nightly
 @pytest.mark.parametrize("file", [file for file in FILES if not file.startswith(WITHOUT)])
 def test_a_protocol_that_holds_has_a_larger_instance(file: str) -> None:
-    holding = [c.name for c in load(file).checks if ExpectHolds() in c.expectations]
+    holding = [c.name for c in shipped_protocol(file).checks if ExpectHolds() in c.expectations]
     if holding:  # else there is nothing that could hold in a larger one
         assert holding[0] != "larger"
         assert 100_000 <= outcome(file, "larger").stats.distinct <= 10_000_000

@@ -5,7 +5,7 @@ from __future__ import annotations
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof_assumptions import assumptions
 
-from .mechanisms import load
+from .mechanisms import shipped_protocol
 from .systems import PAGE, page
 
 
@@ -14,7 +14,7 @@ def test_the_page_says_what_the_files_declare() -> None:
 
 
 def test_flinks_kafka_sink_rests_on_its_guards_unless_a_check_removes_them() -> None:
-    file = load("streams/flink_2pc_kafka")
+    file = shipped_protocol("streams/flink_2pc_kafka")
     guards = {"commits_in_time", "no_late_init"}
     assert guards <= set(file["correct"].model.assumptions)
     assert guards <= set(assumptions(open_proof(file.resolved, file.proofs[0].name), ()))

@@ -14,7 +14,7 @@ from tests.markers import release_after
 from tests.terminal import on_terminal, too_wide
 
 from .catalog import sweep
-from .mechanisms import load, outcome
+from .mechanisms import outcome, shipped_protocol
 
 pytestmark = pytest.mark.xdist_group("shipped")  # one process searches each check once
 
@@ -27,7 +27,7 @@ def test_a_shipped_trace_fits() -> None:
 
 @pytest.mark.parametrize("name", sweep())
 def test_every_result_line_and_counterexample_fits(name: str) -> None:
-    file = load(name)
+    file = shipped_protocol(name)
     columns = summary.columns_for(((e.name, e.expectations) for e in file.checks), file.reachable)
     for check in file:
         found = outcome(name, check)

@@ -16,7 +16,7 @@ from modelcheck.commands.tour import Section, Tour
 from tests.command import run
 
 from .gallery_list import linked
-from .mechanisms import ROOT, load, outcome, said
+from .mechanisms import ROOT, outcome, said, shipped_protocol
 
 DOCS = ROOT / "docs" / "generated"
 PAGES = {"en": "tour.md", "zh": "tour.zh.md"}
@@ -51,7 +51,7 @@ def picture(command: str) -> tuple[str, str]:
 def table(command: str) -> str:
     """What a `matrix` command prints; a cell that fails links to its page, if it has one."""
     name = shlex.split(command)[1]
-    file = load(name)
+    file = shipped_protocol(name)
     places = product(*(axis.values for axis in file.matrix_axes()))
 
     def with_link(cell: re.Match[str]) -> str:

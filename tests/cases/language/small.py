@@ -6,16 +6,15 @@ import re
 from pathlib import Path
 
 from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.results.outcome import Outcome
-from modelcheck.source import Source
+from tests.loading import load
 from tests.searching import plain_search
 
 Count = tuple[int, int, int]
 
 
-def loaded(text: str, path: str = "small.model") -> File:
+def small_protocol(text: str, path: str = "small.model") -> File:
     """The text as a protocol; if it has no check, one with sorts of two members is added."""
     if not re.search(r"^protocol ", text, re.MULTILINE):
         text = f"protocol Small\n{text}"
@@ -23,18 +22,18 @@ def loaded(text: str, path: str = "small.model") -> File:
         sorts = re.findall(r"^sort (.*)", text, re.MULTILINE)
         settings = ", ".join(f"{name} = 2" for name in ", ".join(sorts).split(", ") if name)
         text += f"\ncheck only\n  {settings}\n  expect holds\n"
-    return loader.load_source(Source(path, text))
+    return load(text, path)
 
 
 def run(text: str, check: str | None = None, *, all_states: bool = True) -> Outcome:
     """What is found by the check of this name, without one by the first."""
-    file = loaded(text)
+    file = small_protocol(text)
     return plain_search(file[check or next(iter(file))], keep_going=all_states)
 
 
 def ran(text: str) -> dict[str, Outcome]:
     """What every check of the text finds, as the command line would run it."""
-    file = loaded(text)
+    file = small_protocol(text)
     return {name: plain_search(file[name]) for name in file}
 
 
@@ -47,7 +46,7 @@ def counts(text: str, check: str | None = None) -> Count:
 def refused(text: str) -> list[str]:
     """The ids of what keeps the file, or one of its checks, from being run; empty if nothing."""
     try:
-        file = loaded(text)
+        file = small_protocol(text)
         for name in file:
             file[name]
     except SpecError as refusal:

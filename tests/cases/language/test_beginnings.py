@@ -8,7 +8,7 @@ from attrs import evolve
 from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
-from .written import comes_out, load
+from .written import comes_out, formatted_protocol
 
 RING = """
 type Id = 0..2
@@ -52,7 +52,7 @@ check c
 def test_equations_are_solved(init: str, count: int, solved: str) -> None:
     text = RING.format(init=init, top="bool = s.a > 1", expected=f"holds, distinct {count}")
     comes_out(text)
-    check = load(text)["c"]
+    check = formatted_protocol(text)["c"]
     assert {e.variable.name for e in check.model.equations} == {"top", "next", "leads", *solved}
     assert plain_search(evolve(check, model=evolve(check.model, equations=()))).as_expected
     assert run_simulation(check).outcome["Right"].verdict.value != "fails"

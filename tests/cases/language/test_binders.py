@@ -6,7 +6,7 @@ import pytest
 
 from tests.searching import plain_search
 
-from .small import counts, loaded, names, refused, run, verdicts
+from .small import counts, names, refused, run, small_protocol, verdicts
 
 STATE = """
 sort Node
@@ -167,7 +167,7 @@ invariant EachIsThereOnce
   (sum s in subset of {domain}: size(s)) == {count * 2**count // 2}
 {chr(10).join(each)}
 """
-    outcome = plain_search(loaded(text)["only"], engine=engine)
+    outcome = plain_search(small_protocol(text)["only"], engine=engine)
     assert outcome.as_expected
     assert outcome.stats.distinct == count + 1
     assert outcome.stats.generated == 1 + (count + 1) * 2**count

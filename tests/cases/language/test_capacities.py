@@ -15,7 +15,7 @@ from modelcheck.running.simulation import run_simulation
 from tests.command import run
 from tests.searching import plain_search
 
-from .written import comes_out, load, refusal
+from .written import comes_out, formatted_protocol, refusal
 
 FILLS = """
 type Message(number: int)
@@ -57,8 +57,8 @@ def test_sizes_on_both_sides_of_each_capacity(end: int) -> None:
 @pytest.mark.slow
 def test_a_violation_behind_the_first_capacity_is_found() -> None:
     text = fills(20, "Few fails in 18 steps", "invariant Few\n  s.n < 18")
-    assert plain_search(load(text)["c"]).as_expected
-    assert run_simulation(load(text)["c"]).outcome["Few"].steps == 18
+    assert plain_search(formatted_protocol(text)["c"]).as_expected
+    assert run_simulation(formatted_protocol(text)["c"]).outcome["Few"].steps == 18
 
 
 @pytest.mark.slow
@@ -67,7 +67,7 @@ def test_a_violation_behind_the_first_capacity_is_found() -> None:
 )
 def test_a_written_bound_is_a_claim_and_hides_nothing(small: str, kind: str) -> None:
     more = "action over\n  s.small += 1\ninvariant Few\n  s.n < 9"
-    outcome = plain_search(load(fills(10, f"holds, {kind}", more, small))["c"])
+    outcome = plain_search(formatted_protocol(fills(10, f"holds, {kind}", more, small))["c"])
     assert outcome[kind].steps == 1 and outcome["Few"].steps == 9
     assert outcome.as_expected is False
 
@@ -78,7 +78,7 @@ def test_what_lacks_room_beyond_the_longest_trace_gets_it(
     most: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(engine, "MOST_STEPS", most)
-    assert plain_search(load(fills(9, "holds, distinct 10"))["c"]).as_expected
+    assert plain_search(formatted_protocol(fills(9, "holds, distinct 10"))["c"]).as_expected
 
 
 def test_a_bound_grows_although_its_overflow_has_no_trace(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -86,20 +86,26 @@ def test_a_bound_grows_although_its_overflow_has_no_trace(monkeypatch: pytest.Mo
     monkeypatch.setattr(RememberedCapacities, "start", lambda _: None)  # a guess would suffice
     # The engine itself names a bound that is exceeded, but only while that is moderate.
     text = "state\n  s\n    n: int = 0\naction up\n  limit s.n < 200000\n  s.n += 60000\n"
-    assert plain_search(load(f"{text}check c\n  expect holds, distinct 5\n")["c"]).as_expected
+    assert plain_search(
+        formatted_protocol(f"{text}check c\n  expect holds, distinct 5\n")["c"]
+    ).as_expected
 
 
 @pytest.mark.slow
 def test_an_error_without_a_trace_is_not_grown_away(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(engine, "MOST_STEPS", 0)
-    outcome = plain_search(load(fills(1, "holds", "action over\n  s.small += 1"))["c"])
+    outcome = plain_search(
+        formatted_protocol(fills(1, "holds", "action over\n  s.small += 1"))["c"]
+    )
     assert outcome.as_expected is None and "has no trace" in outcome.warnings[-1].headline
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("value", [3, 4, 1023, 1024, -5000])
 def test_an_initial_value_gets_its_room(value: int) -> None:
-    assert plain_search(load(fills(1, "holds", small=f"int = {value}"))["c"]).as_expected
+    assert plain_search(
+        formatted_protocol(fills(1, "holds", small=f"int = {value}"))["c"]
+    ).as_expected
 
 
 @pytest.mark.slow
@@ -152,7 +158,7 @@ def test_every_command_gets_room(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 
 def test_a_search_that_was_still_growing_has_no_estimate() -> None:
     text = "state\n  s\n    n: int = 0\naction up\n  s.n += 1\ncheck c\n  expect holds\n"
-    outcome = plain_search(load(text)["c"], Limits(states=100))
+    outcome = plain_search(formatted_protocol(text)["c"], Limits(states=100))
     assert (
         "still growing" in outcome.warnings[-1].headline and outcome.stats.measured.estimate is None
     )
@@ -161,7 +167,7 @@ def test_a_search_that_was_still_growing_has_no_estimate() -> None:
 @pytest.mark.slow
 def test_a_violation_is_shown_although_a_number_never_ends() -> None:
     text = "state\n  s\n    n: int = 1\naction double\n  s.n += s.n\ninvariant Low\n  s.n < 3\n"
-    outcome = plain_search(load(f"{text}check c\n  expect holds\n")["c"])
+    outcome = plain_search(formatted_protocol(f"{text}check c\n  expect holds\n")["c"])
     assert outcome["Low"].steps == 2 and "still growing" in outcome.warnings[-1].headline
 
 
@@ -169,5 +175,5 @@ def test_a_violation_is_shown_although_a_number_never_ends() -> None:
 def test_a_proof_assumes_no_capacity(kind: str) -> None:
     text = f"sort Node\nstate\n  s\n    all: {kind}\naction add(n in Node)\n  s.all += n\n"
     text += "invariant P\n  empty(s.all)\nproof Q\n  for any Node\n  P by induction\n"
-    (proved,) = run_proofs(load(text))
+    (proved,) = run_proofs(formatted_protocol(text))
     assert proved.verdict.value == "violated"

@@ -7,7 +7,7 @@ import pytest
 from modelcheck.model.limits import Limits
 from tests.searching import plain_search
 
-from .small import loaded, ran, refused
+from .small import ran, refused, small_protocol
 
 FILE = """
 param MAX: int
@@ -130,7 +130,7 @@ check several_lines like a
 
 
 def test_like_takes_over_settings_and_faults_and_no_expectations() -> None:
-    file = loaded(
+    file = small_protocol(
         FILE
         + """
 check base
@@ -171,7 +171,7 @@ check second
 
 
 def test_a_default_may_read_parameters_and_a_setting_of_the_command_line_wins() -> None:
-    file = loaded(FILE + "\ncheck a\n  Node = 1, MAX = 2\n  expect Any holds\n")
+    file = small_protocol(FILE + "\ncheck a\n  Node = 1, MAX = 2\n  expect Any holds\n")
     assert file["a"].model.actions[1].at_most == 2
     given = file.instance("a", settings={"MAX": 4, "CAP": 0, "Node": 2})
     assert plain_search(given, keep_going=True).stats.distinct == 25
@@ -261,7 +261,7 @@ check f like a
   expect Any holds
 """
     )
-    file = loaded(text)
+    file = small_protocol(text)
     limits = Limits(depth=2)
     found = {name: plain_search(file[name], limits) for name in file}
     assert {name: each.as_expected for name, each in found.items()} == {
@@ -331,7 +331,7 @@ def test_a_lemma_is_verified_like_an_invariant() -> None:
 )
 def test_a_proof_is_read_and_its_names_are_checked(proof: str, fine: bool) -> None:
     text = f"{PROOFS}\nproof P\n  {proof}\n"
-    assert (refused(text) == [] and not loaded(text).proof_errors()) == fine
+    assert (refused(text) == [] and not small_protocol(text).proof_errors()) == fine
 
 
 def test_an_axiom_speaks_of_parameters() -> None:

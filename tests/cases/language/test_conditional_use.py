@@ -8,7 +8,7 @@ from modelcheck import Settings, Status
 from modelcheck.diagnostics import SpecError
 from modelcheck.running.proofs import run_proofs
 
-from .small import counts, loaded, refused, run, verdicts
+from .small import counts, refused, run, small_protocol, verdicts
 
 COUNTERS = """\
 param LARGE: bool = false
@@ -39,7 +39,7 @@ BOTH = "check few\n  expect holds\ncheck many\n  LARGE = true\n  expect large.Lo
 
 
 def test_a_check_has_nothing_of_a_module_whose_condition_is_false() -> None:
-    file = loaded(COUNTERS + BOTH)
+    file = small_protocol(COUNTERS + BOTH)
     for name, module in (("few", "small"), ("many", "large"), ("few", "small")):
         model = file.instance(name).model
         assert [each.owner.name for each in model.variables] == [module]
@@ -107,7 +107,7 @@ REQUESTS = {
 @pytest.mark.parametrize("line", REQUESTS)
 def test_a_budget_or_rule_of_an_absent_module_is_rejected(line: str) -> None:
     assert refused(f"{RULED}check few\n  {line}\n  expect holds\n") == ["absent-module"]
-    file = loaded(RULED + BOTH)
+    file = small_protocol(RULED + BOTH)
     assert line in str(file.instance("many", REQUESTS[line]).model.settings)
     with pytest.raises(SpecError, match="the check `few` lacks `large"):
         file.instance("few", REQUESTS[line])
@@ -117,7 +117,7 @@ def test_a_budget_or_rule_of_an_absent_module_is_rejected(line: str) -> None:
 def test_a_setting_that_designs_share_is_shown_only_where_it_applies(line: str) -> None:
     many = f"check many\n  LARGE = true\n  {line}\n  expect holds\n"
     few = "check few like many\n  LARGE = false\n  expect holds\n"
-    file = loaded(RULED.replace("param LARGE", "axis LARGE") + many + few)
+    file = small_protocol(RULED.replace("param LARGE", "axis LARGE") + many + few)
     (cell,) = file.cells("many", ["false"], REQUESTS[line])
     for check in (file["few"], file.instance("many", {"LARGE": False}), cell.check):
         assert str(check.model.settings) == "LARGE = false"
@@ -125,7 +125,7 @@ def test_a_setting_that_designs_share_is_shown_only_where_it_applies(line: str) 
 
 
 def test_a_fault_of_an_absent_module_can_be_disabled() -> None:
-    file = loaded(f"{COUNTERS}check few\n  faults large.slip = 0\n  expect holds\n")
+    file = small_protocol(f"{COUNTERS}check few\n  faults large.slip = 0\n  expect holds\n")
     assert not file["few"].model.settings
 
 
@@ -140,7 +140,7 @@ FEW = "invariant Few\n  (if LARGE then large.n else small.n) <= 2\n"
     "block", ["", "proof All\n  Few by induction\n", "proof All\n  Few by pdr\n"]
 )
 def test_each_of_two_exclusive_designs_gets_its_own_verdict(block: str) -> None:
-    file = loaded(PROVABLE + FEW + BOTH + block)
+    file = small_protocol(PROVABLE + FEW + BOTH + block)
     assert run_proofs(file).status is Status.PASS
     (large,) = run_proofs(file, settings={"LARGE": True})
     assert large.verdict.value == "violated"
@@ -148,7 +148,7 @@ def test_each_of_two_exclusive_designs_gets_its_own_verdict(block: str) -> None:
 
 @pytest.mark.slow
 def test_the_property_of_another_design_is_a_gap_of_the_default_proof() -> None:
-    file = loaded(PROVABLE + BOTH.replace("large.Low fails", "holds"))
+    file = small_protocol(PROVABLE + BOTH.replace("large.Low fails", "holds"))
     (small,) = run_proofs(file)
     assert small.proof.goal_names == ("small.Low",)
     assert [gap.name for gap in small.caveats.open] == ["large.Low"]
@@ -165,15 +165,17 @@ def test_the_property_of_another_design_is_a_gap_of_the_default_proof() -> None:
 )
 def test_a_proof_cannot_be_about_a_module_that_may_be_absent(lines: str, message: str) -> None:
     with pytest.raises(SpecError, match=message):
-        run_proofs(loaded(f"{PROVABLE}proof All\n  {lines}\n"))
+        run_proofs(small_protocol(f"{PROVABLE}proof All\n  {lines}\n"))
 
 
 def test_a_proof_cannot_remove_a_rule_of_an_absent_module() -> None:
     with pytest.raises(SpecError, match=r"lacks `large\.capped`"):
-        run_proofs(loaded(RULED), settings=REQUESTS["without large.capped"])
+        run_proofs(small_protocol(RULED), settings=REQUESTS["without large.capped"])
 
 
 def test_a_proof_does_not_drop_a_branch_that_an_open_parameter_selects() -> None:
     claim = "param OTHER: bool = false\n" + FEW.replace("LARGE", "OTHER")
     with pytest.raises(SpecError, match="this proof lacks `large`"):
-        run_proofs(loaded(f"{COUNTERS}{claim}proof All\n  for any OTHER\n  Few by induction\n"))
+        run_proofs(
+            small_protocol(f"{COUNTERS}{claim}proof All\n  for any OTHER\n  Few by induction\n")
+        )

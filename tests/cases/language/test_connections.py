@@ -9,7 +9,7 @@ from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
-from .written import comes_out, load, refusal
+from .written import comes_out, formatted_protocol, refusal
 
 SERVER = """
 template Server(Client: type)
@@ -64,7 +64,7 @@ def test_one_lose_crashes_a_process_with_its_connections_to_all_modules() -> Non
 
 
 def test_a_property_of_connections_is_proved_for_any_number_of_workers() -> None:
-    file = load(f"{MIXED}proof All\n  for any Worker\n  Together by induction\n")
+    file = formatted_protocol(f"{MIXED}proof All\n  for any Worker\n  Together by induction\n")
     (proof,) = run_proofs(file, "All", ProofOptions(suggest=False))
     assert {each.verdict for each in proof.goal_results} == {ProofVerdict.PROVED}
 
@@ -138,5 +138,5 @@ check two
   Worker = 2
   expect holds
 """
-    outcome = plain_search(load(text)["two"], engine="reference")
+    outcome = plain_search(formatted_protocol(text)["two"], engine="reference")
     assert outcome.as_expected, outcome.unmet_expectations

@@ -9,7 +9,7 @@ from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 
 from .small import refused
-from .written import comes_out, load
+from .written import comes_out, formatted_protocol
 
 STORE = """
 state
@@ -61,7 +61,7 @@ check c
 
 
 def test_a_step_has_its_own_name_unless_another_action_has_it_too() -> None:
-    file = load(f"""{STORE}{INCREMENT}
+    file = formatted_protocol(f"""{STORE}{INCREMENT}
 process main
   action start
   increment
@@ -159,7 +159,7 @@ check c
   expect holds, distinct 16
 """
     comes_out(text)
-    forms = load(text)["c"].model.variables[-1].type.forms  # type: ignore[union-attr]
+    forms = formatted_protocol(text)["c"].model.variables[-1].type.forms  # type: ignore[union-attr]
     assert [[each.name for each in form.fields] for form in forms] == [[], ["ask_n"], ["ask_n"], []]
 
 
@@ -372,7 +372,7 @@ check c
 
 
 def test_a_loop_over_a_sort_in_a_procedure_is_proved_for_any_size() -> None:
-    file = load("""
+    file = formatted_protocol("""
 sort Node
 state
   each Node

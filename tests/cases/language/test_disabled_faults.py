@@ -7,7 +7,7 @@ import pytest
 from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
-from .small import loaded
+from .small import small_protocol
 
 MODEL = """\
 param LOSSY: bool = false
@@ -65,7 +65,7 @@ FAULTS = [
 
 
 def assumed(text: str, *, is_lossy: bool) -> tuple[str, ...]:
-    return loaded(text).instance("only", {"LOSSY": is_lossy}).model.assumptions
+    return small_protocol(text).instance("only", {"LOSSY": is_lossy}).model.assumptions
 
 
 @pytest.mark.parametrize("fault", FAULTS)
@@ -96,7 +96,7 @@ def test_the_fault_of_an_absent_module_is_disabled() -> None:
 
 @pytest.mark.slow
 def test_a_search_and_a_proof_name_the_assumption() -> None:
-    file = loaded(f"{MODEL}fault drop at most 1\n  when LOSSY and s.x == 1\n  s.x := 2")
+    file = small_protocol(f"{MODEL}fault drop at most 1\n  when LOSSY and s.x == 1\n  s.x := 2")
     (proof,) = run_proofs(file)
     assert proof.caveats.declared == ("no_loss",)
     assert plain_search(file["only"]).caveats.declared == ("no_loss",)

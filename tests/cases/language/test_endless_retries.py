@@ -14,7 +14,7 @@ from modelcheck.running.simulation import run_simulation
 from tests import command
 from tests.searching import plain_search
 
-from .written import comes_out, load
+from .written import comes_out, formatted_protocol
 
 JOB = """
 sort Client
@@ -93,7 +93,7 @@ def test_a_step_that_changes_nothing_satisfies_the_fairness_of_its_process(case:
 
 
 def test_the_loop_shows_the_retry_in_a_search_and_in_a_random_run() -> None:
-    check = load(JOB.format(process=RETRY, verdict="livelocks"))["c"]
+    check = formatted_protocol(JOB.format(process=RETRY, verdict="livelocks"))["c"]
     searched = plain_search(check, engine="reference")
     for outcome in (searched, run_simulation(check, SimulationOptions(runs=50, seed=1)).outcome):
         trace = outcome["Ends"].trace
@@ -126,5 +126,5 @@ proof Any
   Finished by induction
   Ends by rank not job.done using Finished
 """
-    (result,) = run_proofs(load(JOB.format(process=process, verdict="fails") + proof))
+    (result,) = run_proofs(formatted_protocol(JOB.format(process=process, verdict="fails") + proof))
     assert (result.goal_results[-1].verdict is ProofVerdict.PROVED) != may_retry

@@ -8,7 +8,7 @@ from modelcheck.loading.settings import read_options
 from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
-from .small import counts, loaded, refused, run, verdicts
+from .small import counts, refused, run, small_protocol, verdicts
 
 CLIMB = """
 state
@@ -90,7 +90,7 @@ stops when true
 
 
 def test_budgets_of_the_command_line_override_those_of_a_check() -> None:
-    file = loaded(climb(" at most 1", "faults slip = 1, fall = 0\n  expect Top holds"))
+    file = small_protocol(climb(" at most 1", "faults slip = 1, fall = 0\n  expect Top holds"))
     sizes = {
         given: plain_search(
             file.instance("only", read_options((), given)), keep_going=True
@@ -268,7 +268,7 @@ check cut_off
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_what_comes_later_is_left_open_only_where_the_constraint_cuts(engine: str) -> None:
-    file = loaded(LATER)
+    file = small_protocol(LATER)
     whole, cut_off = (plain_search(file[name], engine=engine, keep_going=True) for name in file)
     later = ("Ends", "Passes", "MayEnd", "MayStart")
     assert [whole[name].verdict.value for name in later] == ["holds", "holds", "holds", "fails"]
@@ -286,7 +286,7 @@ def test_that_something_is_out_of_reach_is_known_whatever_was_cut_off(engine: st
 
 fair action up""",
     ).replace("constraint box.x <= 4", "constraint box.x <= 4 or box.x == 9")
-    outcome = plain_search(loaded(text)["cut_off"], engine=engine, keep_going=True)
+    outcome = plain_search(small_protocol(text)["cut_off"], engine=engine, keep_going=True)
     assert (outcome["MayStart"].verdict.value, outcome["MayStart"].steps) == ("fails", 2)
     assert outcome["Ends"].verdict.value == "undecided"
 

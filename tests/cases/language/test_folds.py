@@ -16,7 +16,7 @@ from modelcheck.source import Source
 from tests.searching import plain_search
 
 from .small import refused
-from .written import comes_out, load
+from .written import comes_out, formatted_protocol
 
 BOX = """
 sort Node
@@ -197,7 +197,9 @@ def test_the_formatter_keeps_the_body_of_a_let_on_its_own_line() -> None:
 
 
 def test_a_violation_shows_the_value_of_a_local_name() -> None:
-    outcome = plain_search(load(box("let length = len(s.log)\nlength < 4", "P fails"))["c"])
+    outcome = plain_search(
+        formatted_protocol(box("let length = len(s.log)\nlength < 4", "P fails"))["c"]
+    )
     text = str(report(outcome, outcome["P"]))
     assert "length < 4" in text
     assert "4" in text.partition("length < 4")[2]
@@ -231,7 +233,8 @@ proof Any
 )
 def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool) -> None:
     (result,) = run_proofs(
-        load(JOURNAL.format(capacity=3, goal=goal)), options=ProofOptions(suggest=False)
+        formatted_protocol(JOURNAL.format(capacity=3, goal=goal)),
+        options=ProofOptions(suggest=False),
     )
     assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
@@ -245,14 +248,14 @@ def test_a_fold_over_a_bounded_sequence_can_be_proved(goal: str, is_proved: bool
 )
 def test_a_proof_rejects_a_domain_of_any_size(capacity: str, goal: str, place: str) -> None:
     with pytest.raises(SpecError) as raised:
-        list(run_proofs(load(JOURNAL.format(capacity=capacity, goal=goal))))
+        list(run_proofs(formatted_protocol(JOURNAL.format(capacity=capacity, goal=goal))))
     (error,) = raised.value.diagnostics
     assert error.primary is not None
     assert (error.id, error.primary.span.text) == ("for-any-fold", place)
 
 
 def test_a_proof_accepts_a_comprehension_over_a_bounded_set_of_records() -> None:
-    file = load("""
+    file = formatted_protocol("""
 type Pair(a: 0..1, b: 0..1)
 state
   s
@@ -269,7 +272,7 @@ proof Short
 
 
 def test_the_interpreter_alone_may_reach_over_a_range_that_is_too_large_for_a_search() -> None:
-    file = load("""
+    file = formatted_protocol("""
 param MAX: int
 state
   s

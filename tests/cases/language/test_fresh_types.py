@@ -9,7 +9,7 @@ from modelcheck.results.proof import ProofVerdict
 from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
-from .small import counts, loaded, refused, run, verdicts
+from .small import counts, refused, run, small_protocol, verdicts
 
 CELL = """
 type Id = fresh
@@ -103,9 +103,9 @@ proof AnySize
   for any Node
   Unique by induction
 """
-    (result,) = run_proofs(loaded(text))
+    (result,) = run_proofs(small_protocol(text))
     assert result.verdict is ProofVerdict.PROVED
-    (result,) = run_proofs(loaded(text.replace("n.id :=", "for m in Node\n    m.id :=")))
+    (result,) = run_proofs(small_protocol(text.replace("n.id :=", "for m in Node\n    m.id :=")))
     assert result.verdict is ProofVerdict.VIOLATED
 
 
@@ -191,7 +191,7 @@ action switch
     ],
 )
 def test_used_is_true_if_a_user_of_the_module_depends_on_a_name(text: str, distinct: int) -> None:
-    check = loaded(f"{METER}{text}\n")["only"]
+    check = small_protocol(f"{METER}{text}\n")["only"]
     assert plain_search(check, engine="reference").stats.distinct == distinct
 
 

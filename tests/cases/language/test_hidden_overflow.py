@@ -17,7 +17,7 @@ from modelcheck.running.simulation import run_simulation
 from tests.differential.solver.cross_check import Agreement, cross_check
 from tests.searching import plain_search
 
-from .written import load
+from .written import formatted_protocol
 
 TEXT = """
 type Box(n: int)
@@ -69,7 +69,7 @@ ENGINES: dict[str, Callable[[Check], Outcome]] = {
 
 
 def check_of(expected: str, shape: dict[str, str] = NUMBER, **changed: str) -> Check:
-    return load(TEXT.format(expected=expected, **shape | changed))["c"]
+    return formatted_protocol(TEXT.format(expected=expected, **shape | changed))["c"]
 
 
 @pytest.mark.slow

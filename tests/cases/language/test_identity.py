@@ -13,7 +13,7 @@ from modelcheck.resolve.proof import open_proof
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.running.proofs import run_proofs
 
-from .written import is_as_expected, load, refusal
+from .written import formatted_protocol, is_as_expected, refusal
 
 CASES = Path(__file__).parent.parent
 
@@ -64,13 +64,13 @@ def first_error(folder: Path, library: str, text: str) -> str:
 )
 def test_the_user_can_declare_the_name_of_a_private_variable(declaration: str, claim: str) -> None:
     invariant = f"invariant I\n  forall n in Node: ({claim}) and n.s3.status\n"
-    assert is_as_expected(load(f"{ON_NODES}{declaration}\n{invariant}{CHECK}"))
+    assert is_as_expected(formatted_protocol(f"{ON_NODES}{declaration}\n{invariant}{CHECK}"))
 
 
 @pytest.mark.slow
 def test_the_prover_reads_the_local_too() -> None:
     text = (CASES / "module_variable_hides_a_local.model").read_text().partition("Upload\n")[2]
-    (proof,) = run_proofs(load(text.replace("OneWinner fails in 6 steps", "holds")))
+    (proof,) = run_proofs(formatted_protocol(text.replace("OneWinner fails in 6 steps", "holds")))
     assert proof.verdict is ProofVerdict.VIOLATED
 
 
@@ -107,7 +107,9 @@ def test_two_candidates_are_an_error(text: str) -> None:
 
 def test_a_process_can_copy_a_variable_to_a_local_of_the_same_name() -> None:
     process = "process p(n in Node)\n  action a\n    let public = n.public\n  action b\n"
-    assert is_as_expected(load(f"{ON_NODES}{process}    when public == n.public\n{CHECK}"))
+    assert is_as_expected(
+        formatted_protocol(f"{ON_NODES}{process}    when public == n.public\n{CHECK}")
+    )
 
 
 def test_the_group_of_a_module_hides_an_instance_of_the_same_name() -> None:
@@ -126,7 +128,7 @@ stops when true
 check c
   expect holds
 """
-    assert is_as_expected(load(text))
+    assert is_as_expected(formatted_protocol(text))
 
 
 def test_an_inner_module_can_have_the_names_of_the_outer_one() -> None:
@@ -149,12 +151,12 @@ stops when true
 invariant I
   forall n in Node: not n.service.service.busy
 """
-    assert is_as_expected(load(text + CHECK))
+    assert is_as_expected(formatted_protocol(text + CHECK))
 
 
 def test_a_bound_name_in_an_assumption_is_not_the_fault_of_that_name() -> None:
     text = "fault crash\n  s3.put()\nassumption calm unless exists crash in {false}: crash\n"
-    assert load(f"{ON_NODES}{text}{CHECK}")["c"].model.assumptions == ("calm",)
+    assert formatted_protocol(f"{ON_NODES}{text}{CHECK}")["c"].model.assumptions == ("calm",)
 
 
 @pytest.mark.slow
@@ -176,7 +178,7 @@ proof P
   for any Node
   Same by induction
 """
-    (proof,) = run_proofs(load(text))
+    (proof,) = run_proofs(formatted_protocol(text))
     assert proof.verdict is ProofVerdict.VIOLATED
 
 
@@ -208,7 +210,7 @@ step SparesTheDisk on crash
 check c
   expect holds, distinct 4
 """
-    assert is_as_expected(load(text))
+    assert is_as_expected(formatted_protocol(text))
 
 
 def test_two_instances_have_groups_of_different_sizes() -> None:
@@ -226,19 +228,19 @@ stops when true
 check c
   expect holds, distinct 8
 """
-    assert is_as_expected(load(text))
+    assert is_as_expected(formatted_protocol(text))
 
 
 def test_an_unbounded_field_of_a_module_does_not_make_its_namesake_infinite() -> None:
     own = "type Request(size: 0..1)\ninvariant I\n  forall r in Request: r.size < 2\n"
-    assert is_as_expected(load(f"{ON_NODES}{own}{CHECK}"))
+    assert is_as_expected(formatted_protocol(f"{ON_NODES}{own}{CHECK}"))
 
 
 def test_fresh_types_of_one_name_number_their_values_apart() -> None:
     # Each variable is `none`, or alternates between two numbers.
     own = "type Id = fresh\nstate\n  g\n    id: Id? = none\naction a\n  g.id := fresh(Id)\n"
     text = f"{ON_NODES}{own}action b\n  s3.put()\n{CHECK}"
-    assert is_as_expected(load(text.replace("expect holds", "expect distinct 9")))
+    assert is_as_expected(formatted_protocol(text.replace("expect holds", "expect distinct 9")))
     assert refusal(f"{text}invariant I\n  g.id == s3.id\n").startswith("incomparable")
 
 
@@ -378,7 +380,9 @@ stops when true
 )
 def test_used_follows_what_is_read(read: str, is_used: str) -> None:
     claim = f"invariant I\n  {read} >= 0 and m.is_counting == {is_used}\n"
-    assert is_as_expected(load(f"{METER}{claim}check c\n  faults m.reset = 1\n  expect holds\n"))
+    assert is_as_expected(
+        formatted_protocol(f"{METER}{claim}check c\n  faults m.reset = 1\n  expect holds\n")
+    )
 
 
 # --- checks ---
@@ -387,7 +391,7 @@ def test_used_follows_what_is_read(read: str, is_used: str) -> None:
 @pytest.mark.parametrize("line", ["constraint m.total < 2", "scenario\n    m.reset"])
 def test_what_one_check_uses_is_not_used_in_another(line: str) -> None:
     checks = f"check a\n  {line}\n  expect I fails\ncheck b\n  expect holds\n"
-    assert is_as_expected(load(f"{METER}invariant I\n  not m.is_counting\n{checks}"))
+    assert is_as_expected(formatted_protocol(f"{METER}invariant I\n  not m.is_counting\n{checks}"))
 
 
 def test_a_local_that_one_check_reads_is_not_stored_in_another() -> None:
@@ -403,7 +407,7 @@ check inheriting like reading
 check plain
   expect holds, distinct 2
 """
-    assert is_as_expected(load(text))
+    assert is_as_expected(formatted_protocol(text))
 
 
 @pytest.mark.parametrize("order", [("three", "five"), ("five", "three")])
@@ -419,7 +423,7 @@ HALF = f"template Half(N: int)\n  let half = N div 2\n{STATE}"
 def test_an_argument_can_read_a_module_below_it() -> None:
     uses = "use Half(N = b.half) as a\nuse Half(N = 8) as b\n"
     assert is_as_expected(
-        load(f"{HALF}{uses}invariant I\n  a.half == 2\ncheck c\n  expect holds\n")
+        formatted_protocol(f"{HALF}{uses}invariant I\n  a.half == 2\ncheck c\n  expect holds\n")
     )
 
 

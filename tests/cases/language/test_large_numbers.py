@@ -7,7 +7,7 @@ import pytest
 from modelcheck.diagnostics import SpecError
 from tests.searching import plain_search
 
-from .small import loaded
+from .small import small_protocol
 
 CLOCK = """
 state
@@ -22,7 +22,7 @@ stops when true
 
 def states(start: int, stride: int, steps: int) -> int:
     text = CLOCK.format(start=start, stride=stride, end=start + stride * steps)
-    outcome = plain_search(loaded(text)["only"], engine="reference")
+    outcome = plain_search(small_protocol(text)["only"], engine="reference")
     assert outcome.verdict == "holds"
     return outcome.stats.distinct
 

@@ -15,7 +15,7 @@ from modelcheck.running.simulation import run_simulation
 from tests.command import run
 from tests.searching import plain_search
 
-from .written import comes_out, load
+from .written import comes_out, formatted_protocol
 
 EPOCHS = """
 param MAX: int = 2
@@ -50,12 +50,14 @@ def test_only_what_a_limit_holds_back_is_no_deadlock() -> None:
 
 
 def test_a_limit_may_begin_with_a_minus() -> None:
-    file = load(EPOCHS.replace("next <= MAX", "-next >= -MAX"))
+    file = formatted_protocol(EPOCHS.replace("next <= MAX", "-next >= -MAX"))
     assert "-next >= -MAX" in file["calm"].model.limits
 
 
 def test_the_states_at_each_limit_are_counted() -> None:
-    calm, crashing = (plain_search(load(EPOCHS)[name]) for name in ("calm", "crashing"))
+    calm, crashing = (
+        plain_search(formatted_protocol(EPOCHS)[name]) for name in ("calm", "crashing")
+    )
     assert calm.stats.at_limits == (3**5 - 2**5, 3**5 - 2**5, 0)
     assert crashing.stats.at_limits == (2, 1, 2)
     assert tuple(each.headline for each in calm.warnings) == (
@@ -66,14 +68,17 @@ def test_the_states_at_each_limit_are_counted() -> None:
 
 
 def test_a_failure_away_from_the_edge_is_not_blamed_on_it() -> None:
-    outcome = plain_search(load(EPOCHS).instance("crashing", {"MAX": 3}))
+    outcome = plain_search(formatted_protocol(EPOCHS).instance("crashing", {"MAX": 3}))
     assert outcome["Far"].steps == 1 and not any(
         "Far" in each.headline for each in outcome.warnings
     )
 
 
 def test_a_simulation_ends_at_the_edge() -> None:
-    assert run_simulation(load(EPOCHS)["calm"]).outcome["deadlock"].verdict.value != "fails"
+    assert (
+        run_simulation(formatted_protocol(EPOCHS)["calm"]).outcome["deadlock"].verdict.value
+        != "fails"
+    )
 
 
 GROWS = """protocol T

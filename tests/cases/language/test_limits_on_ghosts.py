@@ -8,7 +8,7 @@ from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
 from .small import refused
-from .written import comes_out, load
+from .written import comes_out, formatted_protocol
 
 WRITES = """
 param MAX: int = 2
@@ -30,7 +30,7 @@ check main
 @pytest.mark.slow
 def test_a_ghost_counter_bounds_a_search_and_the_result_says_so() -> None:
     comes_out(WRITES)
-    outcome = plain_search(load(WRITES)["main"], engine="reference")
+    outcome = plain_search(formatted_protocol(WRITES)["main"], engine="reference")
     assert outcome.check.model.limits == ("storage.acked < MAX",) and outcome.stats.at_limits[0]
 
 
@@ -59,7 +59,7 @@ check main
 
 @pytest.mark.slow
 def test_a_proof_names_the_limit_as_an_assumption() -> None:
-    (result,) = run_proofs(load(WRITES))
+    (result,) = run_proofs(formatted_protocol(WRITES))
     assert result and "limit storage.acked < MAX" in result.caveats.assumptions
 
 

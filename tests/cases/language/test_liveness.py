@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .small import loaded, refused, run
+from .small import refused, run, small_protocol
 
 # A lamp that goes 0, 1, 2 and back; `skip` jumps over 1.
 LAMP = """
@@ -261,7 +261,7 @@ def test_per_names_arguments_of_the_action(text: str) -> None:
 )
 def test_a_warning_says_when_fairness_ranges_over_subsets(fair: str, warns: bool) -> None:
     text = f"{SERVER.format(fair='fair')}\n{fair}\n  server.last := none\n"
-    ids = [each.id for each in loaded(text).warnings]
+    ids = [each.id for each in small_protocol(text).warnings]
     assert ids == (["fairness-per-choice"] if warns else [])
 
 

@@ -18,7 +18,7 @@ from modelcheck.source import Source
 from tests.command import run as command
 from tests.searching import plain_search
 
-from .small import loaded, refused
+from .small import refused, small_protocol
 
 MODEL = """\
 sort Node
@@ -63,7 +63,7 @@ TWICE = "event 2 is twice in `table`"
 
 
 def message(text: str, name: str = "P") -> str | None:
-    outcome = plain_search(loaded(text)["only"], engine="reference", keep_going=True)
+    outcome = plain_search(small_protocol(text)["only"], engine="reference", keep_going=True)
     assert outcome[name].verdict.value != "holds"
     return modelcheck.violation_message(outcome, name)
 
@@ -189,14 +189,17 @@ check only
 
 def test_a_message_leaves_the_model_as_it_is() -> None:
     """Its text would make `used` true, store a local, infer a bound, and exceed two limits."""
-    with_it, without = loaded(NO_MARK), loaded(re.sub("  otherwise.*\n", "", NO_MARK))
+    with_it, without = (
+        small_protocol(NO_MARK),
+        small_protocol(re.sub("  otherwise.*\n", "", NO_MARK)),
+    )
     assert Content(with_it["only"].model).text == Content(without["only"].model).text
     assert message(NO_MARK) == f"0 ? Note(70000) ? {3 * 2**62}"
 
 
 def test_what_only_a_message_mentions_is_not_unused() -> None:
     lines = "let k = 1", "s.who == none or s.reply == Silent", 'otherwise "{k + few + s.steps}"'
-    assert loaded("let few = 1\n" + invariant(*lines)).warnings == ()
+    assert small_protocol("let few = 1\n" + invariant(*lines)).warnings == ()
 
 
 def test_otherwise_is_still_a_name() -> None:

@@ -11,7 +11,7 @@ from modelcheck.loading import loader
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.running.proofs import run_proofs
 
-from .small import loaded
+from .small import small_protocol
 
 LIBRARY = """
 type Status = Found | Missing
@@ -126,7 +126,7 @@ def test_a_number_that_would_disable_a_library_module_is_rejected(
 
 
 def test_an_argument_is_validated_for_each_check_but_not_for_a_proof() -> None:
-    file = loaded("""
+    file = small_protocol("""
 import "lease.model" (Lease)
 param N: int
 type Node = A | B

@@ -7,7 +7,7 @@ import pytest
 from modelcheck import Settings
 from tests.searching import plain_search
 
-from .small import loaded, verdicts
+from .small import small_protocol, verdicts
 
 QUEUE = """\
 import "work_queue.model" (WorkQueue)
@@ -49,7 +49,7 @@ invariant NeedsTwoFaults                    # a gap, and retention that deletes 
 def test_writing_out_the_default_budgets_changes_nothing(
     text: str, faults: tuple[str, str]
 ) -> None:
-    file = loaded(text)
+    file = small_protocol(text)
     default = plain_search(file["only"], keep_going=True)
     repeated = file.instance("only", Settings(budgets=dict.fromkeys(faults, 1)))
     written = plain_search(repeated, keep_going=True)

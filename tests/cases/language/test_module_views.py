@@ -20,7 +20,7 @@ from modelcheck.results.progress import Watch
 from tests import command
 from tests.searching import plain_search
 
-from .small import loaded, refused
+from .small import refused, small_protocol
 
 STAGES = """\
 protocol Mailing
@@ -70,7 +70,7 @@ def searched(check: Check, limits: Limits | None = None) -> Outcome:
 
 
 def said(text: str, limits: Limits | None = None) -> list[str]:
-    return modules.phrases(searched(loaded(text)["only"], limits))
+    return modules.phrases(searched(small_protocol(text)["only"], limits))
 
 
 def printed(folder: Path, *words: str) -> tuple[int, str]:
@@ -125,7 +125,7 @@ def test_the_summary_needs_a_whole_search_and_every_property() -> None:
 
 @pytest.mark.parametrize("has_summaries", [False, True])
 def test_a_failure_does_not_end_the_search_for_other_modules(has_summaries: bool) -> None:
-    check = loaded(STAGES + CHECK)["only"]
+    check = small_protocol(STAGES + CHECK)["only"]
     if not has_summaries:
         check = evolve(check, model=evolve(check.model, views=()))
     watch = Watch(check, None)
@@ -134,7 +134,7 @@ def test_a_failure_does_not_end_the_search_for_other_modules(has_summaries: bool
 
 
 def test_a_module_is_one_lane_with_what_it_shows() -> None:
-    check = loaded(STAGES + CHECK)["only"]
+    check = small_protocol(STAGES + CHECK)["only"]
     result = searched(check)["home.Once"]
     picture = picture_of_finding(check, result)
     assert [lane.name for lane in picture.lanes] == ["mail", "home", "work", "phone"]
@@ -150,7 +150,7 @@ def test_a_module_is_one_lane_with_what_it_shows() -> None:
 
 def repaired(text: str, limits: Limits | None = None) -> tuple[list[str], list[str]]:
     """Return the report of the repairs with single blanks, and the changes that were searched."""
-    file, asked = loaded(text), list[str]()
+    file, asked = small_protocol(text), list[str]()
     outcome = searched(file["only"])
 
     def search(check: Check, change: Change) -> Outcome:
@@ -259,7 +259,7 @@ def test_a_wrong_line_is_rejected(line: str, error: str) -> None:
 
 def test_a_view_changes_no_verdict() -> None:
     undefined = STAGES.replace("= counter.tried\n", "= [1][counter.tried]\n")
-    outcome = searched(loaded(undefined + CHECK)["only"])
+    outcome = searched(small_protocol(undefined + CHECK)["only"])
     assert outcome.verdict_of("phone") is Verdict.HOLDS and outcome.stats.distinct == 3
     rows = picture_of_finding(outcome.check, outcome["home.Once"]).rows
     assert [row.named.get("mail") for row in rows] == [None, "tried 1", None]

@@ -18,7 +18,7 @@ from tests.command import run
 from tests.searching import plain_search
 
 from .small import beside
-from .written import comes_out, load, refusal
+from .written import comes_out, formatted_protocol, refusal
 
 POOL = """
 template Pool(MAX: int)
@@ -306,7 +306,7 @@ check crash like no_faults
 
 
 def test_only_variables_that_share_a_name_are_qualified() -> None:
-    model = load(f"{SESSIONS}check c\n  Client = 1\n  expect holds\n")["c"].model
+    model = formatted_protocol(f"{SESSIONS}check c\n  Client = 1\n  expect holds\n")["c"].model
     assert [each.full_name for each in model.variables] == [
         *("db.orphans", "Client.db.open", "proxy.inner.orphans", "Client.proxy.inner.open"),
         *("Client.up", "Client.busy"),
@@ -383,7 +383,7 @@ check c
 
 @pytest.mark.slow
 def test_the_prover_sees_guards_results_and_the_scope_of_lose() -> None:
-    file = load(f"""{SESSIONS}
+    file = formatted_protocol(f"""{SESSIONS}
 invariant OpenIsBusy
   forall c in Client: c.db.open implies c.busy
 invariant BusyIsOpen
@@ -481,7 +481,7 @@ check scripted like reliable
 
 
 def test_grow_finds_a_bound_through_nested_modules() -> None:
-    file = load("""
+    file = formatted_protocol("""
 import "fresh.model" (Fresh)
 template Ids(MOST: int)
   use Fresh(MAX = MOST) as supply
@@ -575,6 +575,6 @@ def test_nesting_cannot_create_too_many_instances(levels: int, is_accepted: bool
         text += f"template T{k + 1}\n  use T{k} as a\n  use T{k} as b\n"
     text += f"use T{levels} as top\n"
     if is_accepted:
-        load(text)
+        formatted_protocol(text)
     else:
         assert refusal(text).startswith("too-deep")

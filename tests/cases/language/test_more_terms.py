@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.running.proofs import run_proofs
 
-from .written import comes_out, load, refusal
+from .written import comes_out, formatted_protocol, refusal
 
 BOX = """
 sort Node
@@ -141,7 +141,7 @@ check c
 
 def test_a_ghost_of_proofs_costs_no_states() -> None:
     comes_out(GHOST)
-    assert run_proofs(load(GHOST))[0].verdict.value == "proved"
+    assert run_proofs(formatted_protocol(GHOST))[0].verdict.value == "proved"
     assert refusal(GHOST.replace("expect holds", "expect Remembered holds")).startswith(
         "proof-ghost"
     )
@@ -151,4 +151,4 @@ def test_a_ghost_of_proofs_costs_no_states() -> None:
 def test_a_ghost_of_proofs_cannot_hold_a_step_back(update: str) -> None:
     text = GHOST.replace("s.was_on := true", update)
     comes_out(text)
-    assert run_proofs(load(text))[0].runtime_errors.verdict.value == "violated"
+    assert run_proofs(formatted_protocol(text))[0].runtime_errors.verdict.value == "violated"

@@ -7,7 +7,7 @@ import pytest
 from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
-from .small import loaded, refused, verdicts
+from .small import refused, small_protocol, verdicts
 
 STATE = """
 sort Node
@@ -32,7 +32,7 @@ stops when true
 
 
 def assert_holds(text: str) -> None:
-    check = loaded(STATE + text)["only"]
+    check = small_protocol(STATE + text)["only"]
     for engine in ENGINES:
         assert set(verdicts(plain_search(check, engine=engine)).values()) == {"holds"}
 

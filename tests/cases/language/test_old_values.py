@@ -6,7 +6,7 @@ from textwrap import indent
 
 import pytest
 
-from .small import loaded
+from .small import small_protocol
 
 MODEL = """\
 sort Node
@@ -32,7 +32,7 @@ effect compare(node: Node, value: 0..3)
 
 
 def copies(body: str, head: str = "action act(a in Node, b in Node)") -> list[str]:
-    warnings = loaded(f"{MODEL}{head}\n{indent(body, '  ')}\n").warnings
+    warnings = small_protocol(f"{MODEL}{head}\n{indent(body, '  ')}\n").warnings
     return [e.primary.span.text for e in warnings if e.id == "old-value" and e.primary]
 
 

@@ -9,7 +9,7 @@ from modelcheck.running.proofs import run_proofs
 from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
-from .small import loaded, refused, run, verdicts
+from .small import refused, run, small_protocol, verdicts
 
 STATE = """
 type Stage = Old < Dual < New
@@ -40,14 +40,14 @@ invariant I
   (Step(box.a, 1) < Step(box.b, 0)) == (box.a < box.b)
   ((0, box.a) <= (0, box.b)) == (box.a <= box.b)
 """
-    outcome = plain_search(loaded(STATE + text)["only"], engine=engine)
+    outcome = plain_search(small_protocol(STATE + text)["only"], engine=engine)
     assert verdicts(outcome) == {"I": "holds"}
     assert outcome.stats.distinct == 3 * 2 * 8
 
 
 @pytest.mark.parametrize("engine", ENGINES)
 def test_an_empty_set_has_no_greatest_variant(engine: str) -> None:
-    check = loaded(STATE + "invariant I\n  max(box.some) >= Old\n")["only"]
+    check = small_protocol(STATE + "invariant I\n  max(box.some) >= Old\n")["only"]
     assert verdicts(plain_search(check, engine=engine))["undefined"] == "fails"
 
 
@@ -110,5 +110,5 @@ proof AnySize
   for any Node
   Behind by induction
 """
-    (result,) = run_proofs(loaded(text))
+    (result,) = run_proofs(small_protocol(text))
     assert (result.verdict.value == "proved") == is_proved

@@ -8,7 +8,7 @@ from modelcheck.checking.fairness_needed import with_fairness_needed
 from modelcheck.model.settings import Settings
 from tests.searching import plain_search
 
-from .written import comes_out, load, refusal
+from .written import comes_out, formatted_protocol, refusal
 
 OWN = """
 state
@@ -42,7 +42,7 @@ check cut like earlier
 @pytest.mark.slow
 def test_a_check_has_its_own_beginning_faults_and_constraint() -> None:
     comes_out(OWN.partition("check cut")[0])
-    file = load(OWN)
+    file = formatted_protocol(OWN)
     cut = plain_search(file["cut"])
     assert (cut.stats.distinct, cut.as_expected) == (2, None)
     assert cut.check.model.settings.written()["init"] == "s.x >= 1"
@@ -102,7 +102,9 @@ def test_one_of_several_actions_happens(fairness: str, guard: str, expected: str
 
 @pytest.mark.slow
 def test_shared_fairness_is_needed_as_a_whole() -> None:
-    file = load(TURNS.format(fairness="fair one of left, right", guard="", expected="holds"))
+    file = formatted_protocol(
+        TURNS.format(fairness="fair one of left, right", guard="", expected="holds")
+    )
     needs = with_fairness_needed(plain_search(file["c"]), plain_search).fairness_needed
     assert needs and [m.action for m in needs[0].marks if m.needed] == ["left or right"]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .written import comes_out, is_as_expected, load, refusal
+from .written import comes_out, formatted_protocol, is_as_expected, refusal
 
 BUFFER = """
 template Buffer(Client: type)
@@ -52,7 +52,7 @@ OWNERS = {
 
 @pytest.mark.parametrize("way", OWNERS)
 def test_a_process_owns_the_connection_that_it_uses_and_not_its_namesake(way: str) -> None:
-    assert is_as_expected(load(crashing(OWNERS[way], "{First}")))
+    assert is_as_expected(formatted_protocol(crashing(OWNERS[way], "{First}")))
 
 
 @pytest.mark.slow
@@ -66,7 +66,9 @@ def test_a_connection_can_have_fields(index: str, owned: str) -> None:
 
 def test_a_member_owns_its_number_in_another_range() -> None:
     process = "type W = 1..2\nprocess worker(w in W)\n  action a\n    buf.write(Pooled(w))"
-    assert is_as_expected(load(crashing(process, "{Pooled(2)}", "let w: W = 2\n  lose w")))
+    assert is_as_expected(
+        formatted_protocol(crashing(process, "{Pooled(2)}", "let w: W = 2\n  lose w"))
+    )
 
 
 UNDECIDED = {
@@ -82,8 +84,8 @@ UNDECIDED = {
 def test_the_file_must_say_what_the_calls_do_not_decide(reason: str) -> None:
     text = UNDECIDED[reason]
     assert refusal(crashing(text, "{}")).startswith("ambiguous-connection")
-    assert is_as_expected(load(crashing(text, "{First}", "lose relay\n  lose First")))
-    assert is_as_expected(load(crashing(text, "{}", "lose only relay")))
+    assert is_as_expected(formatted_protocol(crashing(text, "{First}", "lose relay\n  lose First")))
+    assert is_as_expected(formatted_protocol(crashing(text, "{}", "lose only relay")))
 
 
 @pytest.mark.parametrize("line", ["if buf.has(Relay)\n    lose First", "closes: lose First"])
@@ -94,7 +96,7 @@ def test_a_lose_that_may_not_run_does_not_replace_the_crash_of_a_connection(line
 
 def test_a_group_without_a_process_gets_a_warning_whatever_its_connection_is_called() -> None:
     group = "state\n  sender\n    volatile sent: bool = false\naction a\n  buf.write(First)"
-    warnings = load(crashing(group, "{}", "lose sender")).resolved.warnings
+    warnings = formatted_protocol(crashing(group, "{}", "lose sender")).resolved.warnings
     assert any(each.id == "survives-lose" and "`First`" in each.headline for each in warnings)
 
 
@@ -129,7 +131,7 @@ def test_a_lose_of_any_connection_does_not_crash_an_owned_one_twice() -> None:
     # This property is false for `k == First`, unless its `on lose` block runs twice.
     assert refusal(text.replace("' == 1", "' == 2")).startswith("ambiguous-connection")
     explicit = text.replace("lose relay", "lose only relay")
-    assert is_as_expected(load(explicit))
+    assert is_as_expected(formatted_protocol(explicit))
 
 
 @pytest.mark.parametrize("index", ["1", "if buf.has(First) then 1 else 2", "pool.next"])
@@ -143,14 +145,14 @@ def test_a_lose_of_one_connection_of_an_owned_pool_is_rejected(index: str) -> No
 
 def test_on_lose_runs_once_for_a_connection_that_is_also_named() -> None:
     text = COUNTS_CRASHES
-    assert is_as_expected(load(text))
-    assert is_as_expected(load(text.replace("  lose First\n", "")))
+    assert is_as_expected(formatted_protocol(text))
+    assert is_as_expected(formatted_protocol(text.replace("  lose First\n", "")))
     # The derived crash is a call of the module like any other.
     assert refusal(text.replace("lose First", "db.greet(Second)")).startswith("dependent-calls")
 
 
 def test_a_variant_that_only_has_the_name_of_a_group_gets_a_warning() -> None:
-    file = load(crashing("process relay\n  action a", "{}"))
+    file = formatted_protocol(crashing("process relay\n  action a", "{}"))
     assert "survives-lose" in [each.id for each in file.resolved.warnings]
     assert is_as_expected(file)
 
@@ -207,5 +209,5 @@ def test_a_module_crashes_with_its_modules_and_their_parts_but_not_its_clients()
 
 
 def test_the_state_of_clients_that_never_crash_gets_a_warning() -> None:
-    assert {each.id for each in load(SERVER).resolved.warnings} == {"survives-lose"}
-    assert not load(f"{SERVER}fault leave(u in User)\n  lose u\n").resolved.warnings
+    assert {each.id for each in formatted_protocol(SERVER).resolved.warnings} == {"survives-lose"}
+    assert not formatted_protocol(f"{SERVER}fault leave(u in User)\n  lose u\n").resolved.warnings

@@ -8,7 +8,7 @@ from modelcheck.report.checks.finding_picture import picture_of_finding
 from modelcheck.running.proofs import run_proofs
 from tests.searching import plain_search
 
-from .written import comes_out, load, refusal
+from .written import comes_out, formatted_protocol, refusal
 
 COUNTERS = """
 template Counter(MAX: int)
@@ -39,8 +39,8 @@ check one
 @pytest.mark.slow
 def test_each_use_has_its_own_state_rules_and_properties() -> None:
     comes_out(text := COUNTERS.format(more=""))
-    assert load(text).cells("both", ["without"])[0].check.name == "one"
-    assert run_proofs(load(text))[0].verdict.value == "proved"
+    assert formatted_protocol(text).cells("both", ["without"])[0].check.name == "one"
+    assert run_proofs(formatted_protocol(text))[0].verdict.value == "proved"
 
 
 @pytest.mark.parametrize(
@@ -54,7 +54,7 @@ def test_what_goes_by_its_name_differs(more: str, error: str) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("network", ["Network", "Fifo"])
 def test_a_picture_delivers_only_the_message_that_is_chosen(network: str) -> None:
-    check = load(f"""
+    check = formatted_protocol(f"""
 import "network.model" ({network})
 use {network}(Message = bool) as net
 state

@@ -10,7 +10,7 @@ from modelcheck.source import Source
 from tests.outcomes import NEVER, compare
 from tests.searching import plain_search
 
-from .small import counts, loaded, names, refused, run, verdicts
+from .small import counts, names, refused, run, small_protocol, verdicts
 
 STORE = """
 state
@@ -23,7 +23,7 @@ stops when true
 
 def states(text: str, check: str | None = None) -> int:
     """Return the number of states, on which both engines must agree."""
-    file = loaded(text)
+    file = small_protocol(text)
     compare(file[check or next(iter(file))], ({}, Limits()), NEVER, threads=(1,))
     return counts(text, check)[0]
 
@@ -263,7 +263,7 @@ check removed
 def test_the_steps_of_a_single_process_are_its_own_whatever_they_write() -> None:
     text = "state\n  store\n    n: 0..1 = 0\nprocess main\n  action write\n    store.n := 1\n"
     for engine in ("native", "reference"):
-        trace = plain_search(loaded(text)["only"], engine=engine)["deadlock"].trace
+        trace = plain_search(small_protocol(text)["only"], engine=engine)["deadlock"].trace
         assert trace is not None
         assert [step.process.owner for step in trace.steps] == ["main"]
 

@@ -7,7 +7,7 @@ import pytest
 from modelcheck.report.trace.cells import lanes
 from tests.searching import plain_search
 
-from .small import loaded, refused
+from .small import refused, small_protocol
 
 ENGINES = pytest.mark.parametrize("engine", ["native", "reference"])
 
@@ -53,7 +53,7 @@ step SlotsStay
     ],
 )
 def test_a_lost_disk_takes_no_slot_with_it(fault: str, engine: str) -> None:
-    file = loaded(f"{DISKS_AND_SLOTS}\n{fault}\n{SLOTS_STAY}")
+    file = small_protocol(f"{DISKS_AND_SLOTS}\n{fault}\n{SLOTS_STAY}")
     assert plain_search(file["only"], engine=engine).as_expected
 
 
@@ -79,7 +79,7 @@ def test_a_variable_is_looked_for_in_the_group_of_the_type() -> None:
 @pytest.mark.parametrize("first", [0, 1, 63])
 def test_each_member_has_a_column_of_its_own(first: int) -> None:
     text = DISKS_AND_SLOTS.replace("Slot = 0..1", f"Slot = {first}..{first + 1}")
-    heads = [lane.head for lane in lanes(loaded(text)["only"].model)]
+    heads = [lane.head for lane in lanes(small_protocol(text)["only"].model)]
     assert heads == ["Disk 0", "Disk 1", f"Slot {first}", f"Slot {first + 1}"]
 
 
@@ -119,7 +119,7 @@ def test_a_majority_is_more_than_half_of_the_named_range(size: int, engine: str)
     for up in {1, size // 2, size // 2 + 1} - {0}:
         majority, first = (str(2 * n > size).lower() for n in (up, 1))
         text = SETS_OF_DISKS.format(size=size, up=up, majority=majority, first=first)
-        assert plain_search(loaded(text)["only"], engine=engine).as_expected
+        assert plain_search(small_protocol(text)["only"], engine=engine).as_expected
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from modelcheck.running.proofs import run_proofs
 from tests import command
 from tests.searching import plain_search
 
-from .small import loaded, refused, run, verdicts
+from .small import refused, run, small_protocol, verdicts
 
 CLOCK = """\
 type Limits(most: 0..4)
@@ -119,13 +119,13 @@ stops when true
 @pytest.mark.slow
 def test_a_protocol_that_refines_a_module_keeps_its_proofs() -> None:
     proof = "invariant Few\n  clock.ticks <= 4\nproof All\n  Few by induction\n"
-    file = loaded(f"{CLOCK}refines Tally(limits = Limits(MOST)) with ({HALF})\n{proof}")
+    file = small_protocol(f"{CLOCK}refines Tally(limits = Limits(MOST)) with ({HALF})\n{proof}")
     assert [each.verdict.value for each in run_proofs(file)] == ["proved"]
 
 
 def test_only_the_checks_that_satisfy_its_condition_have_a_refinement() -> None:
     text = f"{CLOCK}refines Tally(limits = Limits(2)) with ({HALF}) if MOST > 2\n"
-    file = loaded(text)
+    file = small_protocol(text)
     assert file["only"].model.properties == ()
     assert [each.name for each in file.instance("only", {"MOST": 3}).model.properties] == ["Tally"]
     assert refused(f"{text}check claims\n  expect Tally holds\n") == ["cannot-leave-out"]
@@ -142,7 +142,7 @@ def test_a_refinement_is_no_gap_of_a_default_proof_whose_settings_rule_it_out(
 ) -> None:
     text = f"{CLOCK}sort Node\nparam TIED: bool = false\ninvariant Few\n  clock.ticks <= 4\n"
     text += f"refines Tally(limits = Limits(2)) with ({HALF}) if {condition}\n"
-    (result,) = run_proofs(loaded(text), settings=settings)
+    (result,) = run_proofs(small_protocol(text), settings=settings)
     assert result.proof.chosen is not None
     assert [name for name, _ in result.proof.chosen.unattempted] == gaps
     assert result.proof.uncovered == ("Tally",)
@@ -150,7 +150,7 @@ def test_a_refinement_is_no_gap_of_a_default_proof_whose_settings_rule_it_out(
 
 def test_a_cell_that_lacks_the_refinement_is_no_repair_of_it() -> None:
     line = f"refines Tally(limits = Limits(1)) with ({HALF}) if TIED"
-    file = loaded(f"{CLOCK}axis TIED: bool = false\n{line}\n")
+    file = small_protocol(f"{CLOCK}axis TIED: bool = false\n{line}\n")
     cells = (file.cells("only", [value])[0] for value in ("false", "true"))
     matrix = Matrix.of(file.axes(), [(e, plain_search(e.check, engine="reference")) for e in cells])
     _, violated = matrix_document(file, matrix)["cells"]

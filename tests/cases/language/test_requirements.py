@@ -9,7 +9,7 @@ from modelcheck.loading import loader
 from modelcheck.running.proofs import run_proofs
 from modelcheck.source import Source
 
-from .small import loaded, refused, run, verdicts
+from .small import refused, run, small_protocol, verdicts
 
 STAGES = """\
 type Writer = Client | Topic
@@ -52,7 +52,7 @@ READER = "use Reader(input = log.output) as last\n"
 
 def only_error(text: str, **settings: bool) -> Diagnostic:
     with pytest.raises(SpecError) as caught:
-        loaded(text).instance("only", settings)
+        small_protocol(text).instance("only", settings)
     (error,) = caught.value.diagnostics
     return error
 
@@ -116,7 +116,7 @@ def test_a_field_that_is_read_keeps_its_bounds() -> None:
 def test_a_proof_also_covers_the_values_that_a_module_rejects() -> None:
     proof = "lemma Two\n  source.sent <= 2\n"
     proof += "proof All\n  for any ON\n  last.Few by induction using Two\n"
-    assert [each.verdict.value for each in run_proofs(loaded(STAGES + READER + proof))] == [
+    assert [each.verdict.value for each in run_proofs(small_protocol(STAGES + READER + proof))] == [
         "proved"
     ]
 

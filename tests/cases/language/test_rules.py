@@ -12,7 +12,7 @@ from modelcheck.running.proofs import run_proofs
 from tests.command import run
 from tests.searching import plain_search
 
-from .written import comes_out, load, refusal
+from .written import comes_out, formatted_protocol, refusal
 
 RULES = """
 axis capped
@@ -72,7 +72,7 @@ def test_nothing_relies_on_what_a_rule_binds(guard: str) -> None:
 
 
 def test_python_and_the_matrix_know_them() -> None:
-    file = load(RULES)
+    file = formatted_protocol(RULES)
     assert file.rules == ("logged", "forgets", "low", "capped", "marks", "idles", "early")
     assert plain_search(file.instance("all", Settings(rules={"capped": False}))).stats.distinct == 6
     assert file.cells("all", ["without"])[0].check.name == "uncapped"
@@ -89,6 +89,6 @@ def test_the_command_line_knows_them(tmp_path: Path) -> None:
 
 
 def test_a_proof_fails_without_its_rule() -> None:
-    file = load(RULES + "invariant Low\n  s.x < 2\nproof P\n  Low by induction\n")
+    file = formatted_protocol(RULES + "invariant Low\n  s.x < 2\nproof P\n  Low by induction\n")
     assert run_proofs(file)[0].verdict.value == "proved"
     assert run_proofs(file, settings=Settings(rules={"capped": False}))[0].verdict.value != "proved"

@@ -14,7 +14,7 @@ from modelcheck.running.search import ENGINES
 from modelcheck.source import Source
 from tests.searching import plain_search
 
-from .small import loaded, refused
+from .small import refused, small_protocol
 
 LOCK = """protocol Lock
 
@@ -59,7 +59,7 @@ def text_of(lines: str, more: str = "") -> str:
 
 
 def run(lines: str, more: str = "") -> Outcome:
-    return plain_search(loaded(text_of(lines, more))["c"])
+    return plain_search(small_protocol(text_of(lines, more))["c"])
 
 
 @pytest.mark.slow
@@ -141,7 +141,7 @@ def test_a_check_needs_both_its_scenarios_and_its_expectations(engine: str) -> N
         text = text_of(f"acquire\nthen {condition}", f"  expect Free fails in {steps} step\n")
         text += "invariant Free\n  server.holder == none\n"
         text = text.replace("90000", "1")
-        return plain_search(loaded(text)["c"], engine=engine).as_expected
+        return plain_search(small_protocol(text)["c"], engine=engine).as_expected
 
     assert as_expected("true", 1) is True
     assert as_expected("false", 1) is False
@@ -150,7 +150,7 @@ def test_a_check_needs_both_its_scenarios_and_its_expectations(engine: str) -> N
 
 def test_scenarios_are_independent_and_not_inherited() -> None:
     text = text_of("acquire(c1)") + "  scenario\n    release(c1)\n"
-    file = loaded(text + "check d like c\n  scenario\n    acquire(c2)\n")
+    file = small_protocol(text + "check d like c\n  scenario\n    acquire(c2)\n")
     outcome = plain_search(file["c"])
     assert [outcome[f"scenario-{n}"].verdict.value for n in (1, 2)] == ["holds", "fails"]
     assert plain_search(file["d"]).as_expected is True

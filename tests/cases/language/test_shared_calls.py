@@ -14,7 +14,7 @@ from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests.searching import plain_search
 
-from .written import comes_out, load
+from .written import comes_out, formatted_protocol
 
 CHAIN = """
 sort Node
@@ -70,7 +70,7 @@ CHAINS = {
 @pytest.mark.parametrize("name", CHAINS)
 def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None:
     comes_out(CHAINS[name])
-    outcome = plain_search(load(CHAINS[name])["c"])
+    outcome = plain_search(formatted_protocol(CHAINS[name])["c"])
     assert all(report(outcome, found) for found in outcome.results)
 
 
@@ -79,14 +79,16 @@ def test_all_engines_and_the_report_get_through_thirty_levels(name: str) -> None
     ("name", "is_proved"), [("numbers", True), ("violated", False), ("undefined", False)]
 )
 def test_the_prover_gets_through_thirty_levels(name: str, is_proved: bool) -> None:
-    (result,) = run_proofs(load(CHAINS[name]), options=ProofOptions(suggest=False))
+    (result,) = run_proofs(formatted_protocol(CHAINS[name]), options=ProofOptions(suggest=False))
     assert (result.verdict is ProofVerdict.PROVED) == is_proved
 
 
 @pytest.mark.slow
 def test_generated_code_grows_with_the_text() -> None:
     def lines(last: int) -> int:
-        model = load(chain("k + s.x", "f(k) + f(k)", f"f{last}(1) > 0", last=last))["c"].model
+        model = formatted_protocol(chain("k + s.x", "f(k) + f(k)", f"f{last}(1) > 0", last=last))[
+            "c"
+        ].model
         return lower(model, 0).module.text().count("\n")
 
     assert lines(30) - lines(25) == lines(25) - lines(20)
@@ -99,6 +101,6 @@ def test_generated_code_grows_with_the_text() -> None:
 def test_only_a_let_that_inlining_multiplies_is_shared(
     each: str, last: int, expected: bool
 ) -> None:
-    model = load(chain("k", each, f"f{last}(1) > 0", last=last))["c"].model
+    model = formatted_protocol(chain("k", each, f"f{last}(1) > 0", last=last))["c"].model
     outermost = next(each for each in walk(model.properties) if isinstance(each, Function))
     assert is_shared(outermost) == expected

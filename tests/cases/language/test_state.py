@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from .small import counts, loaded, names, refused, run, verdicts
+from .small import counts, names, refused, run, small_protocol, verdicts
 
 REST = "\naction rest\n  box.x := box.x\n\nstops when true\n"
 
@@ -356,7 +356,7 @@ check only
   expect holds
 """
     assert run(text).as_expected
-    assert [owner.kind for owner in loaded(text)["only"].model.owners] == ["channel"]
+    assert [owner.kind for owner in small_protocol(text)["only"].model.owners] == ["channel"]
 
 
 def test_two_groups_may_have_variables_of_one_name_but_not_one_group() -> None:

@@ -7,7 +7,7 @@ import pytest
 from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
-from .small import loaded, refused, verdicts
+from .small import refused, small_protocol, verdicts
 
 BATCH = """
 sort Node
@@ -45,7 +45,9 @@ def batch(numbers: int, capacity: int = 3, kind: str = "set") -> str:
     ids=range(5),
 )
 def test_both_engines_choose_every_subset(text: str) -> None:
-    outcomes = [plain_search(loaded(text)["only"], engine=each, least=True) for each in ENGINES]
+    outcomes = [
+        plain_search(small_protocol(text)["only"], engine=each, least=True) for each in ENGINES
+    ]
     for outcome in outcomes:
         assert verdicts(outcome) == {"Counted": "holds", "Three": "holds"}
         # An inbox has up to 3 of 4 letters, and any subset of it may have been taken.

@@ -6,7 +6,7 @@ import pytest
 
 from modelcheck.model.values import show
 
-from .small import counts, loaded, refused, run, verdicts
+from .small import counts, refused, run, small_protocol, verdicts
 
 REST = "\naction rest\n  box.flag := box.flag\n\nstops when true\n"
 
@@ -254,7 +254,7 @@ check only
 """
     trace = run(text)["P"].trace
     assert trace is not None
-    types = [variable.type for variable in loaded(text)["only"].model.variables]
+    types = [variable.type for variable in small_protocol(text)["only"].model.variables]
     shown = [show(type_, value) for type_, value in zip(types, trace.states[0], strict=True)]
     assert shown == ["no1", "na1", "a1"]
 

@@ -7,7 +7,7 @@ import pytest
 from modelcheck.running.search import ENGINES
 from tests.searching import plain_search
 
-from .small import counts, loaded, refused, run, verdicts
+from .small import counts, refused, run, small_protocol, verdicts
 
 STATE = """
 sort Node
@@ -305,5 +305,5 @@ action fill
     box.cells[41 - k] := 1
   box.cells := box.cells
 """
-    failure = plain_search(loaded(text)["only"], engine=engine)["two-writes"].failure
+    failure = plain_search(small_protocol(text)["only"], engine=engine)["two-writes"].failure
     assert failure is not None and "box.cells[40]" in failure.reason

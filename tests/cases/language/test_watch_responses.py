@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.searching import plain_search
 
-from .written import load
+from .written import formatted_protocol
 
 WRITES = """
 import "watch.model" (Watch, Uid, ResourceVersion, ApiStatus)
@@ -48,6 +48,6 @@ REMEMBER = """client.status := response.status
 
 
 def test_a_successful_write_returns_the_stored_object() -> None:
-    file = load(WRITES.format(remember=REMEMBER))
+    file = formatted_protocol(WRITES.format(remember=REMEMBER))
     for name in file:
         assert plain_search(file[name], engine="reference").as_expected, name

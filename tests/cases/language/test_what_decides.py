@@ -15,7 +15,7 @@ from modelcheck.running.proofs import run_bounded
 from modelcheck.running.simulation import run_simulation
 from tests.searching import plain_search
 
-from .small import loaded, ran
+from .small import ran, small_protocol
 
 COUNTER = """
 protocol Counter
@@ -92,7 +92,7 @@ def counter(flaws: str, expected: Iterable[str]) -> File:
     for flaw in flaws.split("+"):
         parts |= FLAWS.get(flaw, {})
     checks = (f"check c{i}\n  expect {each}\n" for i, each in enumerate(expected))
-    return loaded(COUNTER.format(**parts) + "\n" + "\n".join(checks))
+    return small_protocol(COUNTER.format(**parts) + "\n" + "\n".join(checks))
 
 
 def assert_sound(outcome: Outcome) -> None:

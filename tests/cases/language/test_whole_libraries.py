@@ -11,7 +11,7 @@ from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from tests.searching import plain_search
 
-from .small import beside, loaded, verdicts
+from .small import beside, small_protocol, verdicts
 
 COMMON = """\
 type Kind = Source | Sink
@@ -53,7 +53,7 @@ check only
 """
 
 
-def load(text: str, directory: Path, sink: str = SINK) -> File:
+def with_libraries(text: str, directory: Path, sink: str = SINK) -> File:
     (directory / "parts").mkdir(exist_ok=True)
     beside(directory / "parts", common=COMMON, source=SOURCE, sink=sink)
     return loader.load_file(beside(directory, front=FRONT, user=text))
@@ -61,7 +61,7 @@ def load(text: str, directory: Path, sink: str = SINK) -> File:
 
 def only_error(text: str, directory: Path, sink: str = SINK) -> Diagnostic:
     with pytest.raises(SpecError) as caught:
-        load(text, directory, sink)["only"]
+        with_libraries(text, directory, sink)["only"]
     (error,) = caught.value.diagnostics
     return error
 
@@ -70,10 +70,10 @@ def only_error(text: str, directory: Path, sink: str = SINK) -> Diagnostic:
 @pytest.mark.parametrize("names", ["", " (Source, Sink)", " (Source, Sink, Mode, Guarantee)"])
 def test_one_line_imports_a_library_of_several_files(names: str, tmp_path: Path) -> None:
     text = USER.replace('"front.model"', f'"front.model"{names}')
-    file = load(text, tmp_path)
+    file = with_libraries(text, tmp_path)
     assert verdicts(plain_search(file["only"])) == {"table.Few": "fails"}
     assert verdicts(plain_search(file.instance("only", {"SAFE": True}))) == {"table.Few": "holds"}
-    file = load(text.replace("mode = AtLeastOnce", "mode = Retries(2)"), tmp_path)
+    file = with_libraries(text.replace("mode = AtLeastOnce", "mode = Retries(2)"), tmp_path)
     assert verdicts(plain_search(file["only"])) == {"table.Few": "holds"}
 
 
@@ -89,7 +89,7 @@ def test_one_line_imports_a_library_of_several_files(names: str, tmp_path: Path)
 )
 def test_the_names_of_a_file_hide_those_that_it_does_not_list(own: str, tmp_path: Path) -> None:
     assert "table.Few" in [
-        e.name for e in load(f"{USER}{own}\n", tmp_path)["only"].model.properties
+        e.name for e in with_libraries(f"{USER}{own}\n", tmp_path)["only"].model.properties
     ]
 
 
@@ -125,6 +125,8 @@ def test_a_wrong_argument_is_one_error_with_its_repair(
 
 def test_a_shipped_protocol_can_be_imported_but_is_no_module() -> None:
     with pytest.raises(SpecError) as caught:
-        loaded('import "fencing/fenced_leader.model" (FencedLeader)\nuse FencedLeader() as leader')
+        small_protocol(
+            'import "fencing/fenced_leader.model" (FencedLeader)\nuse FencedLeader() as leader'
+        )
     (error,) = caught.value.diagnostics
     assert error.headline == "`FencedLeader` is a protocol, and `use` needs a module"

@@ -14,7 +14,7 @@ from tests.outcomes import NEVER, compare
 from tests.searching import plain_search
 
 
-def load(text: str) -> File:
+def formatted_protocol(text: str) -> File:
     """After the formatter has been over it."""
     return loader.load_source(
         Source("t.model", format_text(Source("t.model", f"protocol T\n{text}")))
@@ -23,7 +23,7 @@ def load(text: str) -> File:
 
 def comes_out(text: str, *, solver: bool = True) -> None:
     """Every check is as the file expects; native engine, referee and solver agree."""
-    for check in map((file := load(text)).instance, file):
+    for check in map((file := formatted_protocol(text)).instance, file):
         outcome = plain_search(check)
         assert outcome.as_expected, (check.name, outcome.unmet_expectations)
         compare(check, NEVER, threads=(2,))
@@ -38,7 +38,7 @@ def is_as_expected(file: File) -> bool:
 def refusal(text: str) -> str:
     """The id and the help of the first error."""
     with pytest.raises(SpecError) as refused:
-        for name in (file := load(text)):
+        for name in (file := formatted_protocol(text)):
             plain_search(file[name])
     first = next(each for each in refused.value.diagnostics if each.severity.value == "error")
     return ": ".join([first.id, first.headline, *first.help])

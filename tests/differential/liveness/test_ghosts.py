@@ -26,7 +26,7 @@ from modelcheck.running.proofs import run_bounded
 from modelcheck.running.search import ENGINES
 from modelcheck.running.simulation import run_simulation
 from modelcheck.source import Source
-from tests.fuzz.generate.loading import fixed, load
+from tests.fuzz.generate.loading import fixed, resolve_files
 from tests.fuzz.generate.population import model as generated
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
@@ -122,7 +122,7 @@ def compare_on_models(seeds: Iterable[int], engine: str) -> int:
     """Compare generated models with and without a ghost; return how many were small enough."""
     compared = 0
     for seed in seeds:
-        plain = fixed(load(generated(seed).files).checks()[0])
+        plain = fixed(resolve_files(generated(seed).files).checks()[0])
         try:
             right = plain_search(plain, Limits(states=100), "reference", keep_going=True)
         except SpecError:  # there is no initial state, or no step

@@ -13,7 +13,7 @@ from .checks import check_lines, expectations, own_lines, settings
 from .draft import Block, Draft
 from .generated import MAIN, Generated
 from .layout import text_of
-from .loading import fixed, load
+from .loading import fixed, resolve_files
 from .model import behaviour, claims
 from .proofs import declare_proof
 
@@ -81,7 +81,7 @@ def _has_dependent_calls(d: Draft) -> bool:
     if not re.search(r"\blose |\.put\(", files[MAIN]):
         return False
     try:
-        load(files)
+        resolve_files(files)
     except SpecError as error:
         return any(each.id == "dependent-calls" for each in error.diagnostics)
     return False
@@ -99,7 +99,9 @@ def _is_accepted(d: Draft, chosen: dict[str, str]) -> bool:
 def _closed(d: Draft, chosen: dict[str, str]) -> Check:
     """The file under these settings. Raises SpecError."""
     lines = check_lines("probe", None, chosen, [], ["holds"])
-    return load(_files(d, [*d.blocks, Block("check", "probe", tuple(lines))])).check("probe")
+    return resolve_files(_files(d, [*d.blocks, Block("check", "probe", tuple(lines))])).check(
+        "probe"
+    )
 
 
 def _prove(d: Draft, chosen: dict[str, str]) -> None:

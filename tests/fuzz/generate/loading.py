@@ -34,7 +34,7 @@ class Loaded:
         return [self.check(info.name) for info in self.resolved.checks]
 
 
-def load(files: Mapping[str, str]) -> Loaded:
+def resolve_files(files: Mapping[str, str]) -> Loaded:
     """The model among the files. Raises SpecError."""
     trees: dict[str, tree.File] = {}
 

@@ -15,7 +15,7 @@ from modelcheck.results.outcome import VIOLATED, Outcome
 from .constructs import of_check, of_file, of_text
 from .drawn import generate
 from .generated import Generated
-from .loading import fixed, load
+from .loading import fixed, resolve_files
 
 FEW_STATES = Limits(states=300)
 """Nobody knows how large a model is. So many states take the referee a few tenths of a second."""
@@ -43,7 +43,7 @@ class Specimen:
 def constructs(made: Generated) -> frozenset[str]:
     """What the language has and the model uses, by the names of `constructs.ALL`."""
     found: set[str] = set()
-    loaded = load(made.files)
+    loaded = resolve_files(made.files)
     for path, text in made.files.items():
         found |= of_text(text)
         if path in loaded.trees:
@@ -57,7 +57,9 @@ def specimen(made: Generated) -> Specimen:
     """The model's constructs and its outcome."""
     started = time.perf_counter()
     found = constructs(made)
-    outcome = engine.check(fixed(load(made.files).checks()[0]), FEW_STATES, keep_going=True)
+    outcome = engine.check(
+        fixed(resolve_files(made.files).checks()[0]), FEW_STATES, keep_going=True
+    )
     return Specimen(made, found, outcome, time.perf_counter() - started)
 
 

@@ -19,7 +19,7 @@ from modelcheck.parse.parser import parse
 from modelcheck.source import Source
 
 from .generated import MAIN
-from .loading import Loaded, load
+from .loading import Loaded, resolve_files
 
 Shows = Callable[[Loaded], object]
 """Whether a file still shows what is looked for; an exception that it raises counts as no."""
@@ -31,7 +31,7 @@ def shrink(files: dict[str, str], shows: Shows) -> dict[str, str]:
 
     def good(candidate: str) -> bool:
         try:
-            return bool(shows(load({**files, MAIN: candidate})))
+            return bool(shows(resolve_files({**files, MAIN: candidate})))
         except Exception:
             return False
 

@@ -15,7 +15,7 @@ from tests.markers import nightly_after
 from tests.seeds import NewSeeds
 
 from .agreement import complaints
-from .loading import load
+from .loading import resolve_files
 from .population import FEW_STATES, model
 from .size import size_of
 
@@ -42,7 +42,7 @@ def digest(seed: int) -> str:
             json_output.check(engine.check(check, FEW_STATES, keep_going=True))
             | {"seconds": 0, "stats": 0}
         )
-        for check in load(model(seed).files).checks()
+        for check in resolve_files(model(seed).files).checks()
     ]
     return hashlib.sha256("\n".join(said).encode()).hexdigest()
 
@@ -61,7 +61,7 @@ def _agree(seeds: Iterable[int]) -> int:
     """Compare the checks that a plain search can finish, and return their number."""
     compared = 0
     for seed in seeds:
-        for check in load(model(seed).files).checks():
+        for check in resolve_files(model(seed).files).checks():
             if size_of(check.model, MOST_STATES, MOST_STEPS) is not None:
                 compared += 1
                 assert list(complaints(check)) == [], (seed, check.name)

@@ -12,7 +12,7 @@ from modelcheck.reference.semantics import Instance, Semantics
 from modelcheck.results.scenario import Cause
 
 from .generated import MAIN
-from .loading import fixed, load
+from .loading import fixed, resolve_files
 from .population import model
 
 SEEDS = range(1, 13)
@@ -45,13 +45,15 @@ def test_a_random_run_is_a_scenario() -> None:
     held = 0
     for seed in SEEDS:
         files = model(seed).files
-        first = load(files).checks()[0]
+        first = resolve_files(files).checks()[0]
         if not (steps := random_run(fixed(first).model, Random(seed))):
             continue
         text = f"\ncheck by_hand like {first.name}\n"
         for lines in (steps, [*steps[:-1], f"cannot {steps[-1]}"]):
             text += "  scenario\n" + "".join(f"    {line}\n" for line in lines)
-        taken, denied = run_scenarios(load({**files, MAIN: files[MAIN] + text}).check("by_hand"))
+        taken, denied = run_scenarios(
+            resolve_files({**files, MAIN: files[MAIN] + text}).check("by_hand")
+        )
         # Another run that matches the same lines may have a runtime error.
         assert taken.scenario.cause in (None, Cause.RUNTIME_ERROR), seed
         assert denied.scenario.cause is not None, seed

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from .generated import MAIN
-from .loading import Loaded, load
+from .loading import Loaded, resolve_files
 from .shrink import shrink
 
 TEXT = """protocol Wide
@@ -46,6 +46,6 @@ def _leaves_its_range(file: Loaded) -> bool:
 
 def test_a_file_becomes_small_and_still_shows_it():
     smaller = shrink({MAIN: TEXT}, _leaves_its_range)
-    assert _leaves_its_range(load(smaller))
+    assert _leaves_its_range(resolve_files(smaller))
     assert len(smaller[MAIN].split("\n")) <= 12
     assert "seen" not in smaller[MAIN]

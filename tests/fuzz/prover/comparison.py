@@ -51,7 +51,7 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
     """The result for one protocol."""
     result = Result()
     try:
-        file = load(drawn.text)
+        file = load_uncached(drawn.text)
         proved = (provers.whole_pipeline if is_whole else provers.verdicts_only)(file, drawn)
     except SpecError:
         result.counts["rejected protocols"] += 1
@@ -83,7 +83,7 @@ def compare(drawn: Drawn, *, is_whole: bool = False, is_measured: bool = False) 
     return result
 
 
-def load(text: str) -> File:
+def load_uncached(text: str) -> File:
     """As `loader.load_source`, but without filling the user's cache of syntax trees."""
     source = Source("drawn.model", text)
     return loader.load_tree(source, parse(source), loader._read_import)

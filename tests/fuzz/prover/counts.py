@@ -16,7 +16,7 @@ import z3
 from modelcheck.solver.formulas import finite_sets
 
 from . import provers
-from .comparison import Result, claims_of, compare, load
+from .comparison import Result, claims_of, compare, load_uncached
 from .protocols import CHECK, GOALS, PROOF, Drawn
 
 _UPDATES = (
@@ -103,7 +103,7 @@ def compare_counts(seed: int) -> Result:
     result = compare(drawn, is_measured=True)
     if proved := result.counts["goals proved"]:
         with _without_the_two_facts():
-            anyway = set(claims_of(provers.verdicts_only(load(drawn.text), drawn)))
+            anyway = set(claims_of(provers.verdicts_only(load_uncached(drawn.text), drawn)))
         needy = proved - sum(name.startswith("Goal") for name in anyway)
         result.counts["goals that need the facts about nearly all and named members"] += needy
     return result

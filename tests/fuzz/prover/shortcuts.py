@@ -32,7 +32,7 @@ from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import ProofOptions, Query
 from tests.fuzz.generate.drawn import draft
 
-from .comparison import Result, load
+from .comparison import Result, load_uncached
 from .protocols import PROOF, draw
 
 _WORK = 300_000
@@ -110,7 +110,7 @@ def _versions(text: str, random: Random, count: int) -> Iterator[tuple[str, Proo
     candidate = text
     for _ in range(20 * count):
         with suppress(SpecError, IndexError):
-            file = load(candidate)
+            file = load_uncached(candidate)
             yield candidate, open_proof(file.resolved, file.proofs[0].name)
             if (count := count - 1) < 0:
                 return
@@ -162,7 +162,7 @@ def compare_shortcuts(seed: int) -> Result:
     text = draw(seed).text
     results = [compare_edits(text, seed, 2)]
     with suppress(SpecError):  # a few protocols, or their instances of size 2, are rejected
-        results.append(compare_skipping(load(text), PROOF))
+        results.append(compare_skipping(load_uncached(text), PROOF))
     if (model := draft(seed)) is not None:
         results.append(compare_skipped_lines(model))
     counts = sum((each.counts for each in results), Counter[str]())

@@ -11,12 +11,13 @@ import pytest
 
 from modelcheck.loading import loader
 from tests.corpus import FOLDER, sweep
+from tests.loading import load_once
 from tests.seeds import NewSeeds
-from tests.unit.solver.proof_checks import loaded, proofs
+from tests.unit.solver.proof_checks import proofs
 from tests.unit.solver.test_proofs_of_models import SAFE
 
 from . import faults
-from .comparison import Result, load
+from .comparison import Result, load_uncached
 from .shortcuts import compare_edits, compare_shortcuts, compare_skipped_lines, compare_skipping
 
 INDIRECT = Path(__file__).with_name("indirect.model").read_text("utf-8")
@@ -33,7 +34,7 @@ def _counts(result: Result) -> Counter[str]:
 
 @pytest.mark.slow
 def test_a_step_that_changes_a_line_indirectly_is_not_skipped() -> None:
-    assert _counts(compare_skipping(load(INDIRECT), "Any"))[SKIPPED] >= 30
+    assert _counts(compare_skipping(load_uncached(INDIRECT), "Any"))[SKIPPED] >= 30
 
 
 @pytest.mark.nightly
@@ -45,7 +46,7 @@ def test_new_protocols_get_the_same_answers_with_shortcuts(new_seeds: NewSeeds) 
 @pytest.mark.nightly
 @pytest.mark.parametrize(("path", "name"), proofs(each for each in SAFE if each.stem in _PROVED))
 def test_a_frozen_proof_gets_the_same_answers_with_shortcuts(path: Path, name: str) -> None:
-    _counts(compare_skipping(loaded(path), name))
+    _counts(compare_skipping(load_once(path), name))
     assert _counts(compare_edits(path.read_text("utf-8"), 1, 4))[REMEMBERED]
 
 
@@ -60,7 +61,7 @@ def test_no_skipped_step_of_the_corpus_breaks_its_line(path: Path) -> None:
 @pytest.mark.parametrize("fault", faults.OF_SKIPPING, ids=lambda fault: fault.__name__)
 def test_wrong_skipping_is_noticed(fault: Callable[[], AbstractContextManager[None]]) -> None:
     with fault():
-        findings = compare_skipping(load(INDIRECT), "Any").findings
+        findings = compare_skipping(load_uncached(INDIRECT), "Any").findings
     assert any("is skipped, and has a counterexample" in each for each in findings)
 
 

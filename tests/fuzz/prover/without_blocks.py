@@ -17,7 +17,7 @@ from modelcheck.report.proofs.default_proof import block
 from modelcheck.results.proof import ProofResult, ProofVerdict
 
 from . import oracle, provers
-from .comparison import Result, claims_of, load
+from .comparison import Result, claims_of, load_uncached
 from .protocols import CHECK, Drawn, draw
 
 _MODULE_LEMMAS = (
@@ -58,7 +58,7 @@ def compare_default(seed: int, *, whole_pipeline: bool) -> Result:
     drawn, result = without_block(seed), Result()
     prover = provers.whole_pipeline if whole_pipeline else provers.without_inference
     try:
-        proved = prover(load(drawn.text), drawn)
+        proved = prover(load_uncached(drawn.text), drawn)
     except SpecError:
         result.counts["default proofs rejected"] += 1
         return result
@@ -80,14 +80,14 @@ def _findings(drawn: Drawn, proved: ProofResult, claims: set[str]) -> list[str]:
     text = drawn.text + block(proved)
     try:
         # A check ignores the lemmas of modules, but not their invariants.
-        searched = load(text.replace("  lemma Inside", "  invariant Inside"))
+        searched = load_uncached(text.replace("  lemma Inside", "  invariant Inside"))
     except SpecError as error:
         return [f"the block of the default proof is rejected: {error}"]
     fixed = {name: str(value) for name, value in proved.proof.fixed_settings.values.items()}
     false = oracle.false_claims(searched, drawn, claims, fixed)
     found = [f"`{name}` has a default proof, and is false for {at}" for name, at in false.items()]
     if proved.verdict is ProofVerdict.PROVED:
-        again = provers.whole_pipeline(load(text), drawn)
+        again = provers.whole_pipeline(load_uncached(text), drawn)
         if again.verdict in (ProofVerdict.NOT_INDUCTIVE, ProofVerdict.VIOLATED):
             found.append(f"the block of the default proof is {again.verdict.value}")
     return found

@@ -23,6 +23,7 @@ from modelcheck.parse.parser import parse
 from modelcheck.results.expectations import is_listed
 from modelcheck.source import Source
 from tests import declared
+from tests.loading import load_once
 from tests.searching import plain_search
 
 HERE = Path(__file__).parent
@@ -34,11 +35,6 @@ CHECKS = [
     for path in FILES
     for name in declared.checks(path)
 ]
-
-
-@cache
-def loaded(path: Path) -> modelcheck.File:
-    return modelcheck.load(path)
 
 
 @cache
@@ -107,13 +103,13 @@ def rows(check: Check) -> list[Row]:
 
 @cache
 def all_rows() -> list[Row]:
-    files = [loaded(path) for path in FILES]
+    files = [load_once(path) for path in FILES]
     return [row for file in files for name in file for row in rows(file[name])]
 
 
 @pytest.mark.parametrize(("path", "name"), CHECKS)
 def test_a_protocol_violates_what_it_says_and_nothing_else(path: Path, name: str) -> None:
-    outcome = plain_search(loaded(path)[name])
+    outcome = plain_search(load_once(path)[name])
     assert outcome.as_expected, (outcome.unmet_expectations, outcome.results)
 
 
@@ -121,7 +117,7 @@ def test_a_protocol_violates_what_it_says_and_nothing_else(path: Path, name: str
 def test_a_check_that_lists_parts_lists_all_of_one_template_and_one_fails_at_most(
     path: Path, name: str
 ) -> None:
-    check = loaded(path)[name]
+    check = load_once(path)[name]
     found = rows(check)
     for row in found:
         assert row.holding | row.failing == parts(row.template)

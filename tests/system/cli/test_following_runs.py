@@ -52,17 +52,17 @@ def call(line: str) -> Ran:
     return ran
 
 
-def load(text: str) -> File:
+def saved(text: str) -> File:
     Path("cut.model").write_text(text, "utf-8")
     return loader.load("cut.model")
 
 
 def replayed(before: str, after: str) -> Ran:
     """Record one text, and replay the record against the other."""
-    load(before)
+    saved(before)
     assert call("record cut").code == 0
     assert call("replay counterexamples").code == 0
-    load(after)
+    saved(after)
     return call("replay counterexamples")
 
 
@@ -105,9 +105,9 @@ def test_an_error_in_the_constraint_is_replayed() -> None:
 
 @pytest.mark.parametrize(("bound", "steps"), [(1, 1), (2, 2)])
 def test_browse_and_the_reference_engine_stop_at_the_constraint(bound: int, steps: int) -> None:
-    free = load(CUT)["c"]
+    free = saved(CUT)["c"]
     trace = plain_search(free, engine="reference")["Low"].trace
-    cut = load(f"{CUT}constraint s.n < {bound}\n")["c"]
+    cut = saved(f"{CUT}constraint s.n < {bound}\n")["c"]
     assert trace is not None
     assert (replay(cut.model, trace) is None) == (steps == 2)
 
@@ -120,7 +120,7 @@ def test_browse_and_the_reference_engine_stop_at_the_constraint(bound: int, step
 
 @pytest.mark.parametrize(("bound", "enabled"), [(2, False), (3, True)])
 def test_why_not_takes_no_step_from_outside_the_constraint(bound: int, enabled: bool) -> None:
-    model = load(f"{CUT}constraint s.n < {bound}\n")["c"].model
+    model = saved(f"{CUT}constraint s.n < {bound}\n")["c"].model
     answer = json.loads(call("why-not cut c at_two --trace Low --format json").both)["why_not"]
     assert answer["enabled"] is answer["within_constraint"] is enabled
     assert ("violates the constraint" in call("why-not cut c at_two --trace Low").both) != enabled
@@ -129,14 +129,14 @@ def test_why_not_takes_no_step_from_outside_the_constraint(bound: int, enabled: 
 
 
 def test_why_not_counts_no_state_outside_the_constraint_as_enabling() -> None:
-    load(f"{CUT}constraint s.n < 2\n")
+    saved(f"{CUT}constraint s.n < 2\n")
     output = call("why-not cut c at_two").both
     assert "cannot be taken in any reachable state" in output
     assert "the closest attempt in 2 states is `at_two`" in output
 
 
 def test_why_not_without_an_initial_state_is_an_error() -> None:
-    load(f"{CUT}  init (the k in 1..2: k == s.n) == 1\n")
+    saved(f"{CUT}  init (the k in 1..2: k == s.n) == 1\n")
     result = call("why-not cut c up")
     assert result.code == 2 and "error[no-initial-state]" in result.both
 

@@ -351,7 +351,7 @@ def test_output_into_a_pipe_has_no_colour(from_wheel: Environment, tmp_path: Pat
 HEAVY = ("z3", "lark", "rich", "numpy", "llvmlite", "tqdm")
 
 
-def loaded(environment: Environment, code: str, cwd: Path) -> set[str]:
+def heavy_imports(environment: Environment, code: str, cwd: Path) -> set[str]:
     """The heavy libraries that the code loads."""
     script = f"import sys\n{code}\nprint(*[m for m in {HEAVY!r} if m in sys.modules])"
     return set(succeed([str(environment.python), "-c", script], cwd=cwd).split("\n")[-2].split())
@@ -359,7 +359,7 @@ def loaded(environment: Environment, code: str, cwd: Path) -> set[str]:
 
 @pytest.mark.nightly
 def test_importing_the_package_loads_nothing_heavy(from_wheel: Environment, tmp_path: Path) -> None:
-    assert loaded(from_wheel, "import modelcheck", tmp_path) == set()
+    assert heavy_imports(from_wheel, "import modelcheck", tmp_path) == set()
 
 
 @pytest.mark.nightly
@@ -377,7 +377,7 @@ def test_asking_for_the_version_loads_nothing_heavy(
             pass
         """
     )
-    assert loaded(from_wheel, code, tmp_path) == set()
+    assert heavy_imports(from_wheel, code, tmp_path) == set()
 
 
 @pytest.mark.nightly
@@ -388,7 +388,7 @@ def test_checking_does_not_load_a_solver(from_wheel: Environment, tmp_path: Path
         modelcheck.check(modelcheck.load("fencing/fenced_leader")["fenced"])
         """
     )
-    assert "z3" not in loaded(from_wheel, code, tmp_path)
+    assert "z3" not in heavy_imports(from_wheel, code, tmp_path)
 
 
 POSIX_ONLY = ("fcntl", "resource", "termios", "pwd", "grp", "pty", "tty", "curses", "syslog")

@@ -5,9 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import modelcheck
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.source import Source
+from tests.loading import load
 
 # The guard and its `<` are needed for `Safe`, and the update for `Filled`.
 TANK = """\
@@ -207,13 +205,9 @@ DOCS = Path(__file__).resolve().parents[3] / "docs"
 DEPOSITS = (DOCS / "examples" / "deposits.model").read_text("utf-8")
 
 
-def loaded(text: str) -> File:
-    return loader.load_source(Source("example.model", text))
-
-
 def audited(text: str, *checks: str, **settings) -> modelcheck.Audit:
     """Audit strictly, unless the settings say otherwise, so that every survivor is a finding."""
-    return modelcheck.audit(loaded(text), *checks, **{"strict": True} | settings)
+    return modelcheck.audit(load(text), *checks, **{"strict": True} | settings)
 
 
 def findings(audit: modelcheck.Audit) -> list[tuple[str, int]]:

@@ -18,6 +18,7 @@ from modelcheck.auditing.result import Section
 from modelcheck.checking.allowance import Allowance
 from modelcheck.model.settings import Settings
 from modelcheck.native import engine
+from tests.loading import load
 
 from .models import (
     DEPOSITS,
@@ -31,7 +32,6 @@ from .models import (
     changed,
     default,
     findings,
-    loaded,
     verdicts,
 )
 
@@ -180,7 +180,7 @@ def test_the_fault_budgets_and_the_fairness_beyond_the_allowance_are_not_claimed
 def test_each_part_is_reported_before_the_next_one_begins():
     events = []
     modelcheck.audit(
-        loaded(DEPOSITS),
+        load(DEPOSITS),
         larger=0,
         progress=lambda so_far: events.append(so_far.stage.split()[0]),
         on_section=lambda _, part: events.append(part),

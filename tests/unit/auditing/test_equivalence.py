@@ -11,8 +11,9 @@ from modelcheck.auditing.mutation.mutants import mutants_of
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.trials import Target
+from tests.loading import load
 
-from .models import TANK, loaded
+from .models import TANK
 
 # `pour` has more steps than the stepper's list holds at first, and only its last one has an effect.
 # The level exceeds the first bound that is inferred for an `int`.
@@ -48,7 +49,7 @@ check only
 
 
 def equivalent_mutants() -> list[tuple[int, str]]:
-    file = loaded(POURING)
+    file = load(POURING)
     parts = separated(file.resolved.module.file)
     mutants = mutants_of(parts, file["only"].model)
     searcher = MutantSearcher(file, parts, mutants, 1000, lambda: False)
@@ -78,7 +79,7 @@ def test_a_worker_lists_the_states_of_a_check_only_once(monkeypatch):
     monkeypatch.setattr(
         equivalence, "reachable_states", lambda *given: listed.append(1) or reachable_states(*given)
     )
-    file = loaded(TANK)
+    file = load(TANK)
     parts = separated(file.resolved.module.file)
     mutants = mutants_of(parts, file["small"].model)
     searcher = MutantSearcher(file, parts, mutants, 1000, lambda: False)

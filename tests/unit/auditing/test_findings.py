@@ -9,16 +9,9 @@ import pytest
 import modelcheck
 from modelcheck.lint.tautology import is_tautology
 from tests.command import run
+from tests.loading import load
 
-from .models import (
-    DRAIN,
-    DRAINED,
-    SEMAPHORE,
-    TANK,
-    audited,
-    findings,
-    loaded,
-)
+from .models import DRAIN, DRAINED, SEMAPHORE, TANK, audited, findings
 
 
 def with_property(condition: str) -> str:
@@ -131,7 +124,7 @@ def test_a_plain_check_warns_of_what_shows_nothing(tmp_path, text, ids):
 @pytest.mark.slow
 @pytest.mark.parametrize(("most", "expected"), [(1 << 16, True), ((1 << 16) + 1, False)])
 def test_a_tautology_with_a_long_loop_is_not_examined(most, expected):
-    model = loaded(with_property(f"forall i in 1..{most}: tank.level < 3 + i"))["small"].model
+    model = load(with_property(f"forall i in 1..{most}: tank.level < 3 + i"))["small"].model
     assert is_tautology(model.property("Extra").parts, model) == expected
 
 

@@ -13,9 +13,10 @@ from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.trials import Target
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.model.stopping import OutOfTime
+from tests.loading import load
 from tests.searching import plain_search
 
-from .models import UNCOVERED, VOTES, changed, default, findings, loaded
+from .models import UNCOVERED, VOTES, changed, default, findings
 
 # Only a wrong constant violates `DoneWasRun`, and `AtMostOnce` makes its `>=` an `==`.
 JOBS = """\
@@ -101,7 +102,7 @@ def test_a_deleted_main_effect_is_one_finding_with_a_property_that_notices_it(
     assert f"\n  {goal}\n" in pasted
 
     def passes(text: str) -> bool:
-        file = loaded(text)
+        file = load(text)
         return all(plain_search(file[name], engine="reference") for name in file)
 
     # An action must not be empty, so the update is switched off rather than deleted.
@@ -127,7 +128,7 @@ def test_a_wrong_constant_does_not_excuse_a_property_that_nothing_violates():
 
 
 def test_a_constant_is_replaced_by_those_that_fit_its_place():
-    file = loaded("""\
+    file = load("""\
 protocol Constants
 type Message = Ack(n: 0..1) | Nack(n: 0..1) | Ping
 state
@@ -165,7 +166,7 @@ EVENTUALLY = "\nliveness Runs\n  forall j in Job: j in server.seen ~> server.run
     ids=["follows", "other words", "liveness", "no premise", "only a lemma", "too weak a premise"],
 )
 def test_a_strengthening_that_follows_from_the_invariants_is_no_finding(text, weak):
-    file = loaded(text)
+    file = load(text)
     target = Target.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties(Searcher(file, lambda: False), [target])
     assert ([each.subject for each in found], undecided) == (weak, [])
@@ -176,14 +177,14 @@ def test_a_strengthening_is_undecided_if_the_time_ends_before_the_solver_answers
         raise OutOfTime
 
     monkeypatch.setattr("modelcheck.solver.implication.follows", out_of_time)
-    file = loaded(JOBS)
+    file = load(JOBS)
     target = Target.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties(Searcher(file, lambda: False), [target])
     assert (found, [each.subject for each in undecided]) == ([], ["DoneWasRun"])
 
 
 def test_nothing_follows_from_the_first_guess_of_an_inferred_capacity():
-    file = loaded("""\
+    file = load("""\
 protocol Log
 state
   disk

@@ -21,16 +21,11 @@ from modelcheck.checking.faults.frontiers import budget_settings
 from modelcheck.checking.faults.lattice import Lattice
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.results.outcome import VIOLATED, Outcome, Verdict
+from tests.loading import load
 from tests.markers import nightly_after
 from tests.searching import plain_search
 
-from .models import (
-    DEPOSITS,
-    VOTES,
-    WIPED,
-    audited,
-    loaded,
-)
+from .models import DEPOSITS, VOTES, WIPED, audited
 
 
 def is_below(lower, upper) -> bool:
@@ -145,7 +140,7 @@ check small
 
 @pytest.mark.slow
 def test_data_is_lost_only_with_two_crashes_and_a_fire():
-    tolerance = tolerance_by_brute_force(loaded(REPLICAS), "small")
+    tolerance = tolerance_by_brute_force(load(REPLICAS), "small")
     assert [each.budgets for each in tolerance["Available"].violations] == [(2, 0)]
     assert [each.budgets for each in tolerance["deadlock"].violations] == [(2, 1)]
     (violation,) = tolerance["Durable"].violations
@@ -230,14 +225,14 @@ def test_nothing_holds_beyond_a_budget_whose_parameter_also_holds_the_fault_back
     for old, new in changes.items():
         assert old in text
         text = text.replace(old, new)
-    found = tolerance_alone(loaded(text), "small")
+    found = tolerance_alone(load(text), "small")
     assert (found["Kept"].holds, found["Kept"].within_limits) == (((1,),), ((None,),))
     assert "also reads `MAX`" in why_cut_off(found)
 
 
 def test_a_parameter_that_only_sets_a_budget_cuts_nothing_off():
     found = tolerance_alone(
-        loaded(CAPPED.replace("Kept\n  data.copies > 0", "Kept\n  true")), "small"
+        load(CAPPED.replace("Kept\n  data.copies > 0", "Kept\n  true")), "small"
     )
     assert (found.parameters, found["Kept"].holds) == ((), ((None,),))
 
@@ -263,7 +258,7 @@ def test_any_number_of_faults_is_qualified_if_the_model_allows_only_a_few(guard,
 def test_a_fault_that_can_happen_again_after_another_fault_has_no_maximum():
     text = REPLICAS.replace("data.backup := false", "data.copies := 2")
     text = text.replace("data.backup and", "false and").replace("stops when data.copies > 0", "")
-    found = tolerance_alone(loaded(text), "small")
+    found = tolerance_alone(load(text), "small")
     assert (found["Durable"].holds, found.max_occurrences) == (((None, None),), ())
 
 
@@ -300,7 +295,7 @@ check small
     ],
 )
 def test_a_maximum_counts_the_faults_that_change_something_however_many_they_are(crash, most):
-    found = tolerance_alone(loaded(WORN.format(crash=crash)), "small")
+    found = tolerance_alone(load(WORN.format(crash=crash)), "small")
     assert found["Works"].holds == ((None,),)
     assert (dict(found.max_occurrences).get("crash"), found.unknown_max_occurrences) == (most, ())
 
@@ -317,7 +312,7 @@ def test_a_model_that_is_too_large_to_interpret_does_not_hide_a_maximum(
     crash, most, unknown, monkeypatch
 ):
     monkeypatch.setattr(occurrences, "_STAGES", (2,))
-    found = tolerance_alone(loaded(WORN.format(crash=crash)), "small")
+    found = tolerance_alone(load(WORN.format(crash=crash)), "small")
     assert (found.max_occurrences, found.unknown_max_occurrences) == (most, unknown)
     assert any("not determined" in each for each in occurrence_texts(found)) == bool(unknown)
 
@@ -362,13 +357,13 @@ check small
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", nightly_after(3, range(6)))
 def test_the_frontier_of_a_random_model_is_that_of_brute_force(seed):
-    tolerance_by_brute_force(loaded(random_model(seed)), "small")
+    tolerance_by_brute_force(load(random_model(seed)), "small")
 
 
 @pytest.mark.nightly
 def test_the_frontiers_of_new_random_models_are_those_of_brute_force(new_seeds):
     for seed in new_seeds:
-        tolerance_by_brute_force(loaded(random_model(seed)), "small")
+        tolerance_by_brute_force(load(random_model(seed)), "small")
 
 
 @pytest.mark.nightly
@@ -382,7 +377,7 @@ def test_the_frontiers_of_new_random_models_are_those_of_brute_force(new_seeds):
     ids=["symmetry", "volatile state", "liveness"],
 )
 def test_the_frontier_of_a_small_protocol_is_that_of_brute_force(text, check):
-    tolerance_by_brute_force(loaded(text), check)
+    tolerance_by_brute_force(load(text), check)
 
 
 COMMIT = """\
@@ -428,7 +423,7 @@ check small
 
 
 def test_one_crash_of_the_coordinator_blocks_a_commit_that_is_safe_with_every_budget():
-    found = tolerance_alone(loaded(COMMIT), "small", max_faults=1)
+    found = tolerance_alone(load(COMMIT), "small", max_faults=1)
     (violation,) = found["AllLearn"].violations
     assert dict(zip(found.faults, violation.budgets, strict=True)) == {"crash": 1, "reboot": 0}
     assert violation.minimal and violation.outcome["AllLearn"].verdict is Verdict.BLOCKS
@@ -462,5 +457,5 @@ invariant Kept
 check only
   expect holds
 """
-    tolerance = tolerance_alone(loaded(text), "only")
+    tolerance = tolerance_alone(load(text), "only")
     assert tolerance.faults == ("job.crash",) and len(tolerance.fixed) == 7

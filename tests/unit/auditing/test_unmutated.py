@@ -10,12 +10,9 @@ from modelcheck.auditing.mutation.observers import Observers
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.unmutated import unmutated_parts
 from modelcheck.auditing.report.json_output import record
+from tests.loading import load
 
-from .models import (
-    TANK,
-    audited,
-    loaded,
-)
+from .models import TANK, audited
 
 FRAME = """\
 protocol Frame
@@ -151,7 +148,7 @@ LISTED = {
 @pytest.mark.slow
 @pytest.mark.parametrize(("code", "listed"), LISTED.values(), ids=LISTED)
 def test_code_without_a_mutant_is_listed(code, listed):
-    assert parts_of(loaded(framed(code)))[1] == [listed]
+    assert parts_of(load(framed(code)))[1] == [listed]
 
 
 @pytest.mark.parametrize(
@@ -190,7 +187,7 @@ def test_code_without_a_mutant_is_listed(code, listed):
     ],
 )
 def test_mutated_code_and_the_specification_are_not_listed(code):
-    assert parts_of(loaded(framed(code)))[1] == []
+    assert parts_of(load(framed(code)))[1] == []
 
 
 @pytest.mark.parametrize(
@@ -217,7 +214,7 @@ def test_mutated_code_and_the_specification_are_not_listed(code):
 )
 def test_a_conjunction_that_is_not_written_with_and_is_listed(guard, tests):
     code = f"action go\n  when {guard.format(tests)}\n  g.n := 1"
-    assert parts_of(loaded(framed(code)))[1] == [(tests, "tests that are not dropped one by one")]
+    assert parts_of(load(framed(code)))[1] == [(tests, "tests that are not dropped one by one")]
 
 
 @pytest.mark.parametrize(
@@ -242,7 +239,7 @@ action ask(i in Item)
 action answer(i in Item)
   if g.on
     return false by i"""
-    file = loaded(framed(code, 'import "register.model" (Register)'))
+    file = load(framed(code, 'import "register.model" (Register)'))
     assert parts_of(file)[1] == [("g.on", "the condition of an `if`")]
 
 
@@ -282,5 +279,5 @@ def test_an_audit_that_has_left_nothing_out_has_no_caveats():
     ],
 )
 def test_a_let_is_mutated_only_if_more_than_a_ghost_depends_on_it(code, is_mutated):
-    mutated, listed = parts_of(loaded(framed(code)))
+    mutated, listed = parts_of(load(framed(code)))
     assert ("g.n < 1" in mutated, listed) == (is_mutated, [])

@@ -9,9 +9,10 @@ from modelcheck.auditing.findings import weak_properties
 from modelcheck.auditing.mutation.trials import Target
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.model.limits import Limits
+from tests.loading import load
 from tests.searching import plain_search
 
-from .models import TANK, audited, changed, default, loaded
+from .models import TANK, audited, changed, default
 
 JOB = """\
 protocol Job
@@ -83,7 +84,7 @@ def reported(text: str, id: str, *checks: str) -> list[str]:
     ],
 )
 def test_an_alternative_that_is_never_needed_is_reported(declaration, expected):
-    file = loaded(JOB.format(property=declaration))
+    file = load(JOB.format(property=declaration))
     target = Target.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties.weak_properties(Searcher(file, lambda: False), [target])
     assert ([each.primary.span.text for each in found], undecided) == (expected, [])

@@ -11,8 +11,6 @@ from typing import Any
 import pytest
 
 from modelcheck.checking.faults import causes
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
 from modelcheck.native.options import SearchOptions
@@ -23,6 +21,7 @@ from modelcheck.running.causes import cause_search
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.search import ENGINES
 from tests import command
+from tests.loading import load
 from tests.searching import plain_search
 
 pytestmark = pytest.mark.slow
@@ -65,12 +64,8 @@ check known like large
 """
 
 
-def loaded(text: str) -> File:
-    return loader.load_source(loader.decode("main.model", text.encode()))
-
-
 def grid(name: str) -> Check:
-    return loaded(GRID)[name]
+    return load(GRID)[name]
 
 
 def ran(folder: Path, text: str, verb: str, *arguments: str) -> command.Ran:
@@ -194,7 +189,7 @@ def test_each_other_cause_has_a_command_that_shows_it(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("top", [2, 3, 4, 5])
 def test_the_causes_are_the_minimal_sets_that_brute_force_finds(top: int) -> None:
-    file, settings = loaded(TANK), Settings({"TOP": top})
+    file, settings = load(TANK), Settings({"TOP": top})
     budgets = {"flood": 1, "drip": 1, "leak": 1, "shake": None}
 
     def fails(faults: tuple[str, ...]) -> bool:

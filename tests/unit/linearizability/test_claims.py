@@ -8,7 +8,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.loading import loader
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.source import Source
-from tests.cases.language.small import loaded, refused
+from tests.cases.language.small import refused, small_protocol
 from tests.searching import plain_search
 
 from .texts import cell, shipped
@@ -270,7 +270,7 @@ check only
 
 @pytest.mark.parametrize("claim", ["linearizable", "sequentially consistent"])
 def test_callers_from_two_ranges_are_not_one(claim: str, engine: str) -> None:
-    outcome = plain_search(loaded(TWO_RANGES.format(claim=claim))["only"], engine=engine)
+    outcome = plain_search(small_protocol(TWO_RANGES.format(claim=claim))["only"], engine=engine)
     assert outcome.as_expected
     assert outcome.stats.distinct == 2**4
 
@@ -300,7 +300,7 @@ def test_a_computed_number_is_a_member_of_the_only_group(engine: str) -> None:
     text = TWO_RANGES.format(claim="linearizable").replace("type Admin = 0..1", "sort Admin")
     text = text.replace("check only\n", "check only\n  Admin = 2\n")
     computed = text.replace("return 0 by c", "return 0 by 1 - (1 - c)")
-    outcome = plain_search(loaded(computed)["only"], engine=engine)
+    outcome = plain_search(small_protocol(computed)["only"], engine=engine)
     assert outcome.as_expected and outcome.stats.distinct == 2**4
 
 

@@ -11,8 +11,9 @@ import modelcheck
 from modelcheck import Settings, Status
 from modelcheck.running.proofs import run_proofs
 from tests.command import run
+from tests.loading import load
 
-from .test_default_proof import chosen, load, proved
+from .test_default_proof import chosen, proved
 
 MEMBERS = """\
 protocol Members

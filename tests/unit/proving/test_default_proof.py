@@ -8,8 +8,6 @@ from pathlib import Path
 import pytest
 
 from modelcheck.diagnostics import SpecError
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
 from modelcheck.model.proof import Proof
 from modelcheck.model.settings import Settings
 from modelcheck.proving import prove
@@ -17,8 +15,8 @@ from modelcheck.report.proofs import default_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
-from modelcheck.source import Source
 from tests.command import run
+from tests.loading import load
 
 COUNTER = """\
 protocol Counter
@@ -46,10 +44,6 @@ liveness Rises
 
 EXPECT = "  expect Bounded holds, Zero fails\n"
 SMALL = f"check small\n  Node = 2\n{EXPECT}"
-
-
-def load(text: str) -> File:
-    return loader.load_source(Source("example.model", text))
 
 
 def proved(text: str, settings: Settings | None = None) -> ProofResult:

@@ -6,11 +6,11 @@ import pytest
 
 from modelcheck.reference.semantics import Semantics
 from modelcheck.results.trace import Process
-from tests.cases.language.small import loaded
+from tests.cases.language.small import small_protocol
 
 
 def _processes(text: str) -> list[Process]:
-    semantics = Semantics(loaded(text)["only"].model)
+    semantics = Semantics(small_protocol(text)["only"].model)
     state, _ = next(iter(semantics.initial_states()))
     return [instance.process for instance in semantics.successors(state)]
 

@@ -7,14 +7,12 @@ proved, and the reference engine confirms what the prover says about each counte
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
 from attrs import evolve, frozen
 
-from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ExpectProperty, Invariant
@@ -30,14 +28,10 @@ from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.queries import ProofOptions
 from tests import declared
 from tests.differential.solver.cross_check import happens_no_more_often
+from tests.loading import load_once
 from tests.samples import Sample
 
 SETTINGS = ProofOptions(seconds=20.0, suggest=False)
-
-
-@cache
-def loaded(path: Path) -> File:
-    return loader.load_file(path)
 
 
 def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()) -> list[Any]:
@@ -50,13 +44,13 @@ def proofs(paths: Iterable[Path], marks: Callable[[Path], Any] = lambda path: ()
 
 
 def is_proved(path: Path, name: str) -> None:
-    (proved,) = run_proofs(loaded(path), name, SETTINGS)
+    (proved,) = run_proofs(load_once(path), name, SETTINGS)
     # A busy machine must not decide the test. The lines after an unknown one cannot assume it, and
     # may then have counterexamples, so the first line without a proof decides about a retry.
     done = (ProofVerdict.PROVED, ProofVerdict.CONDITIONAL)
     verdicts = (each.verdict for each in proved.goal_results if each.verdict not in done)
     if next(verdicts, proved.verdict) is ProofVerdict.UNKNOWN:
-        (proved,) = run_proofs(loaded(path), name, evolve(SETTINGS, seconds=120.0))
+        (proved,) = run_proofs(load_once(path), name, evolve(SETTINGS, seconds=120.0))
     if proved.verdict is not ProofVerdict.PROVED:
         still_open = [q for line in proved.lines for q in line.queries if q.answer != "proved"]
         pytest.fail(f"{proved.verdict.value}, with these open queries: {still_open}", pytrace=False)
@@ -99,7 +93,7 @@ def variants(file: File, info: CheckInfo) -> Iterator[Variant]:
 
 def broken_variants(path: Path) -> list[Variant]:
     """The variants of all checks of a file."""
-    file = loaded(path)
+    file = load_once(path)
     return [each for info in file.checks for each in variants(file, info)]
 
 
@@ -151,7 +145,7 @@ def is_not_violated_without_a_lemma(
 
     Of the first `most` lemmas of each line, `count` are drawn in all.
     """
-    file = loaded(path)
+    file = load_once(path)
     proof = open_proof(file.resolved, name)
     uses = [(argument, lemma) for argument in proof.arguments for lemma in argument.lemmas[:most]]
     for argument, lemma in sample(uses, count):

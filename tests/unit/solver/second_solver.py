@@ -21,8 +21,7 @@ from modelcheck.results.proof import ProofVerdict
 from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.certificate import INDEX
 from modelcheck.solver.queries import ProofOptions
-
-from .proof_checks import loaded
+from tests.loading import load_once
 
 cvc5 = pytest.importorskip("cvc5")
 
@@ -69,7 +68,7 @@ def certified(
     # A busy machine must not decide the test, so the limits in seconds are generous.
     settings = ProofOptions(certificate=directory, seconds=120.0)
     with patch.object(non_vacuity, "_SECONDS", non_vacuity._SECONDS if is_large else 60.0):
-        (proved,) = run_proofs(loaded(path), name, settings, settings=replaced)
+        (proved,) = run_proofs(load_once(path), name, settings, settings=replaced)
     assert proved.verdict is ProofVerdict.PROVED
     found = entries(directory / name)
     asked = {
@@ -86,7 +85,7 @@ def confirm_size_two(
     path: Path, name: str, tmp_path: Path, is_large: bool = False, draw: Draw = list
 ) -> bool:
     """Confirm the answers without quantifiers. Return whether these are all."""
-    (info,) = (each for each in loaded(path).proofs if each.name == name)
+    (info,) = (each for each in load_once(path).proofs if each.name == name)
     others = {
         "BADGE": "each n in Node: n",
         "LIARS": "0",

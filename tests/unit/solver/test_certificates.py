@@ -8,9 +8,10 @@ import pytest
 
 from benchmarks.proofs.files import WITH_LEMMAS
 from modelcheck.loading import loader
+from tests.loading import load_once
 from tests.markers import release_after
 
-from .proof_checks import loaded, proofs
+from .proof_checks import proofs
 from .second_solver import answer, certified, confirm_any_size, confirm_size_two
 from .test_proofs_of_models import SAFE
 
@@ -51,7 +52,7 @@ def test_a_proof_from_the_literature_is_confirmed(name: str, tmp_path: Path) -> 
 def test_a_false_certificate_is_not_confirmed(tmp_path: Path) -> None:
     """The other solver is asked in earnest: a question turned round gets another answer."""
     path = next(each for each in SAFE if each.stem == "lock_server")
-    file = loaded(path)
+    file = load_once(path)
     name = file.proofs[0].name
     found = certified(path, name, tmp_path, dict.fromkeys(file.proofs[0].general, 2))
     for each in found:

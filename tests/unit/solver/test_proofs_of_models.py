@@ -10,11 +10,12 @@ from attrs import evolve
 from modelcheck.results.proof import ProofVerdict
 from modelcheck.running.proofs import run_proofs
 from tests import corpus, declared
+from tests.loading import load_once
 from tests.markers import nightly_if
 from tests.samples import Sample
 
 from . import proof_checks
-from .proof_checks import SETTINGS, loaded, proofs
+from .proof_checks import SETTINGS, proofs
 
 FILES = [
     path
@@ -38,7 +39,7 @@ def test_a_proof_goes_through(path: Path, name: str) -> None:
 
 @pytest.mark.parametrize(("path", "name"), proofs(UNSAFE))
 def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
-    (proved,) = run_proofs(loaded(path), name, evolve(SETTINGS, suggest=True))
+    (proved,) = run_proofs(load_once(path), name, evolve(SETTINGS, suggest=True))
     assert proved.verdict is ProofVerdict.VIOLATED
     proof_checks.judge(proved)
 
@@ -47,7 +48,7 @@ def test_an_unsafe_twin_is_not_proved(path: Path, name: str) -> None:
 @pytest.mark.parametrize("path", nightly_if(lambda case: case.id not in QUICK, corpus.sweep(SAFE)))
 def test_broken_variants_are_not_proved(path: Path) -> None:
     for each in proof_checks.broken_variants(path):
-        proof_checks.is_not_proved(loaded(path), each)
+        proof_checks.is_not_proved(load_once(path), each)
 
 
 @pytest.mark.slow

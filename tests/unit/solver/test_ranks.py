@@ -29,7 +29,8 @@ from modelcheck.solver.rank.prover import Prover
 from modelcheck.solver.task import Task
 from modelcheck.source import Source
 from tests.differential.solver.cross_check import Agreement, Disagreement, cross_check
-from tests.fuzz.ranked import drawn, holds, judged, loaded, proved
+from tests.fuzz.ranked import drawn, holds, judged, proved
+from tests.loading import load
 from tests.markers import nightly_if
 from tests.searching import plain_search
 from tests.seeds import NewSeeds
@@ -380,7 +381,7 @@ check one
 )
 def test_a_step_that_changes_only_the_history_takes_a_fair_action(body: str, holds: bool) -> None:
     """A run that repeats `write` is then fair, so `finish` need never happen."""
-    file = loaded(WITH_HISTORY.format(body=body))
+    file = load(WITH_HISTORY.format(body=body))
     assert bool(plain_search(file["one"])) == holds
     assert bool(run_proofs(file)) == holds
 
@@ -417,7 +418,7 @@ def test_a_condition_that_is_not_decided_quickly_gets_the_full_time(
         return ask(query, settings) if has_time else Answer("unknown", 0.0, "timeout")
 
     monkeypatch.setattr("modelcheck.solver.rank.prover.ask", slow)
-    (result,) = run_proofs(loaded(box(DOWN)), None, patient)
+    (result,) = run_proofs(load(box(DOWN)), None, patient)
     assert result.verdict is ProofVerdict.PROVED
 
 
@@ -444,7 +445,7 @@ def test_strong_fairness_forces_a_step_only_among_finitely_many_arguments(
     """With unbounded numbers each offer is made once, so no `take(i)` is enabled for ever anew."""
     variables = f"    next: {number} = 0\n    offers: set of {number} = {{}}"
     text = box(OFFERS.format(next=next_), "(box.x, empty(box.offers))", more=variables)
-    file = loaded(text)
+    file = load(text)
     proof_ = open_proof(file.resolved, "Any")
     (ranking,) = proof_.arguments[0].rankings
     prover = Prover(Task(proof_, lambda _: None, ProofOptions()), ranking, ())
@@ -487,12 +488,12 @@ def test_a_rank_may_read_the_names_of_a_template() -> None:
 )
 def test_a_line_that_makes_no_sense_is_refused(text: str, error: str) -> None:
     with pytest.raises(SpecError) as refused:
-        loaded(text)
+        load(text)
     assert [each.id for each in refused.value.diagnostics] == [error]
 
 
 def test_an_instance_of_a_proof_does_not_go_through_many_choices() -> None:
-    file = loaded(box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0"))
+    file = load(box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0"))
     assert elaborate_proof(file.resolved.proof_table, "Any", {"Node": 1, "MAX": 70_000})
 
 
@@ -502,7 +503,7 @@ def test_an_instance_in_which_a_choice_has_no_value_is_refused(most: int) -> Non
     text = box(DOWN, "0", "forall i in 0..MAX where [true][i]: eventually box.x == 0")
     assert came(proved(text)) == "unknown"
     with pytest.raises(SpecError) as refused:
-        loaded(text + f"check one\n  Node = 1, MAX = {most}\n  expect holds\n")["one"]
+        load(text + f"check one\n  Node = 1, MAX = {most}\n  expect holds\n")["one"]
     assert [each.id for each in refused.value.diagnostics] == ["undefined-constant"]
 
 
@@ -525,7 +526,7 @@ def test_json_and_reports_for_ci_say_what_fails() -> None:
 def test_a_cross_check_holds_a_proved_liveness_against_the_search() -> None:
     check = "check small\n  Node = 1, MAX = 2\n  expect holds\n"
     fair, unfair = (box(each) + check for each in (DOWN, DOWN.removeprefix("fair ")))
-    true, false = (plain_search(loaded(e)["small"], engine="reference") for e in (fair, unfair))
+    true, false = (plain_search(load(e)["small"], engine="reference") for e in (fair, unfair))
     agreed = cross_check(true, [proved(fair)])
     assert isinstance(agreed, Agreement) and agreed.proofs == ("Any",)
     assert isinstance(cross_check(false, [proved(fair)]), Disagreement)
@@ -591,7 +592,7 @@ def test_no_example_is_proved_that_a_missing_line_has_made_false(name: str) -> N
     (goal,) = re.findall(r"^liveness (\w+)", whole, re.M)
     for text in lesser(whole):
         try:
-            file = loaded(text)
+            file = load(text)
         except SpecError:  # an action without a body, or a name that is not bound
             continue
         if not holds(file, goal):

@@ -12,18 +12,12 @@ from modelcheck import LogResult
 from modelcheck.conformance.logs import hints
 from modelcheck.conformance.tracking.obstacles import NeedsSettings
 from modelcheck.interpreter import choices
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
-from modelcheck.source import Source
 from tests import corpus
+from tests.cases.language.small import small_protocol
 from tests.command import run
 from tests.random_logs import Line, write_log
 
 STALE = Path(__file__).resolve().parents[4] / "docs/examples/logs/stale.jsonl"
-
-
-def loaded(text: str) -> File:
-    return loader.load_source(Source("small.model", f"protocol Small\n{text}"))
 
 
 MAIL = """
@@ -70,7 +64,9 @@ def test_a_growing_bag_of_messages_is_not_enumerated(
     for number in range(1, 201):
         lines += [{"step": "send", "args": {"n": "a"}}]
         lines += [{"step": "read", "args": {"m": {"from": "a", "number": number}}}]
-    assert modelcheck.conform(loaded(MAIL), "small", write_log(tmp_path / "log.jsonl", lines))
+    assert modelcheck.conform(
+        small_protocol(MAIL), "small", write_log(tmp_path / "log.jsonl", lines)
+    )
     assert max(enumerated) < 10
 
 
@@ -141,7 +137,7 @@ def test_the_suggested_size_is_enough_for_the_whole_log(
     tmp_path: Path, after: Any, most: int
 ) -> None:
     lines = [{"step": "up", "after": after(number)} for number in range(1, 12)]
-    file, log = loaded(FIXED), write_log(tmp_path / "log.jsonl", lines)
+    file, log = small_protocol(FIXED), write_log(tmp_path / "log.jsonl", lines)
     settings = suggested(modelcheck.conform(file, "small", log))
     assert settings["MAX"] <= most
     assert modelcheck.conform(file, "small", log, settings=settings).verdict == "explained"

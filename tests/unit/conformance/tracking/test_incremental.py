@@ -11,16 +11,9 @@ import pytest
 from modelcheck.conformance.tracking.bounds import Instance, Request
 from modelcheck.conformance.tracking.incremental import Persistence, new_elements
 from modelcheck.conformance.tracking.patterns import UNKNOWN, candidates_for
-from modelcheck.loading import loader
-from modelcheck.loading.file import File
 from modelcheck.model.model import Invariant
 from modelcheck.reference.semantics import Semantics
-from modelcheck.source import Source
-
-
-def loaded(text: str) -> File:
-    return loader.load_source(Source("small.model", f"protocol Small\n{text}"))
-
+from tests.cases.language.small import small_protocol
 
 CHANGING = """
 sort Node
@@ -72,7 +65,7 @@ check small
 
 @pytest.mark.slow
 def test_a_condition_is_said_to_persist_only_if_it_does() -> None:
-    model = Instance(Request(loaded(CHANGING), "small"), {}).model
+    model = Instance(Request(small_protocol(CHANGING), "small"), {}).model
     semantics = Semantics(model)
     (invariant,) = (each for each in model.properties if isinstance(each, Invariant))
     tests = [(part, Persistence(part, semantics.evaluators)) for part in invariant.parts]

@@ -36,7 +36,7 @@ from modelcheck.results.progress import Snapshot
 from modelcheck.results.reasons import NeedsAllInMemory, TraceLost
 from modelcheck.running.search import search
 from tests import command
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 from tests.markers import nightly_after
 from tests.outcomes import differences, written_once
 from tests.searching import plain_search
@@ -136,7 +136,7 @@ def test_a_refinement_is_checked_on_disk(mapped: str) -> None:
     abstract += "action move(d in {-1, 1})\n  when s.n + d >= 0\n  s.n += d\n"
     text = GRID.format(claims=f"refines Walk with (s.n = {mapped})")
     text = text.replace("state\n", 'import "./walk.model" (Walk)\nstate\n', 1)
-    check = load({"main.model": text, "walk.model": abstract}).check("c")
+    check = resolve_files({"main.model": text, "walk.model": abstract}).check("c")
     assert_as_in_memory(check)
     assert cramped(check)["Walk"].steps == (25 if "if" in mapped else None)
 

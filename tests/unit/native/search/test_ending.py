@@ -13,7 +13,7 @@ from modelcheck.results import progress
 from modelcheck.results.outcome import Outcome, Verdict
 from modelcheck.results.progress import Snapshot
 from modelcheck.running.search import ENGINES
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 from tests.searching import plain_search
 
 WIDE = """protocol Wide
@@ -59,7 +59,7 @@ check small
 
 
 def wide(name: str = "all") -> Check:
-    return load({"main.model": WIDE}).check(name)
+    return resolve_files({"main.model": WIDE}).check(name)
 
 
 @pytest.fixture(autouse=True)
@@ -212,7 +212,7 @@ check plain
 
 
 def lively(goal: str) -> Check:
-    return load({"main.model": LIVELY.replace("it.at == 6", goal)}).check("plain")
+    return resolve_files({"main.model": LIVELY.replace("it.at == 6", goal)}).check("plain")
 
 
 def late(*_: object) -> None:

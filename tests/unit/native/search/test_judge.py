@@ -22,7 +22,7 @@ from modelcheck.report.reasons import reason_text
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from tests import corpus
 from tests.fuzz.generate import generate
-from tests.fuzz.generate.loading import fixed, load
+from tests.fuzz.generate.loading import fixed, resolve_files
 from tests.fuzz.generate.size import size_of
 from tests.markers import nightly_after, release_after
 from tests.tuning import SANITY
@@ -156,25 +156,25 @@ ROOMS_CHECKS = ("open", "locked", "narrow", "unclear", "twice", "second_line")
 def test_what_is_possible_is_what_the_referee_says(
     small: None, name: str, tuning: Tuning | None
 ) -> None:
-    agree(load({"main.model": ROOMS}).check(name), tuning=tuning)
+    agree(resolve_files({"main.model": ROOMS}).check(name), tuning=tuning)
 
 
 def test_what_is_possible_stays_open_where_runs_are_cut_off(small: None) -> None:
-    check = load({"main.model": ROOMS}).check("narrow")
+    check = resolve_files({"main.model": ROOMS}).check("narrow")
     low = next(p for p in check.model.properties if isinstance(p, Reachable))
     outcome = agree(evolve(check, model=evolve(check.model, constraint=low.parts[0])))
     assert outcome["Far"].verdict is Verdict.UNDECIDED
 
 
 def test_only_actions_make_something_possible() -> None:
-    check = load({"main.model": ROOMS}).check("locked")
+    check = resolve_files({"main.model": ROOMS}).check("locked")
     outcome = agree(check)
     assert (outcome["Home"].verdict, outcome["Home"].steps) == (Verdict.FAILS, 1)
 
 
 @pytest.mark.slow
 def test_an_error_is_shown_where_it_is_met_first() -> None:
-    file = load({"main.model": ROOMS})
+    file = resolve_files({"main.model": ROOMS})
     for name, verdict in (("unclear", "Sometimes"), ("twice", "Hoisted"), ("second_line", None)):
         outcome = agree(file.check(name))
         assert outcome["undefined"].verdict is Verdict.FAILS
@@ -185,7 +185,7 @@ def test_an_error_is_shown_where_it_is_met_first() -> None:
 
 @pytest.mark.parametrize("limits", [Limits(depth=2), Limits(states=10)], ids=str)
 def test_of_a_search_that_was_cut_nothing_is_said(limits: Limits) -> None:
-    agree(load({"main.model": ROOMS}).check("locked"), limits)
+    agree(resolve_files({"main.model": ROOMS}).check("locked"), limits)
 
 
 # --- refines ------------------------------------------------------------------------------
@@ -270,7 +270,7 @@ refines Clock with (
 
 def watch(kind: int, expect: str = "Clock holds") -> Check:
     text = f"{WATCH}\ncheck it\n  KIND = {kind}\n  expect {expect}\n"
-    return load({"main.model": text, "clock.model": CLOCK}).check("it")
+    return resolve_files({"main.model": text, "clock.model": CLOCK}).check("it")
 
 
 @pytest.mark.slow
@@ -305,7 +305,7 @@ def test_liveness_of_the_abstract_protocol_is_left_to_the_referee() -> None:
     text = WATCH.replace("n.hand = n.up)", "n.hand = n.up) and its liveness")
     for kind in (0, 1, 6):
         whole = f"{text}\ncheck it\n  KIND = {kind}\n  expect Clock holds\n"
-        agree(load({"main.model": whole, "clock.model": CLOCK}).check("it"))
+        agree(resolve_files({"main.model": whole, "clock.model": CLOCK}).check("it"))
 
 
 @pytest.mark.slow
@@ -336,7 +336,9 @@ def judged_late(check: Check) -> bool:
 @pytest.mark.parametrize("block", release_after(2, nightly_after(1, range(4))))
 def test_generated_models_agree(small: None, block: int) -> None:
     seeds = range(1 + 10 * block, 11 + 10 * block)
-    checks = [fixed(check) for seed in seeds for check in load(generate(seed).files).checks()]
+    checks = [
+        fixed(check) for seed in seeds for check in resolve_files(generate(seed).files).checks()
+    ]
     chosen = [check for check in checks if judged_late(check)]
     assert chosen
     for check in chosen:
@@ -358,7 +360,7 @@ def open_reasons(check: Check, limits: Limits) -> list[str]:
 
 @pytest.mark.parametrize(
     "made",
-    [lambda: watch(1), lambda: load({"main.model": ROOMS}).check("unclear")],
+    [lambda: watch(1), lambda: resolve_files({"main.model": ROOMS}).check("unclear")],
     ids=["refines", "possible"],
 )
 def test_a_limit_of_time_leaves_it_open(
@@ -377,6 +379,6 @@ def test_a_limit_of_memory_leaves_it_open(monkeypatch: pytest.MonkeyPatch) -> No
         raise OutOfMemory("the memory limit was reached")
 
     monkeypatch.setattr(predicates, "Bitmap", refuse)
-    check = load({"main.model": ROOMS}).check("unclear")
+    check = resolve_files({"main.model": ROOMS}).check("unclear")
     for reason in open_reasons(check, Limits(memory=64 << 20)):
         assert reason == "a limit stopped the search (memory: 64M)"

@@ -18,7 +18,7 @@ from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from tests import corpus, declared
 from tests.fuzz.generate import generate
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.size import begins
 from tests.markers import nightly_if, release_after
 from tests.outcomes import EARLY, NEVER, End, compare
@@ -99,7 +99,7 @@ def test_an_initial_state_outside_the_constraint_triggers_an_invariant(tmp_path:
 
 def drawn(seed: int) -> list[Check]:
     """The checks of a generated model that have something to search."""
-    return [check for check in load(generate(seed).files).checks() if begins(check.model)]
+    return [check for check in resolve_files(generate(seed).files).checks() if begins(check.model)]
 
 
 @pytest.mark.slow

@@ -299,7 +299,7 @@ proof Always
 
 
 @cache
-def loaded(text: str) -> File:
+def file_with(text: str) -> File:
     """A file with this text."""
     with tempfile.TemporaryDirectory() as scratch:
         path = Path(scratch) / "file.model"
@@ -315,7 +315,7 @@ def benchmark(name: str) -> str:
 @cache
 def small(text: str, run: bool = True) -> tuple[Proof, Instance, list[State]]:
     """A file's last proof, its instance with two of everything, and reachable states."""
-    file = loaded(text)
+    file = file_with(text)
     name = file.proofs[-1].name
     proof = open_proof(file.resolved, name)
     sizes = {each: 1 if each in proof.truths else 2 for each in sizable(proof)}
@@ -326,7 +326,7 @@ def small(text: str, run: bool = True) -> tuple[Proof, Instance, list[State]]:
 @cache
 def line(text: str, settings: ProofOptions = PATIENT) -> GoalResult:
     """The result of the last line of a file's only proof."""
-    (proved,) = run_proofs(loaded(text), options=settings)
+    (proved,) = run_proofs(file_with(text), options=settings)
     return proved.goal_results[-1]
 
 

@@ -13,7 +13,7 @@ from modelcheck.report.proofs import json_output as proof_json
 from modelcheck.results.proof import ProofResult, ProofVerdict
 from modelcheck.running.proofs import run_proofs
 
-from .files import PATIENT, line, loaded
+from .files import PATIENT, file_with, line
 
 pytestmark = pytest.mark.slow
 
@@ -53,7 +53,7 @@ BLOCK = "proof Always\n  Right, Quiet by pdr\n"
 
 @cache
 def failed(text: str) -> ProofResult:
-    (result,) = run_proofs(loaded(text), options=PATIENT)
+    (result,) = run_proofs(file_with(text), options=PATIENT)
     assert result.verdict is ProofVerdict.UNKNOWN
     return result
 

@@ -32,7 +32,7 @@ from modelcheck.proving.lemmas.units import Units
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
 from modelcheck.resolve.proof import instances
 
-from .files import PATTERNS, alarm, benchmark, is_found, line, loaded, small
+from .files import PATTERNS, alarm, benchmark, file_with, is_found, line, small
 
 QUORUMS = benchmark("quorum_register")
 
@@ -100,7 +100,7 @@ def test_a_name_that_a_printed_pattern_binds_is_not_used_outside_its_quantifier(
     (pick,) = (each for each in proof.model.actions if each.name == "pick")
     inner = Exists(pick.binders, And(uses))
     nested = Invariant("Nested", (And((uses[0], inner, uses[1])),))
-    assert loaded(f"{text}{declaration(nested, proof)}\n").proofs
+    assert file_with(f"{text}{declaration(nested, proof)}\n").proofs
 
 
 def test_a_comparison_of_a_size_with_a_parameter_is_a_threshold() -> None:
@@ -109,7 +109,9 @@ def test_a_comparison_of_a_size_with_a_parameter_is_a_threshold() -> None:
 
 
 def test_quorums_are_sampled_at_the_least_sizes_that_the_axioms_allow() -> None:
-    sizes = InstanceSizes(small(QUORUMS, False)[0], instances(loaded(QUORUMS).resolved, "AnySize"))
+    sizes = InstanceSizes(
+        small(QUORUMS, False)[0], instances(file_with(QUORUMS).resolved, "AnySize")
+    )
     found = [(e["Replica"], e["READ_QUORUM"], e["WRITE_QUORUM"]) for e in sizes.first()]
     assert (found[2], found[-1]) == ((3, 2, 2), (5, 3, 3))
     assert sizes.additional[0]["VERSIONS"] > 2 * sizes.additional[0]["Replica"]
@@ -117,7 +119,7 @@ def test_quorums_are_sampled_at_the_least_sizes_that_the_axioms_allow() -> None:
 
 def test_a_number_that_only_bounds_a_count_is_no_quorum() -> None:
     pool = benchmark("semaphore")
-    sizes = InstanceSizes(small(pool, False)[0], instances(loaded(pool).resolved, "AnySize"))
+    sizes = InstanceSizes(small(pool, False)[0], instances(file_with(pool).resolved, "AnySize"))
     assert any(2 < each["PERMITS"] < each["Client"] for each in sizes.first())
 
 

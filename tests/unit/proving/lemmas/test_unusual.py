@@ -25,7 +25,7 @@ from modelcheck.solver.instances import with_capacities
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.steps import StepEncoding, Steps
 
-from .files import PATIENT, TICKETS, alarm, is_found, line, loaded, small
+from .files import PATIENT, TICKETS, alarm, file_with, is_found, line, small
 from .test_clauses import some_clauses
 
 
@@ -54,7 +54,7 @@ def test_the_name_is_none_that_the_file_has() -> None:
 def test_each_line_has_a_name_of_its_own() -> None:
     more = "action wake\n  when s.late\n  s.awake := true\ninvariant Asleep\n  not s.awake"
     text = alarm("s.armed", "    late: bool = false\n    awake: bool = false", more)
-    (proved,) = run_proofs(loaded(f"{text}  Asleep by pdr\n"), options=PATIENT)
+    (proved,) = run_proofs(file_with(f"{text}  Asleep by pdr\n"), options=PATIENT)
     assert [each.lemma_text for each in proved.goal_results] == [
         "lemma Found\n  not s.armed",
         "lemma Found2\n  not s.late",
@@ -96,7 +96,7 @@ def test_any_clauses_can_be_pasted(state: str, more: str) -> None:
     proof = small(text, False)[0]
     vocabulary = Vocabulary(proof)
     lines = (term_of(each, vocabulary, proof.names) for each in some_clauses(vocabulary, 200))
-    loaded(f"{text}\n{declaration(Invariant('Pasted', tuple(lines)), proof)}\n")
+    file_with(f"{text}\n{declaration(Invariant('Pasted', tuple(lines)), proof)}\n")
 
 
 def test_an_instance_keeps_the_candidates_when_its_inferred_bounds_grow() -> None:
@@ -278,7 +278,7 @@ def test_if_no_instance_can_be_encoded_the_result_says_why(monkeypatch: pytest.M
         raise Unsupported("this construct")
 
     monkeypatch.setattr(StepEncoding, "__init__", unsupported)
-    (proved,) = run_proofs(loaded(alarm("s.armed")), options=PATIENT)
+    (proved,) = run_proofs(file_with(alarm("s.armed")), options=PATIENT)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "the solver does not support this construct" in modelcheck.describe(proved)
 
@@ -287,6 +287,6 @@ def test_if_the_file_has_no_instance_the_result_says_so() -> None:
     """There are too many subsets to choose from, however few nodes there are."""
     more = "sort Node\ntype Pair(by: Node, n: 0..99)\n"
     more += "action pick(p in subset of Pair)\n  s.ticked := true"
-    (proved,) = run_proofs(loaded(alarm("s.armed", more=more, general="Node")), options=PATIENT)
+    (proved,) = run_proofs(file_with(alarm("s.armed", more=more, general="Node")), options=PATIENT)
     assert proved.verdict is ProofVerdict.UNKNOWN
     assert "needs a small instance" in modelcheck.describe(proved)

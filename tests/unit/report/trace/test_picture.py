@@ -29,7 +29,7 @@ from tests import corpus
 from tests.command import run
 from tests.differential.native.small import model
 from tests.fuzz.generate import generate
-from tests.fuzz.generate.loading import load
+from tests.fuzz.generate.loading import resolve_files
 from tests.fuzz.generate.size import begins
 from tests.markers import nightly_after
 from tests.searching import plain_search
@@ -212,7 +212,7 @@ def test_every_key_of_the_json_is_documented():
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", nightly_after(8, range(1, 21)))
 def test_every_trace_of_a_generated_model_is_drawn(seed):
-    loaded = load(generate(seed).files)
+    loaded = resolve_files(generate(seed).files)
     check = loaded.check("small")
     if not begins(check.model):
         return
