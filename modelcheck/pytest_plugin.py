@@ -557,7 +557,7 @@ class _FailureText:
     reprcrash  the location and message for pytest's short summary
     """
 
-    def __init__(self, text: str, place: Place) -> None:
+    def __init__(self, text: str, place: FailureLocation) -> None:
         self.text = text
         self.reprcrash = place
 
@@ -571,7 +571,7 @@ class _FailureText:
         terminal.line(paint(self.text) if terminal.hasmarkup else self.text)
 
 
-class Place(NamedTuple):
+class FailureLocation(NamedTuple):
     """The file, line and one-line message of a test failure."""
 
     path: str
@@ -620,7 +620,7 @@ def _failure(
             message = f"a bug in modelcheck: {excinfo.exconly()}".partition("\n")[0]
         case _:  # what pytest has for skipping, failing and leaving
             return None
-    return _FailureText(text, Place(path, line, visible(message)))
+    return _FailureText(text, FailureLocation(path, line, visible(message)))
 
 
 UNDECIDED = "the search ended without a verdict; an undecided check counts as a failed test"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from modelcheck.native.cluster.exchange import Place, Tick
+from modelcheck.native.cluster.exchange import Tick, WorkerContext
 
 
 class InProcess:
@@ -19,12 +19,12 @@ class InProcess:
         self._mail: list[list[Any]] = []
 
     def start(
-        self, make: Callable[[Place], object], answer: Callable[[Any], Any], tick: Tick
+        self, make: Callable[[WorkerContext], object], answer: Callable[[Any], Any], tick: Tick
     ) -> Sequence[str]:
         """Replace all workers by new objects in this process, and return their names."""
         self.close()
         for number in range(self._count):
-            place = Place(number, self._count, self._threads, self._memory, answer)
+            place = WorkerContext(number, self._count, self._threads, self._memory, answer)
             self._workers.append(make(place))
         self._mail = [[] for _ in self._workers]
         return [f"part {number}" for number in range(self._count)]

@@ -12,7 +12,7 @@ from modelcheck.model import types
 from modelcheck.model.model import Model
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, values_of
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 
 Line = dict[str, Any]
 
@@ -58,7 +58,7 @@ def variables(model: Model, state: State) -> dict[str, Any]:
     return found
 
 
-def arguments(step: Instance) -> dict[str, Any]:
+def arguments(step: ActionInstance) -> dict[str, Any]:
     """Write all arguments of a step."""
     pairs = zip(step.action.binders, step.arguments, strict=True)
     return {binder.name: as_json(binder.type, value) for binder, value in pairs}

@@ -21,7 +21,7 @@ from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.model.settings import Settings
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import prepare
 from modelcheck.native.tier_up import FOR_LONG_SEARCHES
@@ -49,7 +49,7 @@ class Cost:
 def search(check: Check, options: SearchOptions) -> Cost:
     """Search a check, and build its traces, which is not timed."""
     began = time.process_time()
-    with closing(Run(check, options)) as run:
+    with closing(NativeRun(check, options)) as run:
         cpu = time.process_time() - began
         results = [each for each in run.property_results() if each is not None]
         explored, file = run.explored, run.explored.file
@@ -70,7 +70,7 @@ def main(path: str, name: str, symmetry: str, *definitions: str) -> None:
     check = loader.load(path).instance(name, settings)
     limits = Limits(states=None if symmetry == "on" else MOST_STATES)
     options = SearchOptions(limits=limits, symmetry=symmetry == "on", keep_going=True, disk=True)
-    Run(check, evolve(options, limits=Limits(depth=0))).close()  # compiles
+    NativeRun(check, evolve(options, limits=Limits(depth=0))).close()  # compiles
 
     whole = search(check, options)
     memory = (whole.bytes - whole.dictionaries) // 10 + whole.dictionaries

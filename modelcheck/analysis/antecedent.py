@@ -40,7 +40,7 @@ from modelcheck.source import Span
 
 
 @frozen
-class Line:
+class VacuityTest:
     """The expressions that test one line of a property for vacuity.
 
     chosen     true where the outermost quantifier's domain is not empty; None if it never is empty
@@ -56,7 +56,7 @@ class Line:
     condition: Span | None = None
 
 
-def lines_of(each: Property) -> tuple[Line, ...]:
+def lines_of(each: Property) -> tuple[VacuityTest, ...]:
     """Return the vacuity tests for each line of a property; () if its kind has no such test."""
     match each:
         case Invariant() | StepProperty():
@@ -65,23 +65,23 @@ def lines_of(each: Property) -> tuple[Line, ...]:
             return tuple(_obligation(obligation) for obligation in each.obligations)
         case Linearizable() | SequentiallyConsistent():
             # The steps show whether an operation was called, so no expression has to test it.
-            return (Line(each.span, None, Truth(True), None),)
+            return (VacuityTest(each.span, None, Truth(True), None),)
         case _:
             return ()
 
 
-def _line(term: Term) -> Line:
+def _line(term: Term) -> VacuityTest:
     """Build the vacuity tests of a line: those of its implication, under its outer bindings."""
     match term:
         case Implies(left, right):
             stronger = None if _is_switched_off(right) else right
-            return Line(term.span, None, left, stronger, left.span)
+            return VacuityTest(term.span, None, left, stronger, left.span)
         case And((only,)):
             return evolve(_line(only), span=term.span)
         case Forall(binders, body):
             inner = _line(body)
             chosen = inner.chosen or (None if _always_some(binders) else Truth(True))
-            return Line(
+            return VacuityTest(
                 term.span,
                 chosen and Exists(binders, chosen),
                 inner.triggered and Exists(binders, inner.triggered),
@@ -90,7 +90,7 @@ def _line(term: Term) -> Line:
             )
         case Let(name, value, body):
             inner = _line(body)
-            return Line(
+            return VacuityTest(
                 term.span,
                 inner.chosen and Let(name, value, inner.chosen),
                 inner.triggered and Let(name, value, inner.triggered),
@@ -98,10 +98,10 @@ def _line(term: Term) -> Line:
                 inner.condition,
             )
         case _:
-            return Line(term.span, None, None, None)
+            return VacuityTest(term.span, None, None, None)
 
 
-def _obligation(each: Obligation) -> Line:
+def _obligation(each: Obligation) -> VacuityTest:
     """Build the vacuity tests of a liveness line, which is vacuous if it is never pending."""
     binders = each.binders
     premise = each.premise
@@ -111,7 +111,7 @@ def _obligation(each: Obligation) -> Line:
     else:
         left = Exists(binders, premise) if binders else premise
     goal = Forall(binders, each.goal) if binders else each.goal
-    return Line(each.span, some, left, goal, None if premise is None else premise.span)
+    return VacuityTest(each.span, some, left, goal, None if premise is None else premise.span)
 
 
 def _is_switched_off(claim: Term) -> bool:

@@ -33,10 +33,10 @@ from modelcheck.model.terms import (
     Lookup,
     Make,
     MapOf,
+    OperationResult,
     Read,
     Replace,
     Rest,
-    Result,
     The,
 )
 from modelcheck.model.types import INT, Bag, Int, Map, Range, Seq, Set, Type, Union
@@ -115,7 +115,7 @@ def _may_be_undefined(node: Any) -> bool:
             return not isinstance(map_.type, Map) or key.type != map_.type.key
         case Arithmetic("div" | "mod", _, right):
             return not (isinstance(right.type, Range) and right.type.low > 0)
-    return isinstance(node, Item | Replace | At | End | Rest | Extreme | The | Result)
+    return isinstance(node, Item | Replace | At | End | Rest | Extreme | The | OperationResult)
 
 
 def _may_be_missing(place: Place) -> bool:

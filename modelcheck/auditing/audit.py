@@ -31,7 +31,7 @@ from modelcheck.auditing.mutation.result import LargerInstance, MutantResult, Mu
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.mutation.separation import separated
 from modelcheck.auditing.mutation.targets import Targets
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.mutation.unmutated import Unmutated, ill_typed, unmutated_parts
 from modelcheck.auditing.mutation.well_typed import well_typed
 from modelcheck.auditing.mutation.workers import Workers
@@ -164,8 +164,10 @@ class _Stages:
         outcome = search(check, options, lambda _: self.monitor.is_over())
         return self.monitor.with_cause(outcome)
 
-    def _target(self, outcome: Outcome) -> Target:
-        return Target.of(outcome, {} if self.settings.thorough else self.bounds[outcome.check.name])
+    def _target(self, outcome: Outcome) -> MutationTarget:
+        return MutationTarget.of(
+            outcome, {} if self.settings.thorough else self.bounds[outcome.check.name]
+        )
 
     def _with_tolerances(self, audit: Audit, checks: Collection[str]) -> Audit:
         settings = self.settings
@@ -197,7 +199,7 @@ class _Stages:
             outcomes.append(outcome)
         return evolve(audit, outcomes=tuple(outcomes), unexamined_fairness=tuple(unexamined))
 
-    def _with_findings(self, audit: Audit, audited: Sequence[Target]) -> Audit:
+    def _with_findings(self, audit: Audit, audited: Sequence[MutationTarget]) -> Audit:
         """Add the verdicts on the mutants, the larger instances, and the findings."""
         settings = self.settings
         targets = Targets.of(audited, audit.outcomes, all_main=settings.thorough or self.is_named)
@@ -261,7 +263,7 @@ class _Stages:
                 yield result
 
     def _without_mutants(
-        self, audit: Audit, targets: Sequence[Target]
+        self, audit: Audit, targets: Sequence[MutationTarget]
     ) -> tuple[list[Diagnostic], list[Diagnostic]]:
         """The findings that need no mutant of the protocol, and those that are left undecided."""
         found = file_findings(self.file, audit.outcomes)
@@ -289,13 +291,13 @@ class _Stages:
         return tuple(sorted(selected, key=lambda each: each.span.start))
 
 
-def _main_target(targets: Sequence[Target], outcomes: Sequence[Outcome]) -> Target:
+def _main_target(targets: Sequence[MutationTarget], outcomes: Sequence[Outcome]) -> MutationTarget:
     """The first target with the most claims; if possible, of those that remove no named rule."""
     weakened = {each.check.name for each in outcomes if each.check.model.settings.removed_rules}
     return max(targets, key=lambda each: (each.check not in weakened, len(each.claims)))
 
 
-def _properties(outcomes: Sequence[Outcome], targets: Sequence[Target]) -> list[str]:
+def _properties(outcomes: Sequence[Outcome], targets: Sequence[MutationTarget]) -> list[str]:
     """The properties that some target claims, in file order and without lemmas."""
     claimed = frozenset[str]().union(*(each.claims for each in targets))
     properties = declared(outcomes).values()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from modelcheck.auditing.mutation.result import LargerInstance, MutantResult, Violation
+from modelcheck.auditing.mutation.result import CheckViolation, LargerInstance, MutantResult
 from modelcheck.auditing.result import Audit
 from modelcheck.loading import shipped
 from modelcheck.model.settings import Settings
@@ -20,7 +20,7 @@ def sizes_text(sizes: Settings) -> str:
     )
 
 
-def violation_text(violation: Violation) -> str:
+def violation_text(violation: CheckViolation) -> str:
     """Describe a violation as a clause: `NoLoss fails after 3 steps`."""
     steps = violation.steps
     after = (
@@ -31,7 +31,7 @@ def violation_text(violation: Violation) -> str:
     return violated_text(violation) + after
 
 
-def violated_text(violation: Violation) -> str:
+def violated_text(violation: CheckViolation) -> str:
     """Describe a violation without the length of its trace: `NoLoss fails`."""
     if violation.name == "deadlock":
         return "the protocol deadlocks"

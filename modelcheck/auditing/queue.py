@@ -20,12 +20,17 @@ from math import inf
 
 from attrs import evolve
 
-from modelcheck.auditing.findings.awaited import Method, Need, PossibleFindings, Search
+from modelcheck.auditing.findings.awaited import (
+    AwaitedSearch,
+    Need,
+    PossibleFindings,
+    SearchPurpose,
+)
 from modelcheck.auditing.mutation.evidence import MutantRecord
 from modelcheck.auditing.mutation.larger import sample_protocol, search_protocol
 from modelcheck.auditing.mutation.searcher import Group, MutantSearcher
 from modelcheck.auditing.mutation.targets import Targets
-from modelcheck.auditing.mutation.trials import Effort, Target, Trial
+from modelcheck.auditing.mutation.trials import MutantEffort, MutationTarget, Trial
 from modelcheck.auditing.mutation.workers import Workers
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.checking.allowance import COMPILING, Allowance
@@ -78,8 +83,8 @@ class Queue:
         """
         monitor = self._workers.monitor
         has_searched_checks = False
-        batch: list[Search] = []
-        waiting: list[Search] = []
+        batch: list[AwaitedSearch] = []
+        waiting: list[AwaitedSearch] = []
         while not monitor.stopped:
             needs = self._affordable()
             has_searched_checks |= all(each.target.is_larger for each in needs)
@@ -103,9 +108,9 @@ class Queue:
 
     # --- choosing ---
 
-    def _affordable(self) -> dict[Search, Need]:
+    def _affordable(self) -> dict[AwaitedSearch, Need]:
         """The awaited searches that may be made, each with the highest reason for it."""
-        needs: dict[Search, Need] = {}
+        needs: dict[AwaitedSearch, Need] = {}
         for search, need in self._findings.awaited():
             if self._available(need) > 0:
                 needs[search] = max(need, needs.get(search, need))
@@ -123,16 +128,18 @@ class Queue:
             case Need.DOUBT | Need.VERDICT:
                 return inf
 
-    def _cheapest_batch(self, needs: dict[Search, Need]) -> list[Search]:
-        batches = defaultdict[tuple[Method, Target | None], list[Search]](list)
+    def _cheapest_batch(self, needs: dict[AwaitedSearch, Need]) -> list[AwaitedSearch]:
+        batches = defaultdict[tuple[SearchPurpose, MutationTarget | None], list[AwaitedSearch]](
+            list
+        )
         for search in needs:
             batches[search.method, None if search.mutant is None else search.target].append(search)
 
-        def rank(batch: list[Search]) -> tuple[bool, int]:
+        def rank(batch: list[AwaitedSearch]) -> tuple[bool, int]:
             # The checks decide which mutants are tried in the larger instances.
             return batch[0].target.is_larger, len(batch) * self._cost(batch[0])
 
-        def position(search: Search) -> tuple[bool, bool, bool]:
+        def position(search: AwaitedSearch) -> tuple[bool, bool, bool]:
             # Last come the mutants that must be compiled one by one, and before them those that
             # lead to no remark.
             if search.mutant is None:
@@ -143,24 +150,26 @@ class Queue:
 
         return sorted(min(batches.values(), key=rank), key=position)
 
-    def _cost(self, search: Search) -> int:
+    def _cost(self, search: AwaitedSearch) -> int:
         """An estimate of the work of a search, in states; 0 for those that come first."""
         stored = search.target.stored
         match search.method:
-            case Method.COMPARISON:  # most are decided by the numbers of states
+            case SearchPurpose.COMPARISON:  # most are decided by the numbers of states
                 return 0
-            case Method.TRIAL | Method.EXPECTED_FAILURES:
+            case SearchPurpose.TRIAL | SearchPurpose.EXPECTED_FAILURES:
                 return stored
-            case Method.ALL_VIOLATIONS:
+            case SearchPurpose.ALL_VIOLATIONS:
                 return 3 * stored
-            case Method.LONGER_TRIAL:
+            case SearchPurpose.LONGER_TRIAL:
                 return 10 * max(stored, self._settings.states)
-            case Method.PROTOCOL:  # it tells which larger instances are the cheapest for mutants
+            case (
+                SearchPurpose.PROTOCOL
+            ):  # it tells which larger instances are the cheapest for mutants
                 return 0
-            case Method.SAMPLE:  # after `PROTOCOL`, which may make it unnecessary
+            case SearchPurpose.SAMPLE:  # after `PROTOCOL`, which may make it unnecessary
                 return COMPILING
 
-    def _step(self, searches: list[Search], need: Need) -> list[Search]:
+    def _step(self, searches: list[AwaitedSearch], need: Need) -> list[AwaitedSearch]:
         """As many searches as the allowance surely covers; few if any one may refute a finding."""
         if need is Need.DOUBT:
             return searches[:_SMALLEST_STEP]
@@ -169,14 +178,14 @@ class Queue:
         covered = min(len(searches), self._available(need) / (most + COMPILING))
         return searches[: max(_SMALLEST_STEP, int(covered))]
 
-    def _group(self, batch: Sequence[Search]) -> Group:
+    def _group(self, batch: Sequence[AwaitedSearch]) -> Group:
         records = self._evidence.records
         indexes = (each.mutant for each in batch if each.mutant is not None)
         return tuple(sorted(index for index in indexes if records[index].can_share))
 
     # --- searching ---
 
-    def _make(self, step: Sequence[Search], group: Group, progress: tuple[int, int]) -> int:
+    def _make(self, step: Sequence[AwaitedSearch], group: Group, progress: tuple[int, int]) -> int:
         """Make some searches of a batch and record their results. Return their work in states.
 
         progress  how many searches of the batch are finished, and how many it has
@@ -185,15 +194,15 @@ class Queue:
         target = step[0].target
         records = {e.mutant: self._evidence.records[e.mutant] for e in step if e.mutant is not None}
         match method:
-            case Method.PROTOCOL:
+            case SearchPurpose.PROTOCOL:
                 return self._search_protocol([each.target for each in step], progress)
-            case Method.SAMPLE:
+            case SearchPurpose.SAMPLE:
                 self._sample_protocol([each.target for each in step], progress)
                 return 0
-            case Method.COMPARISON:
+            case SearchPurpose.COMPARISON:
                 self._compare(records)
                 return 0
-            case Method.EXPECTED_FAILURES:
+            case SearchPurpose.EXPECTED_FAILURES:
                 tasks = [(index, target, group) for index in records]
                 answers = self._workers.map(
                     _stage(step[0]), MutantSearcher.lost_failures, tasks, progress
@@ -201,7 +210,7 @@ class Queue:
                 for record, lost in zip(records.values(), answers, strict=True):
                     record.lost[target.check] = lost
                 return 0
-            case Method.TRIAL | Method.LONGER_TRIAL | Method.ALL_VIOLATIONS:
+            case SearchPurpose.TRIAL | SearchPurpose.LONGER_TRIAL | SearchPurpose.ALL_VIOLATIONS:
                 efforts = (self._effort(method, target, each) for each in records.values())
                 trials = self._workers.map(
                     _stage(step[0]),
@@ -213,14 +222,22 @@ class Queue:
                     _add_trial(record, method, target, trial)
                 return sum(each.work for each in trials)
 
-    def _effort(self, method: Method, target: Target, record: MutantRecord) -> Effort:
-        if method is not Method.TRIAL:
-            return Effort.ALL if method is Method.ALL_VIOLATIONS else Effort.PERSIST
+    def _effort(
+        self, method: SearchPurpose, target: MutationTarget, record: MutantRecord
+    ) -> MutantEffort:
+        if method is not SearchPurpose.TRIAL:
+            return (
+                MutantEffort.ALL if method is SearchPurpose.ALL_VIOLATIONS else MutantEffort.PERSIST
+            )
         if target.is_larger or record.mutant.environment:
-            return Effort.FIRST
-        return Effort.PERSIST if self._findings.needs_a_verdict(record) else Effort.BOUNDED
+            return MutantEffort.FIRST
+        return (
+            MutantEffort.PERSIST if self._findings.needs_a_verdict(record) else MutantEffort.BOUNDED
+        )
 
-    def _search_protocol(self, instances: Sequence[Target], progress: tuple[int, int]) -> int:
+    def _search_protocol(
+        self, instances: Sequence[MutationTarget], progress: tuple[int, int]
+    ) -> int:
         tasks = [(each, self._settings) for each in instances]
         answers = self._workers.map("larger instances", search_protocol, tasks, progress)
         for instance, (result, target, _) in zip(instances, answers, strict=True):
@@ -229,7 +246,9 @@ class Queue:
                 self._evidence.larger[instance] = target
         return sum(work for _, _, work in answers)
 
-    def _sample_protocol(self, instances: Sequence[Target], progress: tuple[int, int]) -> None:
+    def _sample_protocol(
+        self, instances: Sequence[MutationTarget], progress: tuple[int, int]
+    ) -> None:
         tasks = [(each, self._settings) for each in instances]
         answers = self._workers.map("random runs", sample_protocol, tasks, progress)
         for instance, sampled in zip(instances, answers, strict=True):
@@ -250,17 +269,19 @@ class Queue:
             record.is_equivalent = answer
 
 
-def _add_trial(record: MutantRecord, method: Method, target: Target, trial: Trial) -> None:
+def _add_trial(
+    record: MutantRecord, method: SearchPurpose, target: MutationTarget, trial: Trial
+) -> None:
     if target.is_larger:
         record.larger_trials[target] = trial
         return
     earlier = record.trials.get(target.check)
     # A search for all violations may have a lower limit than the earlier trial, and know less.
-    if earlier is None or trial.violations or method is not Method.ALL_VIOLATIONS:
+    if earlier is None or trial.violations or method is not SearchPurpose.ALL_VIOLATIONS:
         record.trials[target.check] = trial.with_violations_of(earlier)
 
 
-def _stage(search: Search) -> str:
+def _stage(search: AwaitedSearch) -> str:
     """Name the batch of a search in the progress reports."""
-    what = "properties" if search.method is Method.ALL_VIOLATIONS else "mutants"
+    what = "properties" if search.method is SearchPurpose.ALL_VIOLATIONS else "mutants"
     return f"{what} in {'a larger ' if search.target.is_larger else ''}{search.target.check}"

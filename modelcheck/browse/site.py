@@ -60,7 +60,7 @@ _MOST_VALUES = 200  # offered for one initial choice
 _MOST_STARTS = 100_000  # combinations that are tried for an initial state
 
 
-class Site:
+class Website:
     """The pages that `modelcheck browse` serves.
 
     search   runs a check

@@ -20,7 +20,7 @@ from modelcheck.model.statements import Bind, Choice, Guard, Statement
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.model.visit import conjuncts
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.report.trace.cells import call, shown_lanes, step_name
 from modelcheck.report.trace.disabled import OUTSIDE_CONSTRAINT, obstacle
 from modelcheck.results.outcome import KINDS, PropertyResult, Verdict
@@ -31,7 +31,7 @@ _MOST_ATTEMPTS = 300
 """The maximum number of argument choices that are tried to explain a disabled action."""
 
 
-def extended(trace: Trace, instance: Instance) -> Trace:
+def extended(trace: Trace, instance: ActionInstance) -> Trace:
     """Return the trace with the step of an action instance appended."""
     states = trace.states if instance.after is None else (*trace.states, instance.after)
     return Trace(states, (*trace.steps, instance.step))
@@ -46,11 +46,11 @@ class ManualStepper:
         self.lanes = shown_lanes(model)
         self._calls = CallFinder(model)
 
-    def enabled(self, state: State) -> Iterator[Instance]:
+    def enabled(self, state: State) -> Iterator[ActionInstance]:
         """Yield the action instances that are enabled in a state; none outside the constraint."""
         return (each for each in self._successors(state) if each.enabled)
 
-    def _successors(self, state: State) -> Iterator[Instance]:
+    def _successors(self, state: State) -> Iterator[ActionInstance]:
         """Yield a state's steps; as in the search, a state outside the constraint has none."""
         if self.semantics.is_within_constraint(state):
             yield from self.semantics.successors(state)
@@ -81,7 +81,7 @@ class ManualStepper:
         idle = [self._disabled(a, state) for a in self.model.actions if a.name not in moving]
         return [self._offered(state, e) for e in steps[:most]], list(filter(None, idle)), more
 
-    def _offered(self, state: State, each: Instance) -> dict[str, Any]:
+    def _offered(self, state: State, each: ActionInstance) -> dict[str, Any]:
         after = state if each.after is None else each.after
         fault = each.action.fault
         changes = ((lane.head, lane.line(state, after, fault=fault)) for lane in self.lanes)

@@ -34,7 +34,13 @@ from modelcheck.model.types import Bag, Range, Seq, Set
 from modelcheck.results.expectations import matters, with_results
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import NotWithinSteps, Reason, SolverGaveUp, Stopped, Undecided
+from modelcheck.results.reasons import (
+    NotWithinSteps,
+    Reason,
+    SolverGaveUp,
+    Stopped,
+    UndecidedReason,
+)
 
 Search: TypeAlias = Callable[[Check], Outcome]
 Probe: TypeAlias = Callable[[Check, int | None], Outcome]
@@ -237,9 +243,11 @@ class _Sizing:
 
     def _doubted(self, outcome: Outcome, first: float) -> Outcome:
         """Make undecided each verdict that an overflow after `first` or more steps could change."""
-        reason: Reason = Undecided.CAPACITY_UNKNOWN
+        reason: Reason = UndecidedReason.CAPACITY_UNKNOWN
         if not self.real:
-            reason = Stopped(outcome.limits) if outcome.limits else Undecided.CAPACITY_TOO_SMALL
+            reason = (
+                Stopped(outcome.limits) if outcome.limits else UndecidedReason.CAPACITY_TOO_SMALL
+            )
         for error in self._errors(outcome):
             if isinstance(error.reason, SolverGaveUp):
                 reason = error.reason

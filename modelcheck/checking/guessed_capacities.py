@@ -26,7 +26,7 @@ from modelcheck.model.stopping import OutOfTime, current_condition, stopping_whe
 from modelcheck.model.types import Bag, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.model.values import State
 from modelcheck.model.visit import walk
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.outcome import Outcome
 
 _STEPS_OF_A_COMPILATION = 1_500
@@ -212,7 +212,7 @@ class _Runs:
             elif not self._widened_for(step):
                 return
 
-    def _step(self, state: State, odds: dict[str, float]) -> Instance | None:
+    def _step(self, state: State, odds: dict[str, float]) -> ActionInstance | None:
         """Choose a step that changes the state, or that fails; None if there is none."""
         for action in sorted(odds, key=lambda name: self._dice.expovariate(odds[name])):
             steps = [e for e in self._semantics.steps_of(action, state) if e.after != state]
@@ -220,7 +220,7 @@ class _Runs:
                 return self._dice.choice(steps)
         return None
 
-    def _widened_for(self, failed: Instance) -> bool:
+    def _widened_for(self, failed: ActionInstance) -> bool:
         """Widen the range that a step has exceeded; return true if the run can go on."""
         overflow: Overflow | None = failed.failure.overflow if failed.failure else None
         if overflow is None:

@@ -41,7 +41,7 @@ from modelcheck.results.expectations import (
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import NOTHING, STATES_OF_A_FAILED_CHECK, Progress, Snapshot
-from modelcheck.results.reasons import Undecided
+from modelcheck.results.reasons import UndecidedReason
 
 if TYPE_CHECKING:
     from modelcheck.checking.simulate import Sampler
@@ -107,7 +107,7 @@ class Hunt:
             return outcome
         sampled = _with_sampled(outcome, self.found)
         is_open = outcome.as_expected is None and not outcome.complete
-        endings = (Undecided.DECIDED_BY_RUNS, Undecided.CHECK_FAILED)
+        endings = (UndecidedReason.DECIDED_BY_RUNS, UndecidedReason.CHECK_FAILED)
         was_ended = any(each.reason in endings for each in outcome.results)
         return sampled if outcome.stop_reasons or is_open or was_ended else outcome
 
@@ -284,7 +284,7 @@ def _with_sampled(outcome: Outcome, found: Sequence[PropertyResult]) -> Outcome:
     for each in found:
         searched = outcome[each.name]
         assert searched.verdict is not Verdict.HOLDS, f"a run violates `{each.name}`, which holds"
-        stays_open = searched.reason is Undecided.NO_VALUE and each.kind in _NEED_ALL_VALUES
+        stays_open = searched.reason is UndecidedReason.NO_VALUE and each.kind in _NEED_ALL_VALUES
         if searched.verdict is Verdict.UNDECIDED and not stays_open:
             added[each.name] = each
     if not added:

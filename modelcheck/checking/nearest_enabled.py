@@ -16,11 +16,11 @@ from modelcheck.checking.search import rejecting_uncompiled
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
-from modelcheck.model.model import Action, Check, Event, ExpectProperty, StepProperty
+from modelcheck.model.model import Action, Check, EventPattern, ExpectProperty, StepProperty
 from modelcheck.model.terms import And, Equal, Name, Not, Term, Truth
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
-from modelcheck.native.engine import NotCompiled, Run
+from modelcheck.native.engine import NativeRun, NotCompiled
 from modelcheck.native.options import SearchOptions
 from modelcheck.reference.replay import Wanted, selector
 from modelcheck.reference.semantics import Semantics
@@ -59,7 +59,7 @@ def first_taken(
     options = SearchOptions(limits=limits, threads=threads, symmetry=False, stop_at_failure=False)
     try:
         with rejecting_uncompiled():
-            run = Run(step_check, options, progress)
+            run = NativeRun(step_check, options, progress)
     except NotCompiled as stopped:
         return Enabling(None, why_open(complete=False, limits=(stopped.limit,)), ())
     with closing(run):
@@ -80,7 +80,7 @@ def _check_for_step(check: Check, action: Action, wanted: Wanted) -> Check:
         if value is not None
     ]
     other: Term = Not(And(tuple(given))) if given else Truth(False)
-    event = Event(action.name, names)
+    event = EventPattern(action.name, names)
     taken = StepProperty(_NAME, (event,), (other,))
     model = evolve(check.model, properties=(taken,))
     return evolve(check, model=model, expectations=(ExpectProperty(_NAME, "fails"),))

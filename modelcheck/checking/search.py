@@ -23,7 +23,7 @@ from modelcheck.model.model import ERROR_KINDS, Check, Model, Obligation, Refine
 from modelcheck.model.values import Binding, State
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.cluster.exchange import NoCluster
-from modelcheck.native.engine import Answer, NotCompiled, OrderMatters, Run
+from modelcheck.native.engine import Answer, NativeRun, NotCompiled, OrderMatters
 from modelcheck.native.graph.properties import GraphChecker
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.claims import Names
@@ -96,7 +96,10 @@ def _search(
     searched = evolve(check, model=with_new_history(check.model)) if renumbers else check
     count_one("searches")
     try:
-        with charged_to("searching"), closing(Run(searched, options, progress, deadline)) as run:
+        with (
+            charged_to("searching"),
+            closing(NativeRun(searched, options, progress, deadline)) as run,
+        ):
             outcome = _outcome(run)
     except NotCompiled as stopped:
         outcome = broken_off(searched, Snapshot(0, 0, 0, 0, 0, 0, 0.0), stopped.limit)
@@ -109,7 +112,7 @@ def _search(
 
 
 @charged_to("concluding")
-def _outcome(run: Run) -> Outcome:
+def _outcome(run: NativeRun) -> Outcome:
     if run.exceeded:
         return outgrown(run.check, run.stats, run.explored.limits, run.exceeded)
     answers = run.property_results()
@@ -132,7 +135,7 @@ def _with_checking_time(stats: Stats, seconds: float) -> Stats:
 
 
 def _all_results(
-    run: Run, answers: Sequence[Answer], checker: GraphChecker | None
+    run: NativeRun, answers: Sequence[Answer], checker: GraphChecker | None
 ) -> Iterator[PropertyResult]:
     """Yield the result of every property, then of deadlock, then of each runtime error."""
     for each, answer in zip(run.model.properties, answers, strict=True):
@@ -157,7 +160,9 @@ def liveness_choices(each: Obligation, model: Model) -> Iterator[tuple[Binding, 
         yield tuple((b.name, b.type, nowhere.names[b.name]) for b in each.binders), names
 
 
-def _with_abstract_states(run: Run, each: Refinement, result: PropertyResult) -> PropertyResult:
+def _with_abstract_states(
+    run: NativeRun, each: Refinement, result: PropertyResult
+) -> PropertyResult:
     """Add to a refinement violation its abstract states, and the reason why the last is wrong."""
     if result.trace is None:
         return result

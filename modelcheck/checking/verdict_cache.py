@@ -33,7 +33,7 @@ from modelcheck.results.outcome import (
     Stats,
     Verdict,
 )
-from modelcheck.results.reasons import Evaluated, Reason, TraceLost, Undecided
+from modelcheck.results.reasons import Evaluated, Reason, TraceLost, UndecidedReason
 from modelcheck.results.trace import Process, Step, Trace
 
 _CLASSES = {
@@ -70,7 +70,7 @@ def _is_final(outcome: Outcome) -> bool:
     if any(isinstance(each.reason, TraceLost) for each in outcome.results):
         return False
     left_open = (each for each in outcome.results if each.verdict is Verdict.UNDECIDED)
-    repeatable = (Undecided.ENDED_EARLY, Undecided.CHECK_FAILED)
+    repeatable = (UndecidedReason.ENDED_EARLY, UndecidedReason.CHECK_FAILED)
     return not outcome.limits and all(each.reason in repeatable for each in left_open)
 
 

@@ -12,7 +12,7 @@ from attrs import evolve
 from modelcheck.browse.documents import error_document
 from modelcheck.browse.page import page
 from modelcheck.browse.server import Server
-from modelcheck.browse.site import Site
+from modelcheck.browse.site import Website
 from modelcheck.commands.check import search
 from modelcheck.commands.console import Console
 from modelcheck.commands.interruption import interruption
@@ -59,7 +59,7 @@ class Browsing:
                 keys = {"record": records[0].as_posix(), "property": name or check}
             elif len(own) == 1:
                 keys = {"file": shipped.called(own[0].as_posix()), "check": check, "property": name}
-            site = Site([*own, *shipped.protocols()], self._search, records)
+            site = Website([*own, *shipped.protocols()], self._search, records)
             server = _listening(port)
             address = server.address
             if keys:
@@ -72,7 +72,7 @@ class Browsing:
                 Thread(target=webbrowser.open, args=(address,), daemon=True).start()
             server.serve(lambda *request: self._answer(site, *request), lambda: interruption.came)
 
-    def _answer(self, site: Site, route: str, query: str) -> str | None:
+    def _answer(self, site: Website, route: str, query: str) -> str | None:
         interruption.start_item(_SECONDS if self.out.seconds is None else self.out.seconds)
         with self.out.guarded(f"page {route}?{query}"):
             return site.answer(route, query)

@@ -30,7 +30,7 @@ class TimeUp(Exception):
     """Raised when the time limit of the whole command (`--total-seconds`) has expired."""
 
 
-class Interruption:
+class StopSignals:
     """The signals that this process was sent, and the time limits of the command.
 
     deadline  of the whole command, from `--total-seconds`
@@ -207,5 +207,5 @@ def _wake_after(seconds: float) -> bool:
     return True
 
 
-interruption = Interruption()
+interruption = StopSignals()
 """The one instance for this process, since signal handlers are process-wide."""

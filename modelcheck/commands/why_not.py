@@ -18,7 +18,7 @@ from modelcheck.commands.terminal import (
     progress,
     terminal_width,
 )
-from modelcheck.diagnose.disabled import Attempt, furthest, matching_attempts
+from modelcheck.diagnose.disabled import ChoiceAttempt, furthest, matching_attempts
 from modelcheck.diagnose.proof_variables import with_proof_variables
 from modelcheck.diagnose.why_not import (
     action_named,
@@ -227,7 +227,7 @@ class WhyNot:
             heading = f"{name} cannot be taken in any reachable state"
         self._record("undecided", reason_text(enabling.why_open) or None)
         lines = [heading]
-        tried: list[tuple[Attempt, State]] = []
+        tried: list[tuple[ChoiceAttempt, State]] = []
         with suppress(OutOfTime):
             for state in islice(enabling.states, _MOST_EXAMINED):
                 if semantics.is_within_constraint(state):

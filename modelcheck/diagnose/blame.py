@@ -60,7 +60,7 @@ _MOST_CHOICES = 3  # of an `exists` that fails
 
 
 @frozen
-class Part:
+class Subexpression:
     """A subexpression's location in the source, and its value as text."""
 
     span: Span
@@ -82,9 +82,9 @@ class Blame:
 
     span: Span | None
     value: bool
-    parts: tuple[Part, ...]
+    parts: tuple[Subexpression, ...]
     witnesses: tuple[tuple[str, str], ...]
-    calls: tuple[Part, ...]
+    calls: tuple[Subexpression, ...]
     choices: tuple[str, ...] = ()
     waiting: Function | None = None
 
@@ -99,7 +99,7 @@ def blame(term: Term, frame: Frame, *, private: bool = True) -> Blame:
 
     private  if false, stop at a call of a module that depends on its private variables
     """
-    search = _Search(private=private)
+    search = _BlameSearch(private=private)
     value = bool(search.evaluators.of(term)(frame))
     return search.explain(term, frame, value)
 
@@ -133,10 +133,10 @@ def _word(value: bool) -> str:
 
 
 @define
-class _Search:
+class _BlameSearch:
     evaluators: Evaluators = Factory(Evaluators)
     witnesses: list[tuple[str, str]] = Factory(list)
-    calls: list[Part] = Factory(list)
+    calls: list[Subexpression] = Factory(list)
     choices: list[str] = Factory(list)
     private: bool = True
 
@@ -173,7 +173,7 @@ class _Search:
                 given = [of(argument)(frame) for argument in arguments]
                 names = {n: v for (n, _), v in zip(function.parameters, given, strict=True)}
                 if term.span is not None:
-                    self.calls.append(Part(term.span, _arguments(function, names)))
+                    self.calls.append(Subexpression(term.span, _arguments(function, names)))
                 inside = Frame(frame.state, names, frame.after, frame.result)
                 return self.explain(function.body, inside, value)
             case _:
@@ -191,7 +191,7 @@ class _Search:
     def _leaf(self, term: Term, frame: Frame, value: bool) -> Blame:
         parts = tuple(dict.fromkeys(self._parts(term, frame)))
         if not parts and term.span is not None:
-            parts = (Part(term.span, _word(value)),)
+            parts = (Subexpression(term.span, _word(value)),)
         witnesses = tuple(self.witnesses)
         calls = tuple(self.calls)
         return Blame(term.span, value, parts, witnesses, calls, tuple(self.choices))
@@ -209,7 +209,9 @@ class _Search:
                 yield "likewise for the other choices"
                 return
             inside = evolve(frame, names=dict(frame.names))
-            why = _Search(self.evaluators, private=self.private).explain(term.body, inside, value)
+            why = _BlameSearch(self.evaluators, private=self.private).explain(
+                term.body, inside, value
+            )
             chosen = dict(_chosen(term.binders, frame))
             with_ = ", ".join(f"{name} = {shown}" for name, shown in chosen.items())
             yield f"for {with_}: {blame_message(why, chosen)}"
@@ -217,7 +219,7 @@ class _Search:
         if not listed:
             yield f"there is no {' and '.join(f'`{b.name}`' for b in term.binders)} to choose"
 
-    def _parts(self, term: Term, frame: Frame) -> Iterator[Part]:
+    def _parts(self, term: Term, frame: Frame) -> Iterator[Subexpression]:
         """Yield the operands of the comparisons in `term` with their values, except constants."""
         match term:
             case Equal(left, right) | Subset(left, right) | In(left, right):
@@ -251,7 +253,7 @@ class _Search:
             case _:
                 yield from self._values((term,), frame)
 
-    def _values(self, terms: tuple[Term, ...], frame: Frame) -> Iterator[Part]:
+    def _values(self, terms: tuple[Term, ...], frame: Frame) -> Iterator[Subexpression]:
         for part in terms:
             term = _whole(part)
             if term.span is None or _is_constant(term):
@@ -260,7 +262,7 @@ class _Search:
                 value = self.evaluators.of(term)(frame)
             except Failed:  # short-circuit evaluation never reached this operand
                 continue
-            yield Part(term.span, visible(show(term.type, value)))
+            yield Subexpression(term.span, visible(show(term.type, value)))
 
 
 def _reads_private(function: Function) -> bool:

@@ -21,7 +21,7 @@ from modelcheck.model.stopping import if_time_allows, poll
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value
 from modelcheck.reference.refinement import map_state
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.expectations import should_hold
 from modelcheck.results.outcome import Outcome, PropertyResult
 from modelcheck.results.trace import Trace
@@ -116,9 +116,9 @@ def helpful_faults(semantics: Semantics, state: State, is_goal: Goal) -> list[st
 
 def _nearest(
     semantics: Semantics, starts: Sequence[State], is_goal: Goal, *, depth_first: bool = False
-) -> tuple[Instance, ...] | None:
+) -> tuple[ActionInstance, ...] | None:
     """Return a run of actions from one of the states to a goal; None if none was found."""
-    runs: dict[State, tuple[Instance, ...]] = dict.fromkeys(starts, ())
+    runs: dict[State, tuple[ActionInstance, ...]] = dict.fromkeys(starts, ())
     waiting = deque(runs)
     for _ in range(_MOST_STATES):
         if not waiting:

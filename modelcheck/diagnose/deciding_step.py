@@ -20,7 +20,7 @@ from typing import TypeAlias
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnose.differences import Difference, agree, differences, have_same_variables
 from modelcheck.diagnose.disabled import BudgetSpent, spent_budget
-from modelcheck.diagnose.watched_step import Condition, NotOffered, Watcher
+from modelcheck.diagnose.watched_step import DecidingCondition, NotOffered, Watcher
 from modelcheck.diagnostics import SpecError
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import define, frozen
@@ -33,7 +33,7 @@ from modelcheck.model.stopping import if_time_allows, polling
 from modelcheck.model.values import State
 from modelcheck.model.visit import walk
 from modelcheck.reference.replay import instance_of
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.outcome import VIOLATED, PropertyResult
 from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Span, Spanned
@@ -46,7 +46,7 @@ _MOST_STATES = 200
 class Impossible:
     """The baseline does not allow the step, or the initial state; `why` is None if unknown."""
 
-    why: Condition | NotOffered | BudgetSpent | Failure | None
+    why: DecidingCondition | NotOffered | BudgetSpent | Failure | None
 
 
 @frozen
@@ -59,7 +59,7 @@ class OtherResult:
     """
 
     differences: tuple[Difference, ...]
-    condition: Condition | None
+    condition: DecidingCondition | None
     impossible: int | None
 
 
@@ -119,7 +119,7 @@ def _first_explanation(check: Check, result: PropertyResult) -> DecidingStep | N
 def _is_only_a_bound(effect: Effect) -> bool:
     """Return true if the baseline is merely too small for a step, which explains the least."""
     why = effect.why if isinstance(effect, Impossible) else None
-    if isinstance(why, Condition):
+    if isinstance(why, DecidingCondition):
         return why.is_limit
     return isinstance(why, Failure) and why.overflow is not None
 
@@ -205,7 +205,7 @@ class _Comparison:
             )
             yield next(agreeing, -1)
 
-    def _taken(self, state: State, step: Step) -> Instance | None:
+    def _taken(self, state: State, step: Step) -> ActionInstance | None:
         taken = instance_of(self._baseline, state, step)
         failure = None if taken is None else taken.failure
         if failure is not None and failure.overflow and failure.exceeds_inferred_bound:
@@ -236,7 +236,9 @@ class _Comparison:
                     return self._found(0, Impossible(watcher.explained(line, frame)), watcher, line)
         return None
 
-    def _other_step(self, number: int, state: State, taken: Instance | None) -> DecidingStep | None:
+    def _other_step(
+        self, number: int, state: State, taken: ActionInstance | None
+    ) -> DecidingStep | None:
         step = self._trace.steps[number - 1]
         watcher = self._watcher()
         if (action := self._actions.get(step.action.name)) is None:  # the baseline lacks its module

@@ -26,7 +26,7 @@ from modelcheck.model.values import State, Value
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import conjuncts
 from modelcheck.reference.replay import Wanted, selector
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 
 
 @frozen
@@ -90,7 +90,7 @@ Answer: TypeAlias = BudgetSpent | Elsewhere | NothingToChoose | GuardFalse | Fai
 
 
 @frozen
-class Attempt:
+class ChoiceAttempt:
     """The result of trying to take an action with one choice of arguments.
 
     arguments  the arguments that were chosen before the attempt ended
@@ -116,13 +116,13 @@ def spent_budget(action: Action, state: State) -> BudgetSpent | None:
 
 def attempts(
     semantics: Semantics, action: Action, state: State, select: Selector | None = None
-) -> Iterator[Attempt]:
+) -> Iterator[ChoiceAttempt]:
     """Try an action in a state, yielding one attempt per choice of arguments, and at least one.
 
     select  restricts the arguments that are tried
     """
     if spent := spent_budget(action, state):
-        yield Attempt((), 0, spent)
+        yield ChoiceAttempt((), 0, spent)
         return
     # The enabled instances come in the same order as the attempts that pass all guards.
     instances = (each for each in semantics.steps_of(action.name, state, select) if each.enabled)
@@ -135,7 +135,7 @@ def attempts(
 
 def matching_attempts(
     semantics: Semantics, name: str, state: State, wanted: Wanted
-) -> list[Attempt]:
+) -> list[ChoiceAttempt]:
     """Try the action `name` with each choice that matches `wanted`; there is at least one."""
     action = next(each for each in semantics.model.actions if each.name == name)
     return [
@@ -146,7 +146,7 @@ def matching_attempts(
     ]
 
 
-def _effect(model: Model, state: State, instance: Instance) -> Failure | Changes:
+def _effect(model: Model, state: State, instance: ActionInstance) -> Failure | Changes:
     if instance.after is None:
         assert instance.failure is not None
         return instance.failure
@@ -157,7 +157,7 @@ def _effect(model: Model, state: State, instance: Instance) -> Failure | Changes
 
 def _choose(
     semantics: Semantics, action: Action, frame: Frame, depth: int, select: Selector | None
-) -> Iterator[Attempt]:
+) -> Iterator[ChoiceAttempt]:
     arguments = tuple(frame.names[binder.name] for binder in action.binders[:depth])
     # The other parameters of a step of a process mean nothing while the process is elsewhere.
     is_member_chosen = depth == (0 if action.process is None else 1)
@@ -165,7 +165,7 @@ def _choose(
     if control is not None and not semantics.evaluators.of(control.condition)(frame):
         (variable,) = variables_read(control.condition)
         member = arguments[0] if arguments else None
-        yield Attempt(arguments, depth - 1, Elsewhere(control, variable, member))
+        yield ChoiceAttempt(arguments, depth - 1, Elsewhere(control, variable, member))
         return
     if depth == len(action.binders):
         yield _guards(semantics, action, frame, arguments)
@@ -182,21 +182,21 @@ def _choose(
                 fits = accept is None or bool(accept(frame))
             except Failed as failed:
                 accepted = True
-                yield Attempt((*arguments, value), depth, failed.failure)
+                yield ChoiceAttempt((*arguments, value), depth, failed.failure)
                 continue
             if fits:
                 accepted = True
                 yield from _choose(semantics, action, frame, depth + 1, select)
     except Failed as failed:
-        yield Attempt(arguments, depth, failed.failure)
+        yield ChoiceAttempt(arguments, depth, failed.failure)
         return
     if not accepted:
-        yield Attempt(arguments, depth, NothingToChoose(binder, ruled_out=offered))
+        yield ChoiceAttempt(arguments, depth, NothingToChoose(binder, ruled_out=offered))
 
 
 def _guards(
     semantics: Semantics, action: Action, frame: Frame, arguments: tuple[Value, ...]
-) -> Attempt:
+) -> ChoiceAttempt:
     of = semantics.evaluators.of
     passed = len(arguments)
     try:
@@ -209,15 +209,15 @@ def _guards(
                         if not of(conjunct)(frame):
                             names = dict(frame.names)
                             why = GuardFalse(statement, names, semantics.model.shows_private)
-                            return Attempt(arguments, passed, why)
+                            return ChoiceAttempt(arguments, passed, why)
                         passed += 1
                 case _:
                     raise AssertionError("a guard stands before every update")
     except Failed as failed:
-        return Attempt(arguments, passed, failed.failure)
-    return Attempt(arguments, passed, Changes.THE_STATE, enabled=True)
+        return ChoiceAttempt(arguments, passed, failed.failure)
+    return ChoiceAttempt(arguments, passed, Changes.THE_STATE, enabled=True)
 
 
-def furthest(tried: list[Attempt]) -> Attempt:
+def furthest(tried: list[ChoiceAttempt]) -> ChoiceAttempt:
     """Return the first of the attempts that passed the most parameters and guard conjuncts."""
     return max(tried, key=lambda attempt: attempt.passed)

@@ -10,7 +10,7 @@ from attrs import evolve
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.interpreter.message import filled
 from modelcheck.interpreter.terms import Evaluators
-from modelcheck.model.message import Message
+from modelcheck.model.message import ViolationMessage
 from modelcheck.model.model import (
     Formula,
     Invariant,
@@ -102,7 +102,7 @@ def last_step_frame(prop: StepProperty, trace: Trace) -> Frame:
     return Frame(trace.states[-2], names, trace.states[-1], step.result)
 
 
-def message_in(messages: Iterable[Message], frame: Frame) -> str | None:
+def message_in(messages: Iterable[ViolationMessage], frame: Frame) -> str | None:
     """Return the first of a property's messages that applies in a frame where it is violated."""
     of = Evaluators().of
 

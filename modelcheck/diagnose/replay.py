@@ -13,7 +13,7 @@ from attrs import evolve
 
 from modelcheck.analysis.exceeded import too_small
 from modelcheck.diagnose.blocked import blocked_goal, is_within_reach
-from modelcheck.diagnose.disabled import Attempt, attempts
+from modelcheck.diagnose.disabled import ChoiceAttempt, attempts
 from modelcheck.diagnostics import SpecError
 from modelcheck.interpreter.frame import Failed
 from modelcheck.lazy_attrs import define, frozen
@@ -26,13 +26,13 @@ from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.lasso import lasso_violates
 from modelcheck.reference.refinement import violation_at_end, with_mapped
 from modelcheck.reference.replay import replay_loop
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.caveats import Caveats
 from modelcheck.results.conclude import all_undecided
 from modelcheck.results.itf import encode, encode_state
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.reasons import IN_INIT
-from modelcheck.results.recorded import Entry, Recorded, Run, shown
+from modelcheck.results.recorded import Entry, Recorded, RecordedRun, shown
 from modelcheck.results.result import Result, Status
 from modelcheck.results.trace import Step, Trace
 from modelcheck.source import Span
@@ -50,7 +50,7 @@ class DisabledStep:
 
     action: Action
     state: State
-    attempts: list[Attempt]
+    attempts: list[ChoiceAttempt]
 
 
 @define(eq=False)
@@ -104,7 +104,7 @@ class Opened:
     result: PropertyResult | Departure
 
 
-def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
+def follow(check: Check, run: RecordedRun, search: Callable[[Check], Outcome]) -> None:
     """Replay a recorded run, and check that it still shows its verdict. Raises Departure."""
     semantics = Semantics(check.model)
     replayed = _replayed(semantics, run) if run.trace else None
@@ -122,7 +122,7 @@ def follow(check: Check, run: Run, search: Callable[[Check], Outcome]) -> None:
         raise Departure(0, f"`{run.name}` still {run.verdict}, but not on this run")
 
 
-def open_run(check: Check, run: Run) -> Opened:
+def open_run(check: Check, run: RecordedRun) -> Opened:
     """Replay a recorded run without any search.
 
     If the result `misses_a_goal`, its verdict is the record's: neither the run nor the states just
@@ -165,7 +165,7 @@ def _larger_bounds(
     }
 
 
-def _retraced(model: Model, run: Run) -> PropertyResult:
+def _retraced(model: Model, run: RecordedRun) -> PropertyResult:
     """Replay a run, and fill in what a search would say about it. Raises Departure."""
     if not run.trace:
         raise Departure(0, f"the record has no trace of `{run.name}`")
@@ -184,7 +184,7 @@ def _retraced(model: Model, run: Run) -> PropertyResult:
     return result
 
 
-def _replayed(semantics: Semantics, run: Run) -> PropertyResult:
+def _replayed(semantics: Semantics, run: RecordedRun) -> PropertyResult:
     """Take a run's steps, and evaluate a safety property at its end. Raises Departure."""
     first, failure = _begin(semantics, run)
     trace = Trace((first,), ())
@@ -193,7 +193,7 @@ def _replayed(semantics: Semantics, run: Run) -> PropertyResult:
         return PropertyResult(kind, kind, Verdict.FAILS, 0, trace, failure=failure, reason=IN_INIT)
     states = [first]
     steps = list[Step]()
-    last: Instance | None = None
+    last: ActionInstance | None = None
     try:
         for number, entry in enumerate(run.trace[1:], start=1):
             last = _step(semantics, states[-1], number, entry)
@@ -210,7 +210,7 @@ def _replayed(semantics: Semantics, run: Run) -> PropertyResult:
 
 
 def _result_at_end(
-    semantics: Semantics, trace: Trace, last: Instance | None, run: Run
+    semantics: Semantics, trace: Trace, last: ActionInstance | None, run: RecordedRun
 ) -> PropertyResult:
     """Return what the end of a run shows about the recorded property. Raises Departure."""
     results = all_undecided(semantics.model, None)
@@ -265,7 +265,7 @@ def _with_abstract_states(semantics: Semantics, result: PropertyResult) -> Prope
     return evolve(result, trace=mapped, reason=reason)
 
 
-def _begin(semantics: Semantics, run: Run) -> tuple[State, Failure | None]:
+def _begin(semantics: Semantics, run: RecordedRun) -> tuple[State, Failure | None]:
     """Return the model's initial state that equals the recorded one. Raises Departure.
 
     If the run consists of a runtime error in `init` that still happens, that is returned too.
@@ -302,7 +302,7 @@ def _recorded_choices(semantics: Semantics, entry: Entry) -> list[int]:
     return chosen
 
 
-def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> Instance:
+def _step(semantics: Semantics, state: State, number: int, entry: Entry) -> ActionInstance:
     """Take a recorded step from a state, and compare the result. Raises Departure."""
     model = semantics.model
     action = next((each for each in model.actions if each.name == entry.action), None)
@@ -339,7 +339,7 @@ def _hindered(
 ) -> DisabledStep | None:
     """Return the failed attempts to take an action with the recorded arguments, if any."""
 
-    def fits(attempt: Attempt) -> bool:
+    def fits(attempt: ChoiceAttempt) -> bool:
         chosen = _arguments(action, attempt.arguments)
         return all(entry.arguments.get(name) == value for name, value in chosen.items())
 

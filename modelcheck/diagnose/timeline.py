@@ -7,7 +7,7 @@ from attrs import evolve
 from modelcheck.lazy_attrs import frozen
 from modelcheck.linearizability.numbering import BEGIN, Tracker, tracker_of
 from modelcheck.model.events import Abandoned, Answer, Called, Caller, Returned
-from modelcheck.model.model import Claim, Model, Operation
+from modelcheck.model.model import Claim, Model, ObjectOperation
 from modelcheck.model.types import Type
 from modelcheck.model.values import State, Value
 from modelcheck.reference.semantics import Semantics
@@ -25,7 +25,7 @@ class Interval:
     """
 
     caller: Caller
-    operation: Operation
+    operation: ObjectOperation
     arguments: tuple[Value, ...]
     called: int
     begin: int

@@ -27,7 +27,7 @@ from modelcheck.source import Span
 
 
 @frozen
-class Condition:
+class DecidingCondition:
     """A condition that decides about a step: the part of it that does so, with its values.
 
     names     the local names in that part, with their values as text
@@ -62,13 +62,13 @@ class Watcher(Evaluators):
         self._effective: list[tuple[Term, Frame]] = []
 
     @property
-    def condition(self) -> Condition | None:
+    def condition(self) -> DecidingCondition | None:
         """The last of the rule's conditions whose value was not what `without` makes of it."""
         return _condition(*self._effective[-1], private=True) if self._effective else None
 
     def obstacle(
         self, action: Action, arguments: Sequence[Value], state: State
-    ) -> Condition | NotOffered | None:
+    ) -> DecidingCondition | NotOffered | None:
         """Evaluate a step, and return what disables it; None if nothing, or a runtime error."""
         frame = Frame(state, {})
         with contextlib.suppress(Failed):
@@ -89,7 +89,7 @@ class Watcher(Evaluators):
             Statements(self).block(action.updates)(frame, Written())
         return None
 
-    def explained(self, false: Term, frame: Frame, *, is_limit: bool = False) -> Condition:
+    def explained(self, false: Term, frame: Frame, *, is_limit: bool = False) -> DecidingCondition:
         """Explain a condition that was just false: by the rule in it, or else as a whole."""
         return self.condition or _condition(false, frame, private=self._private, is_limit=is_limit)
 
@@ -122,7 +122,9 @@ def _is_within(inner: Span | None, outer: Span | None) -> bool:
     return inner is not None and outer is not None and outer.contains(inner)
 
 
-def _condition(term: Term, frame: Frame, *, private: bool, is_limit: bool = False) -> Condition:
+def _condition(
+    term: Term, frame: Frame, *, private: bool, is_limit: bool = False
+) -> DecidingCondition:
     why = blame(term, Frame(frame.state, dict(frame.names)), private=private)
     nodes = list(walk(term, called=False))
     quantified = {each.name for each in nodes if isinstance(each, Binder)}
@@ -132,4 +134,4 @@ def _condition(term: Term, frame: Frame, *, private: bool, is_limit: bool = Fals
         if isinstance(each, Name) and each.name in frame.names.keys() - quantified
         if each.span and each.span.text.isidentifier() and _is_within(each.span, why.span)
     }
-    return Condition(why, tuple(names.items()), is_limit)
+    return DecidingCondition(why, tuple(names.items()), is_limit)

@@ -9,7 +9,7 @@ from typing import Any, TypeAlias
 from modelcheck.interpreter.frame import Evaluator, Failed, Frame, Of
 from modelcheck.model.error_text import overflow_failure
 from modelcheck.model.failure import Failure
-from modelcheck.model.model import Operation
+from modelcheck.model.model import ObjectOperation
 from modelcheck.model.statements import Effect
 from modelcheck.model.subtypes import always_fits
 from modelcheck.model.terms import Function, Term
@@ -53,7 +53,7 @@ def passed(argument: Term, name: str, type_: Type, owner: str, of: Of) -> Evalua
 
 
 def argument_binder(
-    callee: Function | Effect | Operation, arguments: Sequence[Term], of: Of
+    callee: Function | Effect | ObjectOperation, arguments: Sequence[Term], of: Of
 ) -> Callable[[Frame], dict[str, Value]]:
     """Build a function that evaluates and checks a call's arguments, by their parameters' names."""
     pairs = zip(callee.parameters, arguments, strict=True)

@@ -10,7 +10,7 @@ from typing import Any
 
 from modelcheck.interpreter.frame import Evaluator, Frame
 from modelcheck.interpreter.terms import Evaluators
-from modelcheck.model.terms import Call, Function, Next, Read, Result, Term
+from modelcheck.model.terms import Call, Function, Next, OperationResult, Read, Term
 from modelcheck.model.visit import walk
 
 _MOST = 20_000
@@ -64,7 +64,7 @@ class MemoizingEvaluators(Evaluators):
             for each in walk(term, called=False):
                 if isinstance(each, Read):
                     reads.add(each.variable.position)
-                elif isinstance(each, Next | Result):
+                elif isinstance(each, Next | OperationResult):
                     reads.add(None)
                 elif isinstance(each, Call):
                     reads |= self._read_by(each.function.body)

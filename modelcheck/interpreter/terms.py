@@ -52,12 +52,12 @@ from modelcheck.model.terms import (
     Next,
     Not,
     Number,
+    OperationResult,
     Or,
     Parameter,
     Present,
     Read,
     Replace,
-    Result,
     Term,
     Truth,
     Universe,
@@ -150,7 +150,7 @@ class Evaluators:
                 return _read(term, of)
             case Next():
                 return _next(of(term.term))
-            case Result():
+            case OperationResult():
                 return unless_empty(lambda frame: frame.result, _CONTENT, NO_RESULT, term.span)
             case Let():
                 return _let(term.name, of(term.value), of(term.body))

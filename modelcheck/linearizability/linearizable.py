@@ -44,7 +44,7 @@ _NO_ANSWER: Answer = (0, 0)
 """A result that no operation can return."""
 
 
-class Call(NamedTuple):
+class QueuedCall(NamedTuple):
     """One called operation in a caller's queue, with its arguments and result.
 
     arguments  None when it has taken effect in every configuration
@@ -64,7 +64,7 @@ class Lane(NamedTuple):
     """
 
     caller: Caller
-    queue: tuple[Call, ...]
+    queue: tuple[QueuedCall, ...]
     is_open: bool
 
 
@@ -127,7 +127,7 @@ class Orders:
         Raises Failed if evaluating an operation raises a runtime error.
         """
         caller = event.caller
-        call = Call(event.operation, event.arguments)
+        call = QueuedCall(event.operation, event.arguments)
         callers = [lane.caller for lane in before.lanes]
         if caller in callers:
             at = callers.index(caller)
@@ -172,7 +172,7 @@ class Orders:
                 kept.append(each)
         return self._settled((*before.lanes[:at], lane, *before.lanes[at + 1 :]), kept)
 
-    def _as_answer(self, call: Call, answer: Answer, type_: Type | None) -> Answer:
+    def _as_answer(self, call: QueuedCall, answer: Answer, type_: Type | None) -> Answer:
         """Convert a returned value to the operation's result type: T to T?, or a set to a bag."""
         result = self.object.operations[call.operation].result
         if result is None or type_ is None or agree(result, type_):
@@ -218,13 +218,13 @@ class Orders:
         def arguments(operation: int, given: tuple[Value, ...]) -> tuple[Value, ...]:
             return tuple(map(value, (t for _, t in operations[operation].parameters), given))
 
-        def answer(call: Call, given: Answer) -> Answer:
+        def answer(call: QueuedCall, given: Answer) -> Answer:
             result = operations[call.operation].result
             return (value(result, given[0]),) if result and given else given
 
         def lane(each: Lane) -> Lane:
             queue = (
-                Call(
+                QueuedCall(
                     call.operation,
                     call.arguments and arguments(call.operation, call.arguments),
                     call.answer and answer(call, call.answer),

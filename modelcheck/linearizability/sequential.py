@@ -16,7 +16,7 @@ from modelcheck.interpreter.statements import Statements, guard_evaluator
 from modelcheck.interpreter.terms import Evaluators
 from modelcheck.model.events import Answer
 from modelcheck.model.failure import Failure
-from modelcheck.model.model import Claim, Operation
+from modelcheck.model.model import Claim, ObjectOperation
 from modelcheck.model.statements import (
     Assign,
     Change,
@@ -88,6 +88,6 @@ class Sequential:
         return known
 
 
-def writes(operation: Operation) -> bool:
+def writes(operation: ObjectOperation) -> bool:
     """Return true if an operation's body contains a statement that changes the state."""
     return any(isinstance(each, Assign | Change | Lose) for each in walk(operation.body))

@@ -37,7 +37,7 @@ def is_tautology(conditions: Sequence[core.Term], model: Model) -> bool:
     inferred, since the type in the file then has more values than the one in the model.
     """
     nodes = list(walk(tuple(conditions)))
-    if any(isinstance(each, core.Result) for each in nodes):
+    if any(isinstance(each, core.OperationResult) for each in nodes):
         return False
     before = _variables(nodes, model)
     after = _variables(list(walk(tuple(e for e in nodes if isinstance(e, core.Next)))), model)

@@ -12,7 +12,7 @@ from typing import assert_never
 
 from attrs import evolve
 
-from modelcheck.analysis.antecedent import Line, lines_of
+from modelcheck.analysis.antecedent import VacuityTest, lines_of
 from modelcheck.diagnose.after_error import unexpected_errors
 from modelcheck.diagnostics import Diagnostic, Severity, listing
 from modelcheck.lint.lint import always_disabled
@@ -126,7 +126,9 @@ def _merged_coverage(results: Sequence[PropertyResult]) -> tuple[Coverage, ...] 
     return tuple(reduce(or_, column) for column in zip(*known, strict=True))
 
 
-def _warning(prop: Property, lines: Sequence[Line], reason: Vacuity, *, whole: bool) -> Diagnostic:
+def _warning(
+    prop: Property, lines: Sequence[VacuityTest], reason: Vacuity, *, whole: bool
+) -> Diagnostic:
     """Build the warning about the lines of a property that are vacuous for the same reason.
 
     whole  whether no other line of the property says anything

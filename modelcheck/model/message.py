@@ -26,7 +26,7 @@ Text: TypeAlias = tuple[str | Term | Alternative, ...]
 
 
 @frozen
-class Message:
+class ViolationMessage:
     """The text for one way in which a property can be violated.
 
     line     the index of the violated line among the property's parts or obligations

@@ -14,7 +14,7 @@ from attrs import field
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.assumption import Assumption
 from modelcheck.model.capacities import Inferred
-from modelcheck.model.message import Message
+from modelcheck.model.message import ViolationMessage
 from modelcheck.model.removed_rules import RemovedRule
 from modelcheck.model.scenario import Scenario
 from modelcheck.model.settings import Settings, Undone
@@ -144,7 +144,7 @@ def fair_number(actions: Sequence[Action], action: Action) -> int:
 class Formula(Documented):
     """The base class of the properties that consist of lines, and can have messages."""
 
-    messages: tuple[Message, ...] = field(default=(), eq=False, repr=False, kw_only=True)
+    messages: tuple[ViolationMessage, ...] = field(default=(), eq=False, repr=False, kw_only=True)
 
 
 @frozen
@@ -157,7 +157,7 @@ class Invariant(Formula):
 
 
 @frozen
-class Event:
+class EventPattern:
     """A pattern that selects the steps of one action for a step property.
 
     names  for each argument the name that the pattern binds to it, or None
@@ -175,11 +175,11 @@ class StepProperty(Formula):
     """
 
     name: str
-    events: tuple[Event, ...] | None
+    events: tuple[EventPattern, ...] | None
     parts: tuple[Term, ...] = field(repr=False)
     reads_result: bool = False
 
-    def events_of(self, action: str) -> list[Event | None]:
+    def events_of(self, action: str) -> list[EventPattern | None]:
         """Return the patterns that select the steps of an action; `[None]` if all steps count."""
         return [None] if self.events is None else [e for e in self.events if e.action == action]
 
@@ -249,7 +249,7 @@ class Refinement(Documented):
 
 
 @frozen
-class Operation(Documented, _Guarded):
+class ObjectOperation(Documented, _Guarded):
     """An atomic operation of a sequential specification, such as a register's `write`.
 
     body  guards, then updates; a ReturnOperation in it, without a caller, is the answer
@@ -271,7 +271,7 @@ class SequentialObject(Documented):
     name: str
     variables: tuple[Variable, ...] = field(repr=False)
     initial: tuple[Initial, ...] = field(repr=False)
-    operations: tuple[Operation, ...] = field(repr=False)
+    operations: tuple[ObjectOperation, ...] = field(repr=False)
 
 
 @frozen

@@ -56,7 +56,7 @@ Reliable: TypeAlias = tuple[tuple[str, int], ...]
 
 
 @frozen
-class Condition:
+class RankObligation:
     """One proof obligation of the ranking rule for liveness, named after how it fails.
 
     undefined  an expression is undefined

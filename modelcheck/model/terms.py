@@ -101,7 +101,7 @@ class Next(Typed):
 
 
 @frozen
-class Result(Typed):
+class OperationResult(Typed):
     """The expression `result`: the value that the step's operation returned."""
 
 
@@ -593,7 +593,7 @@ Term: TypeAlias = (
     | Name
     | Read
     | Next
-    | Result
+    | OperationResult
     | Make
     | Present
     | IsPresent

@@ -16,8 +16,8 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.types import Map, Type
 from modelcheck.model.values import cardinality
-from modelcheck.native.ir import Function, Module, Operand, low_bits, signed
-from modelcheck.native.layout import WORD, Layout, entry_offset, width
+from modelcheck.native.ir import FunctionBuilder, Module, Operand, low_bits, signed
+from modelcheck.native.layout import WORD, StateLayout, entry_offset, width
 
 NUMBER_BITS = 32
 STORED_WORDS = 2
@@ -35,7 +35,7 @@ class Bits(NamedTuple):
 
 
 @frozen(eq=False)
-class Part:
+class CompressionNode:
     """A node of the state compression tree: a piece of the state whose values are numbered.
 
     The root of the tree is the stored state itself, and has no dictionary.
@@ -46,24 +46,24 @@ class Part:
     """
 
     dictionary: int
-    items: tuple[tuple[int, Bits | Part], ...]
+    items: tuple[tuple[int, Bits | CompressionNode], ...]
     words: int
 
-    def below(self) -> Iterator[Bits | Part]:
+    def below(self) -> Iterator[Bits | CompressionNode]:
         """Yield all bit ranges and parts nested in this part, children before their parents."""
         for _, item in self.items:
-            if isinstance(item, Part):
+            if isinstance(item, CompressionNode):
                 yield from item.below()
             yield item
 
     @property
     def dictionaries(self) -> tuple[int, ...]:
         """The length in words of the values in each nested part's dictionary, by index."""
-        parts = (each for each in self.below() if isinstance(each, Part))
+        parts = (each for each in self.below() if isinstance(each, CompressionNode))
         return tuple(each.words for each in sorted(parts, key=lambda each: each.dictionary))
 
 
-def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
+def stored_state(model: Model, layout: StateLayout, least_words: int) -> CompressionNode | None:
     """Build the compression tree for a model's states; return None to store them uncompressed.
 
     States of fewer than `least_words` words are not compressed, nor are very wide ones.
@@ -75,24 +75,24 @@ def stored_state(model: Model, layout: Layout, least_words: int) -> Part | None:
         min(groups, key=lambda parts: sum(map(_width, parts))).extend(cluster)
     numbers = count()
 
-    def numbered(items: Sequence[Bits | Part]) -> Sequence[Bits | Part]:
+    def numbered(items: Sequence[Bits | CompressionNode]) -> Sequence[Bits | CompressionNode]:
         return items if _width(items) <= NUMBER_BITS else [_part(next(numbers), items)]
 
-    items = list[tuple[int, Bits | Part]]()
+    items = list[tuple[int, Bits | CompressionNode]]()
     for number, parts in enumerate(groups):
         # A narrow group holds the bits of its parts directly, which saves their lookups.
         flat = sum(map(_width, parts)) <= 2 * WORD
-        contents: list[Bits | Part] = []
+        contents: list[Bits | CompressionNode] = []
         for part in parts:
             contents += part if flat else numbered(part)
         at = number * NUMBER_BITS
         for item in numbered(contents):
             items.append((at, item))
             at += _width([item])
-    return Part(-1, tuple(items), STORED_WORDS)
+    return CompressionNode(-1, tuple(items), STORED_WORDS)
 
 
-def _clusters(model: Model, layout: Layout) -> list[list[list[Bits]]]:
+def _clusters(model: Model, layout: StateLayout) -> list[list[list[Bits]]]:
     """Group the bits that tend to change together: a member's variables and its rows of maps."""
     clusters = defaultdict[object, dict[str, list[Bits]]](lambda: defaultdict(list))
     keys = [each.owner.key for each in model.variables]
@@ -135,11 +135,11 @@ def _by_words(offset: int, bits: int) -> Iterator[Bits]:
         bits -= in_word
 
 
-def _width(items: Sequence[Bits | Part]) -> int:
+def _width(items: Sequence[Bits | CompressionNode]) -> int:
     return sum(each.width if isinstance(each, Bits) else NUMBER_BITS for each in items)
 
 
-def _part(dictionary: int, items: Sequence[Bits | Part]) -> Part:
+def _part(dictionary: int, items: Sequence[Bits | CompressionNode]) -> CompressionNode:
     """Build a part by placing each item, widest first, in the first word where it fits."""
     used = [0] * len(items)
     placed = []
@@ -147,23 +147,25 @@ def _part(dictionary: int, items: Sequence[Bits | Part]) -> Part:
         word = next(i for i, taken in enumerate(used) if taken + _width([item]) <= WORD)
         placed.append((word * WORD + used[word], item))
         used[word] += _width([item])
-    return Part(dictionary, tuple(placed), sum(map(bool, used)))
+    return CompressionNode(dictionary, tuple(placed), sum(map(bool, used)))
 
 
 # --- code ---
 
 
-def add_compression(module: Module, stored: Part, words: int) -> None:
+def add_compression(module: Module, stored: CompressionNode, words: int) -> None:
     """Generate `@compress` and `@decompress` for the kernel's `Store`, for `words`-word states."""
     module.parts.append("dictionary")
     module.declare("number_of_value", "declare i64 @number_of_value(ptr, i64, ptr, i64, ptr, ptr)")
     module.declare("value_of_number", "declare ptr @value_of_number(ptr, i64, i64, i64)")
-    f = Function(module, "i64 @compress(ptr %all, ptr %s, ptr %source, ptr %stored, ptr %queue)")
+    f = FunctionBuilder(
+        module, "i64 @compress(ptr %all, ptr %s, ptr %source, ptr %stored, ptr %queue)"
+    )
     for index, word in enumerate(_compressed(f, stored, "%stored")):
         f.store(word, f.word("%s", index))
     f.ret("i64 1")
     module.add(f)
-    f = Function(module, "void @decompress(ptr %all, ptr %stored, ptr noalias %out)")
+    f = FunctionBuilder(module, "void @decompress(ptr %all, ptr %stored, ptr noalias %out)")
     state: list[Operand] = [0] * words
     _decompress(f, stored, "%stored", state)
     for index, word in enumerate([*state, 0]):
@@ -172,7 +174,7 @@ def add_compression(module: Module, stored: Part, words: int) -> None:
     module.add(f)
 
 
-def _compressed(f: Function, part: Part, old: str) -> list[Operand]:
+def _compressed(f: FunctionBuilder, part: CompressionNode, old: str) -> list[Operand]:
     """Emit the words of the part's value in `%s`; `old` points to its value in `%source`."""
     words: list[Operand] = [0] * part.words
     for at, item in part.items:
@@ -187,7 +189,7 @@ def _compressed(f: Function, part: Part, old: str) -> list[Operand]:
     return words
 
 
-def _number(f: Function, part: Part, old: Operand, later: str) -> Operand:
+def _number(f: FunctionBuilder, part: CompressionNode, old: Operand, later: str) -> Operand:
     masks = defaultdict[int, int](int)
     for each in part.below():
         if isinstance(each, Bits):
@@ -209,7 +211,9 @@ def _number(f: Function, part: Part, old: Operand, later: str) -> Operand:
     return f.choose(f.icmp("ne", changed, 0), look_up, lambda: old)
 
 
-def _decompress(f: Function, part: Part, value: str, state: list[Operand]) -> None:
+def _decompress(
+    f: FunctionBuilder, part: CompressionNode, value: str, state: list[Operand]
+) -> None:
     for at, item in part.items:
         code = _get(f, value, at, _width([item]))
         if isinstance(item, Bits):
@@ -218,14 +222,14 @@ def _decompress(f: Function, part: Part, value: str, state: list[Operand]) -> No
             _decompress(f, item, _value(f, item, code), state)
 
 
-def _value(f: Function, part: Part, number: Operand) -> str:
+def _value(f: FunctionBuilder, part: CompressionNode, number: Operand) -> str:
     operands = f"ptr %all, i64 {part.dictionary}, i64 {number}, i64 {part.words}"
     return f.value(f"call ptr @value_of_number({operands})")
 
 
-def _get(f: Function, base: str, offset: int, bits: int) -> Operand:
+def _get(f: FunctionBuilder, base: str, offset: int, bits: int) -> Operand:
     return f.mask(f.lshr(f.fetch(base, offset // WORD), offset % WORD), bits)
 
 
-def _put(f: Function, words: list[Operand], offset: int, code: Operand) -> None:
+def _put(f: FunctionBuilder, words: list[Operand], offset: int, code: Operand) -> None:
     words[offset // WORD] = f.or_(words[offset // WORD], f.shl(code, offset % WORD))

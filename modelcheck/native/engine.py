@@ -50,8 +50,8 @@ from modelcheck.native.lower.events import Events
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search.breadth_first import (
     NEVER,
+    BreadthFirstSearch,
     Explored,
-    Search,
     memory_allowed,
 )
 from modelcheck.native.search.checkpoint import Checkpoint, discard
@@ -64,10 +64,10 @@ from modelcheck.native.search.prepare import (
     model_digest,
     prepare,
 )
-from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.search.stepper import Stepper, StepRecord
 from modelcheck.native.search.store import Store
 from modelcheck.native.search.trace import Backtracker, ShortestPath, step_failures
-from modelcheck.native.shape import Shape, Tuning
+from modelcheck.native.shape import KernelShape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.native.tier_up import stop_optimising
 from modelcheck.results.conclude import why_open
@@ -89,7 +89,7 @@ from modelcheck.results.reasons import (
     Reason,
     TraceLost,
     TraceTooLong,
-    Undecided,
+    UndecidedReason,
     Where,
 )
 from modelcheck.results.trace import Trace
@@ -123,7 +123,7 @@ Answer: TypeAlias = "PropertyResult | None"
 """The result for one property; None for a property of the whole state graph, decided later."""
 
 
-class Run:
+class NativeRun:
     """A finished native search of a check's model, from which verdicts and traces are built.
 
     The constructor compiles the model and runs the search.
@@ -179,7 +179,7 @@ class Run:
             self.why_open = self.watch.refined(reason)
             if self.watch.is_decided_by_runs and self.explored.limits == (INTERRUPTION,):
                 self.explored = evolve(self.explored, limits=())  # nothing has been cut short
-                self.why_open = Undecided.DECIDED_BY_RUNS
+                self.why_open = UndecidedReason.DECIDED_BY_RUNS
             if symmetry and self.explored.initial and self.explored.initial.c.limited:
                 raise OrderMatters
             errors = self._errors_in(self.explored.first_hit)
@@ -242,13 +242,13 @@ class Run:
             self.deadline,
             checkpoint,
         )
-        search: Search
+        search: BreadthFirstSearch
         if options.cluster is not None:
             from modelcheck.native.cluster.driver import ClusterSearch
 
             search = ClusterSearch(prepared, options.cluster, options.hand_over, *arguments)
         elif options.disk is False:
-            search = Search(prepared.program, *arguments)
+            search = BreadthFirstSearch(prepared.program, *arguments)
         else:
             disk = None if options.disk is True else options.disk
             search = DiskSearch(disk, self._undecidable_on_disk(), prepared.program, *arguments)
@@ -453,7 +453,11 @@ class Run:
         return self.is_foreseen(name, steps, verdict)
 
     def _why_undecided(self, number: int) -> Reason | None:
-        return Undecided.NO_VALUE if self._was_hit(self.events.unclear + number) else self.why_open
+        return (
+            UndecidedReason.NO_VALUE
+            if self._was_hit(self.events.unclear + number)
+            else self.why_open
+        )
 
     def coverage_of(self, number: int) -> tuple[Coverage, ...]:
         """Return, for each line of property `number`, which of its cases the search exercised."""
@@ -527,7 +531,7 @@ class Run:
         return store
 
     @property
-    def shape(self) -> Shape:
+    def shape(self) -> KernelShape:
         """The sizes and options for which the search's machine code was compiled."""
         return self.prepared.program.shape
 
@@ -589,7 +593,7 @@ class Run:
         self,
         kind: ErrorKind,
         path: ShortestPath,
-        later: Iterable[tuple[Record, Where]] = (),
+        later: Iterable[tuple[StepRecord, Where]] = (),
         *,
         expanded: bool = True,
     ) -> tuple[Failure, Where | None]:
@@ -604,7 +608,7 @@ class Run:
                 return seen.failure, where
         raise AssertionError("the end of the path has the failure that was seen there")
 
-    def _errors_at_end(self, path: ShortestPath, *, expanded: bool) -> Iterator[Record]:
+    def _errors_at_end(self, path: ShortestPath, *, expanded: bool) -> Iterator[StepRecord]:
         """Yield the records that may have a runtime error of a path's last step or state."""
         stepper = self.stepper
         end = path.end

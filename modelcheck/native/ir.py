@@ -55,7 +55,7 @@ def _name_for(stem: str, text: str) -> str:
 
 
 class Blocks(NamedTuple):
-    """Code that `Function.paste` can insert, with the state of its function at its end."""
+    """Code that `FunctionBuilder.paste` can insert, with the state of its function at its end."""
 
     allocas: str
     lines: str
@@ -99,12 +99,12 @@ class Module:
         name = _name_for("table", array)
         return self.declare(name, f"@{name} = private unnamed_addr constant {array}")
 
-    def add(self, function: Function) -> None:
+    def add(self, function: FunctionBuilder) -> None:
         """Add a finished function. Raises Unsupported if the stack frames become too large."""
         assert function.heading not in self.definitions
         self.include({function.heading: (function.text(), function.frame_words)})
 
-    def add_helper(self, function: Function, stem: str) -> str:
+    def add_helper(self, function: FunctionBuilder, stem: str) -> str:
         """Add a function whose heading calls it `@stem` as `add` does; return its unique name."""
         text = function.text()
         name = _name_for(stem, text)
@@ -128,7 +128,7 @@ class Module:
         return "\n".join([*(text for text, _ in self.definitions.values()), ""])
 
 
-class Function:
+class FunctionBuilder:
     """A builder for one LLVM function, which emits instructions into the current basic block.
 
     frame_words  the size of the stack frame in words
@@ -172,12 +172,12 @@ class Function:
             self.block = code.block
             self.reachable = code.reachable
 
-    def draft(self) -> Function:
+    def draft(self) -> FunctionBuilder:
         """Return a scratch function whose code is discarded, and which may use this one's values.
 
         The draft continues this function's numbering, because values with one name count as equal.
         """
-        other = Function(self.module, "", self._prefix)
+        other = FunctionBuilder(self.module, "", self._prefix)
         other._numbers = self._numbers
         return other
 

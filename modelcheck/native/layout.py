@@ -349,7 +349,7 @@ class Entry:
 
 
 @frozen
-class Layout:
+class StateLayout:
     """The placement of a model's variables in a packed state.
 
     entries  the location of each item of a `State`, in the same order
@@ -367,10 +367,12 @@ class Layout:
         return tuple({} for _ in self.entries)
 
     @cached_property
-    def without_counters(self) -> Layout:
+    def without_counters(self) -> StateLayout:
         """The layout for code that reads no fault counter. It hides what budgets have changed."""
         nothing = Entry("", Nothing(), 0, 0, None)
-        return Layout(tuple(nothing if e.is_counter else e for e in self.entries), 0, self.words)
+        return StateLayout(
+            tuple(nothing if e.is_counter else e for e in self.entries), 0, self.words
+        )
 
     def pack(self, state: State) -> int:
         """Encode a state as one integer, with the first word in the lowest bits."""
@@ -420,7 +422,7 @@ def _unpacked(entry: Entry, known: dict[int, Value], state: int, copy: int) -> V
     return value
 
 
-def layout_of(model: Model) -> Layout:
+def layout_of(model: Model) -> StateLayout:
     """Compute the bit layout of a model's states. Raises Unsupported."""
     # The caches may hold equal types of an earlier model, and comparing those is slow.
     for cached in (is_dense, width, is_bit_set, capacity, field_offsets):
@@ -447,7 +449,7 @@ def layout_of(model: Model) -> Layout:
         Entry(name, type_, offsets[position], width(type_), n, position in counters)
         for position, (name, type_, n) in enumerate(wanted)
     )
-    return Layout(entries, sum(sizes), max(1, -(-sum(sizes) // WORD)))
+    return StateLayout(entries, sum(sizes), max(1, -(-sum(sizes) // WORD)))
 
 
 def _place(sizes: Sequence[int]) -> list[int]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from modelcheck.native.background_compile import compile_ir
 from modelcheck.native.ir import Module
 from modelcheck.native.jit import Native
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 
 _OF_KERNEL = """\
 declare ptr @emit(ptr, ptr)
@@ -16,7 +16,7 @@ declare i64 @history(i64, i64, ptr, i64)
 _OF_STORED_STATES = ("STORED_WORDS", "SEGMENT_BITS", "SAME_HASH")
 
 
-def text_for_kernel(module: Module, shape: Shape, **constants: int) -> str:
+def text_for_kernel(module: Module, shape: KernelShape, **constants: int) -> str:
     """Return the model's IR plus the definitions that the kernel needs: constants and `arrive`."""
     lines = _definitions(shape.constants | constants)
     if not shape.arrives:
@@ -24,14 +24,16 @@ def text_for_kernel(module: Module, shape: Shape, **constants: int) -> str:
     return "\n".join([*lines, _OF_KERNEL, module.text()])
 
 
-def with_kernel(part: str, module: Module, shape: Shape, level: int, **constants: int) -> Native:
+def with_kernel(
+    part: str, module: Module, shape: KernelShape, level: int, **constants: int
+) -> Native:
     """Compile the model's code together with the kernel file `part`.c. Raises as `compile_ir`."""
     return compile_ir(
         text_for_kernel(module, shape, **constants), level, (part, *module.parts), module.addresses
     )
 
 
-def kernel_for(part: str, shape: Shape) -> Native:
+def kernel_for(part: str, shape: KernelShape) -> Native:
     """Compile and optimise a kernel file that needs only to know how states are stored."""
     constants = {name: shape.constants[name] for name in _OF_STORED_STATES}
     return compile_ir("\n".join(_definitions(constants)), 2, (part,), "")

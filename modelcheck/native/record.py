@@ -5,7 +5,7 @@ A record is an array of words with these fields:
 WHAT      the kind of record: TAKEN, NOT_TAKEN and so on
 INDEX     the number of the action, or of the property
 KIND      the kind of failure, as a position in ERROR_KINDS; -1 if there is none
-SITE      the number of the failure's `Site`
+SITE      the number of the failure's `ErrorSite`
 PROCESS   the process that acts, as a position in `processes`
 BOUND     the number of arguments that have been bound
 RESULT    0 if the step did not return, 1 if it returned without a value, 2 with a value

@@ -56,7 +56,7 @@ class Tuning:
 
 
 @frozen
-class Shape:
+class KernelShape:
     """The model-dependent sizes and options for which the search kernel is compiled.
 
     words         the length of a packed state in words

@@ -13,7 +13,7 @@ from attrs import evolve
 
 from modelcheck.model.model import Initial, Model
 from modelcheck.model.terms import Number
-from modelcheck.native.layout import Layout
+from modelcheck.native.layout import StateLayout
 from modelcheck.native.search.initial import Combinations
 
 T = TypeVar("T")
@@ -51,7 +51,7 @@ class SharedCode:
         made: T = self._compiled[key][1]
         return made
 
-    def narrowed(self, general: Combinations, layout: Layout, model: Model) -> Combinations:
+    def narrowed(self, general: Combinations, layout: StateLayout, model: Model) -> Combinations:
         """Reduce the candidate initial states of the general model to those of `model`."""
         number = model.initial[self._position].value
         assert isinstance(number, Number)

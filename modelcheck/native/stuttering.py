@@ -8,7 +8,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
 from modelcheck.model.types import Union
 from modelcheck.native.ir import low_bits
-from modelcheck.native.layout import Layout, field_offsets, tag_offset, tag_width, width
+from modelcheck.native.layout import StateLayout, field_offsets, tag_offset, tag_width, width
 
 
 @frozen
@@ -48,14 +48,14 @@ class GhostBits:
         return [(0, 0, self.variables), *conditional]
 
 
-def ghost_bits(model: Model, layout: Layout) -> GhostBits:
+def ghost_bits(model: Model, layout: StateLayout) -> GhostBits:
     """Find the bits of a packed state that belong to ghost variables and ghost locals."""
     entries = (layout.entries[each.position] for each in model.variables if each.ghost)
     variables = sum(low_bits(entry.bits) << entry.offset for entry in entries)
     return GhostBits(variables, tuple(_of_locals(model, layout)))
 
 
-def _of_locals(model: Model, layout: Layout) -> Iterator[GhostLocalBits]:
+def _of_locals(model: Model, layout: StateLayout) -> Iterator[GhostLocalBits]:
     for variable in model.variables:
         entry = layout.entries[variable.position]
         union = variable.type

@@ -14,7 +14,7 @@ from modelcheck.callbacks import do_nothing
 from modelcheck.model.stopping import poll
 from modelcheck.native.cancellation import Cancellation, current_cancellation
 from modelcheck.native.jit import NativeFunction
-from modelcheck.native.kernel.abi import Status
+from modelcheck.native.kernel.abi import KernelStatus
 from modelcheck.native.memory import share_one_heap
 
 T = TypeVar("T")
@@ -76,13 +76,13 @@ class ThreadPool:
         self._tick = tick
         self.cancellation = Cancellation()
 
-    def run(self, calls: Sequence[Callable[[], int]]) -> list[Status]:
+    def run(self, calls: Sequence[Callable[[], int]]) -> list[KernelStatus]:
         """Run kernel calls in parallel, one per thread, and return their statuses.
 
         Raises OutOfTime if a call was cancelled. If the wait is interrupted, the calls are
         cancelled before the exception goes on.
         """
-        return list(map(Status, self.results(calls)))
+        return list(map(KernelStatus, self.results(calls)))
 
     def results(self, calls: Sequence[Callable[[], R]]) -> list[R]:
         """Run calls in parallel, one per thread, and return their results. Raises as `run`."""

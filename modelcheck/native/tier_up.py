@@ -27,7 +27,7 @@ from modelcheck.native.link import text_for_kernel, with_kernel
 from modelcheck.native.lower import lending
 from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import available_memory
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 
 FOR_LONG_SEARCHES = 2
 """The LLVM optimisation level. In measurements, level 3 compiled longer and ran no faster."""
@@ -57,7 +57,7 @@ class TieredCode:
     def __init__(
         self,
         part: str,
-        shape: Shape,
+        shape: KernelShape,
         module: Module,
         write: Callable[[int], Program] | None,
         level: int = 0,

@@ -23,7 +23,7 @@ from typing import Final
 
 from modelcheck.lazy_attrs import define
 from modelcheck.parse import tree as t
-from modelcheck.parse.lines import Layout, Line, PhysicalLine, lay_out
+from modelcheck.parse.lines import LogicalLine, PhysicalLine, SourceLayout, lay_out
 from modelcheck.parse.parser import parse
 from modelcheck.parse.tokens import RawToken
 from modelcheck.parse.words import (
@@ -61,7 +61,7 @@ class _Row:
     code: str = ""
     comment: str = ""
     operator: int | None = None
-    line: Line | None = None
+    line: LogicalLine | None = None
     column: int = 0
 
     @property
@@ -94,7 +94,7 @@ def format_text(source: Source) -> str:
 # --- rows ----------------------------------------------------------------------------
 
 
-def _rows(layout: Layout) -> Iterator[_Row]:
+def _rows(layout: SourceLayout) -> Iterator[_Row]:
     levels = _levels(layout)
     owner = {
         part.number: line for piece in layout.pieces for line in piece.lines for part in line.parts
@@ -115,7 +115,7 @@ def _rows(layout: Layout) -> Iterator[_Row]:
         yield _Row(level, code, comment, operator, line, column)
 
 
-def _levels(layout: Layout) -> dict[int, list[tuple[int, int]]]:
+def _levels(layout: SourceLayout) -> dict[int, list[tuple[int, int]]]:
     """Map each line's id to its enclosing blocks, as (input column, output column) pairs."""
     levels = {}
     for piece in layout.pieces:
@@ -129,7 +129,7 @@ def _levels(layout: Layout) -> dict[int, list[tuple[int, int]]]:
     return levels
 
 
-def _bar_column(line: Line) -> int | None:
+def _bar_column(line: LogicalLine) -> int | None:
     """Return the column of `=` in a type declaration, under which its variants are aligned."""
     if line.first.text != "type" or not any(t.text == "=" for t in line.parts[0].code):
         return None
@@ -144,9 +144,9 @@ def _continued_level(level: int, part: PhysicalLine, bar: int | None) -> int:
 
 
 def _comment_level(
-    layout: Layout,
+    layout: SourceLayout,
     levels: dict[int, list[tuple[int, int]]],
-    owner: dict[int, Line],
+    owner: dict[int, LogicalLine],
     place: int,
 ) -> int:
     """Return the indentation for a comment that is alone on its line.
@@ -172,7 +172,7 @@ def _comment_level(
 # --- code ----------------------------------------------------------------------------
 
 
-def _code(line: Line, part: PhysicalLine) -> tuple[str, int | None]:
+def _code(line: LogicalLine, part: PhysicalLine) -> tuple[str, int | None]:
     """Return a physical line's formatted code, and the offset of its update operator, if any."""
     first = line.tokens.index(part.code[0])
     text: list[str] = []
@@ -191,7 +191,7 @@ def _code(line: Line, part: PhysicalLine) -> tuple[str, int | None]:
     return "".join(text), operator
 
 
-def _blank(line: Line, index: int, before: RawToken) -> bool:
+def _blank(line: LogicalLine, index: int, before: RawToken) -> bool:
     """Return true if a space belongs before the token at `index`."""
     token = line.tokens[index]
     if before.text in OPENERS or token.text in CLOSERS or token.text in (",", ":", "'", "?"):
@@ -206,7 +206,7 @@ def _blank(line: Line, index: int, before: RawToken) -> bool:
     return True
 
 
-def _opens_after_sum(line: Line, index: int) -> bool:
+def _opens_after_sum(line: LogicalLine, index: int) -> bool:
     """Return true if the `..` at `index` ends a slice with a compound start: `s[i + 1 ..]`."""
     if line.tokens[index + 1].text != "]":
         return False
@@ -221,7 +221,7 @@ def _opens_after_sum(line: Line, index: int) -> bool:
     return False
 
 
-def _is_sign(line: Line, index: int) -> bool:
+def _is_sign(line: LogicalLine, index: int) -> bool:
     """Return true if the minus at `index` is unary."""
     if index == 0:
         return True
@@ -296,13 +296,13 @@ def _usual_column(runs: list[list[_Row]]) -> int:
 # --- empty lines ---------------------------------------------------------------------
 
 
-def _spaced(rows: list[_Row], layout: Layout) -> Iterator[str]:
+def _spaced(rows: list[_Row], layout: SourceLayout) -> Iterator[str]:
     """Yield the output lines, with the empty lines that belong between them."""
     wanted = _separated(layout)
     starts = {id(piece.lines[0]) for piece in layout.pieces}
     gap: list[_Row] = []
-    above: Line | None = None
-    piece_above: Line | None = None
+    above: LogicalLine | None = None
+    piece_above: LogicalLine | None = None
     for row in rows:
         if row.line is None:
             gap.append(row)
@@ -324,7 +324,7 @@ def _spaced(rows: list[_Row], layout: Layout) -> Iterator[str]:
     yield from _gap(gap, above is not None, apart=False)
 
 
-def _separated(layout: Layout) -> set[int]:
+def _separated(layout: SourceLayout) -> set[int]:
     """Return the ids of the first lines of declarations that need an empty line above."""
     wanted = set()
     for above, below in zip(layout.pieces, layout.pieces[1:], strict=False):

@@ -13,7 +13,7 @@ from itertools import groupby, islice
 from typing import Final
 
 from modelcheck.diagnostics import Diagnostic, Label
-from modelcheck.parse.lines import Layout, Line, Piece
+from modelcheck.parse.lines import LogicalLine, Piece, SourceLayout
 from modelcheck.parse.tokens import RawToken
 from modelcheck.parse.words import CLOSERS, DEEPEST_BLOCKS, DEEPEST_BRACKETS, OPENERS
 from modelcheck.source import Source, Span
@@ -66,7 +66,7 @@ _LOOK_ALIKES: Final = {
 }  # fmt: skip
 
 
-def lexical_errors(layout: Layout) -> list[Diagnostic]:
+def lexical_errors(layout: SourceLayout) -> list[Diagnostic]:
     """Return the lexical errors of a text, at most one for each line and kind."""
     found = list(_character_errors(layout.source))
     tabs = []
@@ -194,7 +194,7 @@ def _odd_character(token: RawToken, at: Label) -> Diagnostic | None:
     )
 
 
-def _bracket_errors(line: Line, source: Source) -> Iterator[Diagnostic]:
+def _bracket_errors(line: LogicalLine, source: Source) -> Iterator[Diagnostic]:
     """Yield the first bracket error of a line; any further one would be a consequence."""
     stack: list[RawToken] = []
     for token in line.tokens:

@@ -66,7 +66,7 @@ class PhysicalLine:
 
 
 @frozen
-class Line:
+class LogicalLine:
     """A logical line: a physical line together with its continuation lines.
 
     let_values  the numbers of the physical lines that end the value of a local `let`
@@ -91,7 +91,7 @@ class Line:
 class Piece:
     """An unindented line and the indented lines below: normally one top-level declaration."""
 
-    lines: tuple[Line, ...]
+    lines: tuple[LogicalLine, ...]
     start: int
     end: int
 
@@ -103,7 +103,7 @@ class Piece:
 
 
 @frozen
-class Layout:
+class SourceLayout:
     """A source text split into lines, top-level pieces and doc comments, ready for parsing.
 
     masked    the text for the grammar; one line end longer than the source
@@ -129,7 +129,7 @@ def keyword_of(tokens: Sequence[RawToken]) -> str:
     return tokens[0].text
 
 
-def lay_out(source: Source, names: Container[int] = ()) -> Layout:
+def lay_out(source: Source, names: Container[int] = ()) -> SourceLayout:
     """Split a source text into lines and top-level pieces. Reports no errors.
 
     names  the offsets of the words that are names rather than keywords, if known
@@ -137,7 +137,7 @@ def lay_out(source: Source, names: Container[int] = ()) -> Layout:
     physical = tuple(_physical_lines(source.text, names))
     lines = _join(physical)
     docs, head_doc = _doc_comments(physical)
-    return Layout(
+    return SourceLayout(
         source,
         _mask(source.text, physical, lines),
         physical,
@@ -167,9 +167,9 @@ def _physical_lines(text: str, names: Container[int]) -> Iterator[PhysicalLine]:
         yield PhysicalLine(number, start, tuple(code), comment, None)
 
 
-def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
+def _join(physical: tuple[PhysicalLine, ...]) -> list[LogicalLine]:
     """Join physical lines into logical lines, by the language's continuation rules."""
-    lines: list[Line] = []
+    lines: list[LogicalLine] = []
     parts: list[PhysicalLine] = []
     open_brackets = 0
     in_process = False
@@ -181,7 +181,7 @@ def _join(physical: tuple[PhysicalLine, ...]) -> list[Line]:
     def finish() -> None:
         if parts:
             tokens = tuple(t for part in parts for t in part.code)
-            lines.append(Line(tuple(parts), tokens, frozenset(let_values)))
+            lines.append(LogicalLine(tuple(parts), tokens, frozenset(let_values)))
 
     for part in physical:
         if not part.code:
@@ -251,7 +251,7 @@ def _inner_words(parts: Sequence[PhysicalLine]) -> list[str]:
     ]
 
 
-def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[Line]) -> str:
+def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[LogicalLine]) -> str:
     joined = {
         number for line in lines for number in range(line.parts[0].number, line.parts[-1].number)
     }
@@ -274,7 +274,7 @@ def _mask(text: str, physical: tuple[PhysicalLine, ...], lines: list[Line]) -> s
     return "".join(masked)
 
 
-def _pieces(lines: list[Line], end: int) -> Iterator[Piece]:
+def _pieces(lines: list[LogicalLine], end: int) -> Iterator[Piece]:
     starts = [i for i, line in enumerate(lines) if line.indent == 0 or i == 0]
     for start, stop in pairwise([*starts, len(lines)]):
         following = lines[stop].parts[0].start if stop < len(lines) else end

@@ -32,7 +32,7 @@ from modelcheck.diagnostics import Collector, Diagnostic, Label
 from modelcheck.parse import tree as t
 from modelcheck.parse.builder import Builder, Item, Protocol
 from modelcheck.parse.lexical import lexical_errors
-from modelcheck.parse.lines import Layout, Piece, keyword_of, lay_out
+from modelcheck.parse.lines import Piece, SourceLayout, keyword_of, lay_out
 from modelcheck.parse.mistakes import diagnose, situation
 from modelcheck.parse.mistakes.starts import unknown_start
 from modelcheck.parse.words import DECLARATIONS, DEEPEST_TERM
@@ -96,7 +96,7 @@ def declaration(source: Source) -> t.AnyDeclaration | None:
 
 
 def _parse_piece(
-    layout: Layout, piece: Piece, builder: Builder, collector: Collector
+    layout: SourceLayout, piece: Piece, builder: Builder, collector: Collector
 ) -> Item | None:
     try:
         raw = _raw(layout.masked[piece.start : piece.end])
@@ -158,7 +158,7 @@ def _protocol_lines(items: Iterable[Item], collector: Collector) -> None:
             )
 
 
-def _file(layout: Layout, items: list[Item]) -> t.File:
+def _file(layout: SourceLayout, items: list[Item]) -> t.File:
     span = Span(layout.source, 0, len(layout.source.text))
     declarations = tuple(item for item in items if not isinstance(item, Protocol))
     match items:

@@ -22,7 +22,13 @@ from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.verdicts import Case, find_all
 from modelcheck.results.conclude import conclude
 from modelcheck.results.outcome import KINDS, Outcome, PropertyKind, PropertyResult, Stats, Verdict
-from modelcheck.results.reasons import NoFormula, NotWithinSteps, Reason, SolverGaveUp, Undecided
+from modelcheck.results.reasons import (
+    NoFormula,
+    NotWithinSteps,
+    Reason,
+    SolverGaveUp,
+    UndecidedReason,
+)
 from modelcheck.solver import bounded
 from modelcheck.solver.bounded import CHECKED_KINDS, Bounded, Witness
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -63,7 +69,7 @@ def check(
     return outcome(check, result)
 
 
-def outcome(check: Check, result: Bounded, nothing: Reason = Undecided.NO_TIME) -> Outcome:
+def outcome(check: Check, result: Bounded, nothing: Reason = UndecidedReason.NO_TIME) -> Outcome:
     """Convert the solver's results into an outcome with replayed traces. Raises NotARun.
 
     nothing  the reason to give if not even the initial states were queried
@@ -91,7 +97,7 @@ def _result_kinds(check: Check) -> list[tuple[str, PropertyKind]]:
 def _open(name: str, kind: PropertyKind, result: Bounded) -> Reason | None:
     """Return the reason why a property is undecided; None if no query was made."""
     if kind in ("always possible", "liveness", "refines"):
-        return Undecided.BEYOND_BOUNDED
+        return UndecidedReason.BEYOND_BOUNDED
     if name in result.unsolved:
         return SolverGaveUp(*result.unsolved[name])
     return None if result.steps < 0 else NotWithinSteps(result.steps)
@@ -107,7 +113,7 @@ def retraced(model: Model, met: Mapping[str, Witness]) -> dict[str, PropertyResu
     # The search follows only real steps, so it misses the violation at the end of a wrong run.
     runs = [each.states for each in met.values()]
     seen = explore(semantics, Limits(), lambda _: False, runs=runs)
-    results = find_all(Case(evolve(seen, complete=False), Undecided.ONLY_SOME_RUNS))
+    results = find_all(Case(evolve(seen, complete=False), UndecidedReason.ONLY_SOME_RUNS))
     replayed = {each.name: evolve(each, coverage=()) for each in results if each.trace is not None}
     for name, each in met.items():
         steps = replayed[name].steps if name in replayed else None

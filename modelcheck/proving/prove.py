@@ -44,7 +44,7 @@ from modelcheck.solver.assumed_sizes import assumed_sizes
 from modelcheck.solver.certificate import Certificate
 from modelcheck.solver.counterexample import SMALL, Example, scopes
 from modelcheck.solver.memory import Memory
-from modelcheck.solver.queries import TIME_UP, Effort, ProofOptions, ask
+from modelcheck.solver.queries import TIME_UP, ProofOptions, SolverEffort, ask
 from modelcheck.solver.task import Task
 
 _FALSE_GOAL = "a goal is false, so the rest of the proof was skipped"
@@ -214,20 +214,20 @@ class _Run:
         self.tables[number] = table
         table.fill()
         if not self.task.settings.suggest:  # later lines may assume this one only if it is proved
-            for effort in (Effort.MORE, Effort.REST, Effort.ALL):
-                if effort is Effort.MORE or not table.fails:
+            for effort in (SolverEffort.MORE, SolverEffort.REST, SolverEffort.ALL):
+                if effort is SolverEffort.MORE or not table.fails:
                     table.go_on(effort)
         return table
 
     def _persist(self) -> None:
         """Examine the open queries, and then give them more time while the proof may succeed."""
         if self.task.settings.suggest:
-            for effort in (Effort.MORE, Effort.REST, Effort.ALL):
+            for effort in (SolverEffort.MORE, SolverEffort.REST, SolverEffort.ALL):
                 for table in self.tables.values():
                     fails = bool(self.violations.found) or any(
                         e.fails for e in self.tables.values()
                     )
-                    if effort is Effort.MORE or not fails:
+                    if effort is SolverEffort.MORE or not fails:
                         table.go_on(effort, fails)
 
     def _assumptions_are_proved(self) -> bool:
@@ -271,7 +271,7 @@ class _Run:
         if self.module_lines is not None:
             return False
         self.module_lines = []
-        briefly = evolve(self.task, settings=evolve(self.task.settings, effort=Effort.LITTLE))
+        briefly = evolve(self.task, settings=evolve(self.task.settings, effort=SolverEffort.LITTLE))
         for line in self.task.proof.module_lemmas:
             if all(each in self.known for each in line.goals):
                 continue
@@ -318,7 +318,7 @@ class _Run:
             if early is not None:
                 early(self.result())
             for table in tables:
-                table.go_on(Effort.REST)
+                table.go_on(SolverEffort.REST)
         if not tables and all(_is_settled(each) for each in self.result().lines):
             return
         self._search_small_instances()

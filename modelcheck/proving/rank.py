@@ -15,7 +15,7 @@ from attrs import evolve
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Proof
-from modelcheck.model.rank import Condition
+from modelcheck.model.rank import RankObligation
 from modelcheck.proving.proof_search import (
     as_counterexample,
     first_finding,
@@ -26,7 +26,7 @@ from modelcheck.reference.rank import Breach, RankChecker
 from modelcheck.reference.search import explore
 from modelcheck.reference.semantics import Semantics
 from modelcheck.reference.shortest import shortest_path, trace_of
-from modelcheck.reference.targets import Target, Targets
+from modelcheck.reference.targets import Targets, TraceTarget
 from modelcheck.results.proof import Counterexample, GoalResult, ProofVerdict, Reach
 from modelcheck.results.trace import Step, Trace
 from modelcheck.solver.counterexample import scopes
@@ -50,14 +50,14 @@ def by_rank(task: Task, lemmas: GoalResult, known: Sequence[Invariant]) -> GoalR
     for ranking in lemmas.argument.rankings:
         prover = Prover(task, ranking, assumed)
         try:
-            failed: Condition | str | None = prover.failed_condition()
+            failed: RankObligation | str | None = prover.failed_condition()
         except Unsupported as unsupported:
             failed = unsupported.reason
         each = evolve(each, queries=(*each.queries, *starmap(task.proved, prover.proved())))
         if failed is not None:
             task.on_progress(f"{ranking.name}: searching small instances")
             violated = _violated(task, ranking.name, scopes(task.proof, task.instances))
-            if violated is None and isinstance(failed, Condition):
+            if violated is None and isinstance(failed, RankObligation):
                 # The solver's counterexample may need an instance that is not among the small ones.
                 violated = _violated(task, ranking.name, _instance_of(prover.example(failed)))
             if violated is not None:
@@ -75,7 +75,7 @@ def _instance_of(example: Example | None) -> list[tuple[dict[str, int], Proof]]:
 # --- a condition that fails --------------------------------------------------------------
 
 
-def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> GoalResult:
+def _explained(each: GoalResult, prover: Prover, failed: RankObligation | str) -> GoalResult:
     if isinstance(failed, str):
         return evolve(each, verdict=ProofVerdict.UNKNOWN, reason=failed)
     (posed, answer) = prover.answers[failed]
@@ -99,7 +99,7 @@ def _explained(each: GoalResult, prover: Prover, failed: Condition | str) -> Goa
 
 
 def _confirmed(
-    prover: Prover, example: Example, condition: Condition
+    prover: Prover, example: Example, condition: RankObligation
 ) -> tuple[Breach, Counterexample]:
     """Confirm the solver's example in the reference engine, preferring a reachable one."""
     instance = searchable(example.proof, example.state) or example.proof
@@ -123,7 +123,7 @@ def _confirmed(
             reach = Reach.UNKNOWN
             break
         if (nearest := checker.breach(condition, reached)) is not None:
-            targets = Targets(depth, [Target(number)])
+            targets = Targets(depth, [TraceTarget(number)])
             path = trace_of(run.graph, shortest_path(run.graph, targets), model.actions)
             reach = Reach.REACHABLE
             breach = nearest

@@ -17,7 +17,7 @@ from modelcheck.model.model import Invariant, Property, StepProperty
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Proof
 from modelcheck.model.values import State
 from modelcheck.reference.safety import step_frame
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.proof import Counterexample, Reach
 from modelcheck.results.trace import Trace
@@ -97,14 +97,14 @@ def _with_failure(start: Counterexample, trace: Trace, failure: Failure) -> Coun
     return evolve(start, trace=trace, result=result)
 
 
-def _some_instance(semantics: Semantics, before: State, after: State) -> Instance:
+def _some_instance(semantics: Semantics, before: State, after: State) -> ActionInstance:
     for each in semantics.successors(before):
         if each.after == after:
             return each
     raise Disagreement("a step is possible for the solver only")
 
 
-def _instance(semantics: Semantics, example: Example) -> Instance:
+def _instance(semantics: Semantics, example: Example) -> ActionInstance:
     for each in semantics.successors(example.states[-1]):
         if each.action.name == example.action and each.arguments == example.arguments:
             if each.after == example.after:
@@ -114,7 +114,7 @@ def _instance(semantics: Semantics, example: Example) -> Instance:
 
 
 def first_false_line(
-    semantics: Semantics, each: Property, states: Sequence[State], last: Instance | None
+    semantics: Semantics, each: Property, states: Sequence[State], last: ActionInstance | None
 ) -> int | None:
     """Return the index of a property's first line that fails in the last state or step, if any."""
     assert isinstance(each, Invariant | StepProperty)

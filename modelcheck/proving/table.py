@@ -4,10 +4,11 @@ The solver proves a true query quickly or not at all, and seldom shows that one 
 instance shows that at once. So the work is done in rounds, and `prove.py` reports the table as soon
 as the second has shown that the proof fails:
 
-1. `Effort.LITTLE`: every query is asked with little work.
-2. `Effort.MORE`: the open ones get counterexamples from small instances, or a little more work.
-3. `Effort.REST`: what has no answer gets larger instances and the solver's other strategies.
-4. `Effort.ALL`: the rest gets the whole time limit of a query.
+1. `SolverEffort.LITTLE`: every query is asked with little work.
+2. `SolverEffort.MORE`: the open ones get counterexamples from small instances, or a little more
+   work.
+3. `SolverEffort.REST`: what has no answer gets larger instances and the solver's other strategies.
+4. `SolverEffort.ALL`: the rest gets the whole time limit of a query.
 """
 
 from __future__ import annotations
@@ -32,9 +33,9 @@ from modelcheck.solver.memory import Memory
 from modelcheck.solver.queries import (
     TIME_UP,
     Answer,
-    Effort,
     ProofOptions,
     Query,
+    SolverEffort,
     ask_all,
     ask_cheaply,
 )
@@ -69,10 +70,10 @@ class Table:
     _done: set[tuple[str, int]] = field(factory=set, init=False)
     """The lines that follow from others, and so need no induction."""
     _derived: set[str] = field(factory=set, init=False)
-    _tried: set[tuple[str, Effort]] = field(factory=set, init=False)
+    _tried: set[tuple[str, SolverEffort]] = field(factory=set, init=False)
     _listed: Examples = field(init=False)
     _exact: Examples = field(init=False)
-    _rounds: set[Effort] = field(factory=set, init=False)
+    _rounds: set[SolverEffort] = field(factory=set, init=False)
 
     def __attrs_post_init__(self) -> None:
         self._listed = Examples(self.induction, self.task.instances, SLOTS)
@@ -101,7 +102,7 @@ class Table:
         return GoalResult(self.argument, verdict, (*self.proved, *rest), met, self._unasked())
 
     def _open_result(self, query: Query, answer: Answer) -> QueryResult:
-        if Effort.REST not in self._rounds and answer.reason not in (None, TIME_UP):
+        if SolverEffort.REST not in self._rounds and answer.reason not in (None, TIME_UP):
             answer = evolve(answer, reason="the solver has had only a short try")
         return open_result(query, answer, is_refuted=query in self.broken or self._is_false(query))
 
@@ -118,9 +119,9 @@ class Table:
         goals = {each.name for each in self.argument.goals}
         try:
             self._try_consequences()
-            for query in self._unproved(self.induction.queries(self._done), Effort.LITTLE):
+            for query in self._unproved(self.induction.queries(self._done), SolverEffort.LITTLE):
                 if query.name in goals:  # to derive it would spare its other queries
-                    self._derive(query.name, Effort.LITTLE)
+                    self._derive(query.name, SolverEffort.LITTLE)
         except Unsupported as unsupported:
             self._unsupported = unsupported.reason
             self.open_queries.clear()  # later rounds would meet the same construct
@@ -128,16 +129,16 @@ class Table:
             self.task.settings.check_time()
             self._asking = None
 
-    def go_on(self, effort: Effort, proof_fails: bool = False) -> None:
+    def go_on(self, effort: SolverEffort, proof_fails: bool = False) -> None:
         """Do the round that has this effort, unless it is done.
 
         proof_fails  whether another line is known to fail
         """
         if effort not in self._rounds:
             self._rounds.add(effort)
-            if effort is Effort.MORE:
+            if effort is SolverEffort.MORE:
                 self._examine(proof_fails)
-            elif effort is Effort.REST:
+            elif effort is SolverEffort.REST:
                 self._retry()
             else:
                 self._finish()
@@ -161,22 +162,22 @@ class Table:
             elif is_hopeful and not is_solver_first and self._is_proved_with_more(query):
                 has_helped = True
             elif is_hopeful:
-                self._derive(query.name, Effort.LITTLE)
+                self._derive(query.name, SolverEffort.LITTLE)
 
     def _retry(self) -> None:
         """Try larger instances and the remaining strategies on the queries without an answer."""
         for query in self._undecided():
             self._find_example(query, None if self._is_refuted(query) else _QUICK)
-        for query in self._unproved(self._unanswered(), Effort.REST):
+        for query in self._unproved(self._unanswered(), SolverEffort.REST):
             self.violations.search_briefly()  # this is how the solver answers for a false goal
-            self._derive(query.name, Effort.REST)
+            self._derive(query.name, SolverEffort.REST)
 
     def _finish(self) -> None:
         """Give the queries without an answer all strategies and their whole time limit."""
-        for query in self._unproved(self._unanswered(), Effort.ALL):
+        for query in self._unproved(self._unanswered(), SolverEffort.ALL):
             if self._find_example(query, self.task.settings.seconds):
                 return
-            self._derive(query.name, Effort.ALL)
+            self._derive(query.name, SolverEffort.ALL)
 
     def _try_consequences(self) -> None:
         """Try briefly to derive each line from earlier proof lines, which saves its induction.
@@ -194,7 +195,7 @@ class Table:
 
     # --- the solver ---
 
-    def _unproved(self, queries: Iterable[Query], effort: Effort) -> Iterator[Query]:
+    def _unproved(self, queries: Iterable[Query], effort: SolverEffort) -> Iterator[Query]:
         """Ask the queries, record the answers, and yield the queries that are still open."""
         with closing(ask_all(queries, self._with(effort))) as answers:
             for query, answer in answers:
@@ -213,11 +214,11 @@ class Table:
                     yield query
 
     def _is_proved_with_more(self, query: Query) -> bool:
-        return not list(self._unproved([query], Effort.MORE))
+        return not list(self._unproved([query], SolverEffort.MORE))
 
-    def _with(self, effort: Effort) -> ProofOptions:
+    def _with(self, effort: SolverEffort) -> ProofOptions:
         """The settings for one effort. The work of the first strategies is bounded without time."""
-        is_timed = effort in (Effort.MORE, Effort.REST)
+        is_timed = effort in (SolverEffort.MORE, SolverEffort.REST)
         settings = self.task.settings.each_within(_QUICK) if is_timed else self.task.settings
         return evolve(settings, effort=effort)
 
@@ -233,15 +234,17 @@ class Table:
             for each in [e for e in self.open_queries if (e.name, e.line) in self._done]:
                 del self.open_queries[each]
 
-    def _derive(self, name: str, effort: Effort) -> None:
+    def _derive(self, name: str, effort: SolverEffort) -> None:
         """Try to derive the undecided lines of an invariant from other invariants."""
         own = [each for each in self.open_queries if each.name == name]
         if (name, effort) in self._tried or any(e in self.broken or self._is_false(e) for e in own):
             return
         self._tried.add((name, effort))
         settings = self._with(effort)
-        if effort is Effort.REST:  # the first strategies may not have been tried on these queries
-            settings = evolve(settings, effort=Effort.ALL)
+        if (
+            effort is SolverEffort.REST
+        ):  # the first strategies may not have been tried on these queries
+            settings = evolve(settings, effort=SolverEffort.ALL)
         invariants = [each for each in self.induction.invariants if each.name == name]
         lines = {each.line for each in own}
         queries = (e for e in self.induction.consequence_queries(invariants) if e.line in lines)

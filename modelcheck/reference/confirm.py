@@ -18,8 +18,8 @@ from modelcheck.reference.fair_loop import UnfairLoop, loop_fairness
 from modelcheck.reference.lasso import lasso_violates
 from modelcheck.reference.replay import instance_of, replay
 from modelcheck.reference.safety import Safety
-from modelcheck.reference.semantics import Instance, Semantics
-from modelcheck.results.graph import Graph
+from modelcheck.reference.semantics import ActionInstance, Semantics
+from modelcheck.results.graph import StateGraph
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.reasons import IN_INIT, Evaluated, Where
 from modelcheck.results.trace import Trace
@@ -110,7 +110,11 @@ def _ends_in(model: Model, result: PropertyResult, trace: Trace) -> bool:
 
 
 def checked_at_end(
-    semantics: Semantics, states: Sequence[State], last: Instance | None, *, expand: bool = True
+    semantics: Semantics,
+    states: Sequence[State],
+    last: ActionInstance | None,
+    *,
+    expand: bool = True,
 ) -> Safety:
     """Check the last state and the last step of a run, as a search would.
 
@@ -118,7 +122,7 @@ def checked_at_end(
     expand  whether to try all steps from the last state, for a deadlock or an error in a guard
     """
     safety = Safety(semantics)
-    graph = Graph()
+    graph = StateGraph()
     end = graph.add(states[-1], 0)
     is_inside = safety.see_constraint(graph, end)
     safety.see_state(graph, end)
@@ -132,7 +136,7 @@ def checked_at_end(
     return safety
 
 
-def _see_expansion(semantics: Semantics, safety: Safety, graph: Graph, number: int) -> None:
+def _see_expansion(semantics: Semantics, safety: Safety, graph: StateGraph, number: int) -> None:
     """Check a state for errors in guards and in `stops when`, and for deadlock."""
     state = graph.states[number]
     rests = True

@@ -14,7 +14,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model, fair_number
 from modelcheck.model.stopping import poll, polling
 from modelcheck.model.stuttering import counts_for_fairness
-from modelcheck.results.graph import Edge, Graph
+from modelcheck.results.graph import Edge, StateGraph
 from modelcheck.results.lasso import FairInstance, Taken
 
 
@@ -26,7 +26,7 @@ class FairGraph:
     enabled  for each state the numbers of the instances enabled there
     """
 
-    graph: Graph
+    graph: StateGraph
     instances: tuple[FairInstance, ...]
     edges: Sequence[Sequence[Taken]]
     enabled: Sequence[frozenset[int]]
@@ -44,7 +44,7 @@ class FairGraph:
         return self.enabled[state]
 
 
-def with_fairness(graph: Graph, model: Model) -> FairGraph:
+def with_fairness(graph: StateGraph, model: Model) -> FairGraph:
     """Label a state graph's edges with the fairness instances of the model's actions."""
     numbers: dict[FairInstance, int] = {}
     edges = []
@@ -56,7 +56,7 @@ def with_fairness(graph: Graph, model: Model) -> FairGraph:
 
 
 def _instance(
-    graph: Graph,
+    graph: StateGraph,
     model: Model,
     numbers: dict[FairInstance, int],
     source: int,

@@ -28,7 +28,7 @@ from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.lasso import fair_loop
 from modelcheck.results.obligations import as_reported, order
 from modelcheck.results.outcome import PropertyResult, Verdict
-from modelcheck.results.reasons import Reason, Undecided, Where, in_property
+from modelcheck.results.reasons import Reason, UndecidedReason, Where, in_property
 
 
 class NoValue(Exception):
@@ -61,14 +61,16 @@ class _Claim:
 def check_liveness(run: Exploration, each: Liveness, why_open: Reason | None) -> PropertyResult:
     """Check one liveness property on the explored graph, and return its result."""
     if run.outside:
-        why_open = Undecided.CONSTRAINED
+        why_open = UndecidedReason.CONSTRAINED
     if why_open is not None:
         return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=why_open)
     view = View(run.graph.states, run.semantics.evaluators.of, in_property(each.name))
     try:
         broken = first_broken(run, each.name, each.obligations, view)
     except NoValue:
-        return PropertyResult(each.name, "liveness", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        return PropertyResult(
+            each.name, "liveness", Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE
+        )
     if broken is not None:
         return as_reported(each, broken)
     return PropertyResult(each.name, "liveness", Verdict.HOLDS, coverage=coverage_of(run, each))

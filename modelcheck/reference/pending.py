@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Obligation
 from modelcheck.model.stopping import polling
-from modelcheck.results.graph import Graph
+from modelcheck.results.graph import StateGraph
 
 
 @frozen(eq=False)
@@ -24,13 +24,13 @@ class PendingGraph:
     pending  for each state of the product, whether the goal is pending there
     """
 
-    graph: Graph
+    graph: StateGraph
     base: Sequence[int]
     pending: Sequence[bool]
 
 
 def pending_graph(
-    graph: Graph, obligation: Obligation, premise: Sequence[bool], goal: Sequence[bool]
+    graph: StateGraph, obligation: Obligation, premise: Sequence[bool], goal: Sequence[bool]
 ) -> PendingGraph:
     """Build the product graph that tracks where a liveness obligation is pending.
 
@@ -53,9 +53,9 @@ def pending_graph(
             )
 
 
-def _with_bit(graph: Graph, first: bool, arrive: Callable[[bool, int], bool]) -> PendingGraph:
+def _with_bit(graph: StateGraph, first: bool, arrive: Callable[[bool, int], bool]) -> PendingGraph:
     """Build the product with a bit that starts as `first` and is updated by `arrive`."""
-    product = Graph()
+    product = StateGraph()
     base = list[int]()
     pending = list[bool]()
     numbers: dict[tuple[int, bool], int] = {}

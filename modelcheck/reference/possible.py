@@ -12,9 +12,9 @@ from modelcheck.model.stopping import polling
 from modelcheck.reference.safety import all_of
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.shortest import path_to_nearest, trace_of
-from modelcheck.results.graph import Graph
+from modelcheck.results.graph import StateGraph
 from modelcheck.results.outcome import PropertyResult, Verdict
-from modelcheck.results.reasons import Reason, Undecided, in_property
+from modelcheck.results.reasons import Reason, UndecidedReason, in_property
 
 
 def check_always_possible(
@@ -34,18 +34,18 @@ def check_always_possible(
     frames = (Frame(state, {}) for state in graph.states)
     truth = run.safety.errors.ask_everywhere(holds, frames, graph, in_property(each.name))
     if truth is None:
-        return result(Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        return result(Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE)
     numbers = range(len(graph.states))
     possible = can_reach(graph, (n for n in numbers if truth[n] or not graph.inside[n]))
     if (path := path_to_nearest(graph, (n for n in numbers if n not in possible))) is not None:
         trace = trace_of(graph, path, run.semantics.model.actions)
         return result(Verdict.FAILS, len(path.edges), trace)
     if run.outside:
-        return result(Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
+        return result(Verdict.UNDECIDED, reason=UndecidedReason.CONSTRAINED)
     return result(Verdict.HOLDS)
 
 
-def can_reach(graph: Graph, goals: Iterable[int]) -> set[int]:
+def can_reach(graph: StateGraph, goals: Iterable[int]) -> set[int]:
     """The states from which a path of actions, without faults, leads to one of the goals."""
     before: list[list[int]] = [[] for _ in graph.states]
     for source, edges in polling(enumerate(graph.edges)):

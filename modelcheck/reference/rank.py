@@ -12,11 +12,11 @@ from modelcheck.interpreter.choices import choices
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
-from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.rank import Ranking, RankObligation, Reliable
 from modelcheck.model.stuttering import counts_for_fairness, may_change_history
 from modelcheck.model.terms import Not, Term
 from modelcheck.model.values import State, Value
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.rank import FailedCondition
 
 Helper: TypeAlias = tuple[str, tuple[Value, ...]]
@@ -32,7 +32,7 @@ class Breach:
     """
 
     failed_condition: FailedCondition
-    step: Instance | None
+    step: ActionInstance | None
     helpers: tuple[str, ...]
 
 
@@ -56,7 +56,7 @@ class RankChecker:
         self.demands = ranking.demands
         self.false = Not(ranking.obligation.goal)
 
-    def breach(self, condition: Condition, state: State) -> Breach | None:
+    def breach(self, condition: RankObligation, state: State) -> Breach | None:
         """Return how a ranking condition is violated in a state, or None if it holds there.
 
         The state need not be initial.
@@ -67,7 +67,7 @@ class RankChecker:
                 return found
         return None
 
-    def _for_choice(self, condition: Condition, state: State) -> Breach | None:
+    def _for_choice(self, condition: RankObligation, state: State) -> Breach | None:
         if condition.kind in ("undefined", "negative", "uncovered"):
             demand = self.demands[condition.demand]
             if self._holds(demand.given, state) and not self._holds(demand.wanted, state):
@@ -80,7 +80,7 @@ class RankChecker:
             return self._breach(condition, state, None, None)
         return None
 
-    def _failing_steps(self, condition: Condition, state: State) -> Iterator[Breach]:
+    def _failing_steps(self, condition: RankObligation, state: State) -> Iterator[Breach]:
         ranking = self.ranking
         level = condition.level
         for step in self.semantics.successors(state):
@@ -109,9 +109,9 @@ class RankChecker:
                 return part, no_rise
         return len(self.changes), False
 
-    def _helping(self, state: State, level: int) -> dict[Helper, Instance]:
+    def _helping(self, state: State, level: int) -> dict[Helper, ActionInstance]:
         """Return the fairness instances whose steps all make progress, each with one such step."""
-        forced: dict[Helper, Instance] = {}
+        forced: dict[Helper, ActionInstance] = {}
         in_vain: set[Helper] = set()
         for step in self.semantics.successors(state):
             fairness = step.action.fairness
@@ -126,7 +126,7 @@ class RankChecker:
                 in_vain.add(helper)
         return {helper: step for helper, step in forced.items() if helper not in in_vain}
 
-    def _helps(self, state: State, step: Instance, level: int) -> bool:
+    def _helps(self, state: State, step: ActionInstance, level: int) -> bool:
         assert step.after is not None
         part, falls = self._first_change(state, step.after)
         return self._holds(self.reached, step.after) or (falls and part < level)
@@ -138,11 +138,11 @@ class RankChecker:
 
     def _breach(
         self,
-        condition: Condition,
+        condition: RankObligation,
         state: State,
-        step: Instance | None,
+        step: ActionInstance | None,
         about: Term | None,
-        helper: Instance | None = None,
+        helper: ActionInstance | None = None,
     ) -> Breach:
         ranking = self.ranking
         states = [state] if step is None or step.after is None else [state, step.after]

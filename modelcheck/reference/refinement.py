@@ -25,8 +25,8 @@ from modelcheck.reference.liveness import NoValue, View, first_broken
 from modelcheck.reference.search import Exploration
 from modelcheck.reference.semantics import Semantics, without_budgets
 from modelcheck.reference.shortest import shortest_path, trace_of
-from modelcheck.reference.targets import Target, Targets
-from modelcheck.results.graph import Edge, Graph
+from modelcheck.reference.targets import Targets, TraceTarget
+from modelcheck.results.graph import Edge, StateGraph
 from modelcheck.results.obligations import refined_liveness_result
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.reasons import (
@@ -35,7 +35,7 @@ from modelcheck.results.reasons import (
     NotAStep,
     NotInitial,
     Reason,
-    Undecided,
+    UndecidedReason,
     Where,
     in_property,
 )
@@ -50,7 +50,9 @@ def check_refinement(run: Exploration, each: Refinement, why_open: Reason | None
     abstract = Semantics(without_budgets(each.abstract))
     mapped = _map_all(run, each)
     if mapped is None:
-        return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+        return PropertyResult(
+            each.name, "refines", Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE
+        )
     targets = _violations(run.graph, mapped, abstract)
     if targets:
         path = shortest_path(run.graph, targets)
@@ -78,7 +80,7 @@ def _map_all(run: Exploration, each: Refinement) -> list[State] | None:
         try:
             mapped.append(map_state(run.semantics, each, state))
         except Failed as failed:
-            here = Target(number, None, failed.failure, Where(Evaluated.MAPPING, each.name))
+            here = TraceTarget(number, None, failed.failure, Where(Evaluated.MAPPING, each.name))
             run.safety.errors.add(run.graph.depths[number], here)
             complete = False
     return mapped if complete else None
@@ -127,7 +129,7 @@ def violation_at_end(each: Refinement, trace: Trace) -> Reason | None:
 
     Returns None if it allows the whole trace, or rejects an earlier step.
     """
-    graph = Graph()
+    graph = StateGraph()
     for depth, state in enumerate(trace.states):
         graph.add(state, depth)
     for number, step in enumerate(trace.steps[: len(trace.states) - 1]):
@@ -136,7 +138,7 @@ def violation_at_end(each: Refinement, trace: Trace) -> Reason | None:
     return targets.nearest[0].reason if targets.steps == len(trace.steps) else None
 
 
-def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> Targets:
+def _violations(graph: StateGraph, mapped: Sequence[State], abstract: Semantics) -> Targets:
     """The nearest states and steps that the abstract model does not allow."""
     model = abstract.model
     targets = Targets()
@@ -147,10 +149,10 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
         if targets.steps is not None and depth > targets.steps:
             break
         if misfit(state) is not None:
-            targets.add(depth, Target(number, reason=misfit(state)))
+            targets.add(depth, TraceTarget(number, reason=misfit(state)))
             continue  # an ill-typed abstract state has no steps to compare with
         if depth == 0 and not _is_initial(abstract, state):
-            targets.add(0, Target(number, reason=NotInitial(model.name)))
+            targets.add(0, TraceTarget(number, reason=NotInitial(model.name)))
         for edge in graph.edges[number]:
             after = mapped[edge.target]
             if after == state:
@@ -159,7 +161,7 @@ def _violations(graph: Graph, mapped: Sequence[State], abstract: Semantics) -> T
                 steps = (instance.after for instance in abstract.successors(state))
                 successors[state] = frozenset(s for s in steps if s is not None)
             if misfit(after) is None and after not in successors[state]:
-                targets.add(depth, Target(number, edge, reason=NotAStep(model.name)))
+                targets.add(depth, TraceTarget(number, edge, reason=NotAStep(model.name)))
     return targets
 
 
@@ -185,7 +187,9 @@ def _check_abstract_liveness(
 ) -> PropertyResult:
     """Check the abstract liveness properties on the concrete model's fair runs."""
     if run.outside:
-        return PropertyResult(each.name, "refines", Verdict.UNDECIDED, reason=Undecided.CONSTRAINED)
+        return PropertyResult(
+            each.name, "refines", Verdict.UNDECIDED, reason=UndecidedReason.CONSTRAINED
+        )
     broken: list[PropertyResult] = []
     for claimed in abstract.model.properties:
         if isinstance(claimed, Liveness):
@@ -195,7 +199,7 @@ def _check_abstract_liveness(
                 found = first_broken(run, name, claimed.obligations, view)
             except NoValue:
                 return PropertyResult(
-                    each.name, "refines", Verdict.UNDECIDED, reason=Undecided.NO_VALUE
+                    each.name, "refines", Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE
                 )
             if found is not None:
                 broken.append(found)

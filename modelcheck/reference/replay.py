@@ -13,7 +13,7 @@ from modelcheck.model.model import Action, Model
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Binder
 from modelcheck.model.values import State, Value
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.outcome import Outcome
 from modelcheck.results.trace import Step, Trace
 
@@ -85,7 +85,7 @@ def _replay_step(
     return None
 
 
-def instance_of(semantics: Semantics, state: State, step: Step) -> Instance | None:
+def instance_of(semantics: Semantics, state: State, step: Step) -> ActionInstance | None:
     """Return the instance with the step's action and arguments, if it is enabled in the state."""
     if len(step.arguments) != len(step.action.binders):
         return None

@@ -18,7 +18,7 @@ from modelcheck.model.failure import Failure
 from modelcheck.model.model import (
     ERROR_KINDS,
     Claim,
-    Event,
+    EventPattern,
     Invariant,
     Linearizable,
     Probed,
@@ -30,9 +30,9 @@ from modelcheck.model.model import (
 from modelcheck.model.stopping import polling
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State, Value
-from modelcheck.reference.semantics import Instance, Semantics
-from modelcheck.reference.targets import Target, Targets
-from modelcheck.results.graph import NOT_TAKEN, Edge, Graph
+from modelcheck.reference.semantics import ActionInstance, Semantics
+from modelcheck.reference.targets import Targets, TraceTarget
+from modelcheck.results.graph import NOT_TAKEN, Edge, StateGraph
 from modelcheck.results.reasons import IN_CONSTRAINT, IN_STOPS, Evaluated, Where, in_property
 
 
@@ -43,7 +43,7 @@ class Errors:
     probed: Probed
     kinds: dict[str, Targets] = Factory(lambda: {kind: Targets() for kind in ERROR_KINDS})
 
-    def add(self, depth: int, target: Target) -> None:
+    def add(self, depth: int, target: TraceTarget) -> None:
         """Record the runtime error of `target`, whose state is at `depth`."""
         assert target.failure is not None
         failure = self.as_reported(target.failure)
@@ -63,7 +63,7 @@ class Errors:
         self,
         holds: Evaluator,
         frame: Frame,
-        graph: Graph,
+        graph: StateGraph,
         state: int,
         where: Where,
         step: Edge | None = None,
@@ -72,11 +72,11 @@ class Errors:
         try:
             return bool(holds(frame))
         except Failed as failed:
-            self.add(graph.depths[state], Target(state, step, failed.failure, where))
+            self.add(graph.depths[state], TraceTarget(state, step, failed.failure, where))
             return None
 
     def ask_everywhere(
-        self, holds: Evaluator, frames: Iterable[Frame], graph: Graph, where: Where
+        self, holds: Evaluator, frames: Iterable[Frame], graph: StateGraph, where: Where
     ) -> list[bool] | None:
         """Do as `ask` in one frame for each state; return None if it is undefined in any."""
         answers = [self.ask(holds, each, graph, n, where) for n, each in polling(enumerate(frames))]
@@ -150,14 +150,14 @@ class Safety:
 
     # --- seen by the search ---
 
-    def see_constraint(self, graph: Graph, number: int) -> bool:
+    def see_constraint(self, graph: StateGraph, number: int) -> bool:
         """Return true if a state satisfies the constraint; record an error if that is undefined."""
         if self._constraint is None:
             return True
         frame = Frame(graph.states[number], {})
         return self.errors.ask(self._constraint, frame, graph, number, IN_CONSTRAINT) is True
 
-    def see_state(self, graph: Graph, number: int) -> None:
+    def see_state(self, graph: StateGraph, number: int) -> None:
         """Check the state properties in a newly discovered state."""
         frame = Frame(graph.states[number], {})
         depth = graph.depths[number]
@@ -166,9 +166,9 @@ class Safety:
             if answer is None:
                 self.unclear.add(name)
             elif answer == wanted:
-                targets.add(depth, Target(number))
+                targets.add(depth, TraceTarget(number))
 
-    def see_step(self, graph: Graph, source: int, name: str, edge: Edge) -> None:
+    def see_step(self, graph: StateGraph, source: int, name: str, edge: Edge) -> None:
         """Check the step properties on a step of the action `name`."""
         for each, event, holds, targets in self._steps_of[name]:
             if each.reads_result and not edge.result:
@@ -178,9 +178,11 @@ class Safety:
             if answer is None:
                 self.unclear.add(each.name)
             elif not answer:
-                targets.add(graph.depths[source], Target(source, edge))
+                targets.add(graph.depths[source], TraceTarget(source, edge))
 
-    def see_failure(self, graph: Graph, source: int, instance: Instance, action: int) -> None:
+    def see_failure(
+        self, graph: StateGraph, source: int, instance: ActionInstance, action: int
+    ) -> None:
         """Record the runtime error that an action instance raised in its guards or updates."""
         step = None
         where = None
@@ -188,19 +190,19 @@ class Safety:
             step = instance.edge(action, NOT_TAKEN)
         else:
             where = Where(Evaluated.GUARD, instance.action.call(instance.arguments))
-        self.errors.add(graph.depths[source], Target(source, step, instance.failure, where))
+        self.errors.add(graph.depths[source], TraceTarget(source, step, instance.failure, where))
 
-    def see_rest(self, graph: Graph, number: int) -> None:
+    def see_rest(self, graph: StateGraph, number: int) -> None:
         """Record a deadlock in a state that no action changes, unless `stops` holds there."""
         if self._stops is not None:
             frame = Frame(graph.states[number], {})
             answer = self.errors.ask(self._stops, frame, graph, number, IN_STOPS)
             if answer is not False:
                 return
-        self.deadlocks.add(graph.depths[number], Target(number))
+        self.deadlocks.add(graph.depths[number], TraceTarget(number))
 
 
-def step_frame(before: State, edge: Edge, after: State, event: Event | None) -> Frame:
+def step_frame(before: State, edge: Edge, after: State, event: EventPattern | None) -> Frame:
     """Build the frame for evaluating a step property: both states, and the step's arguments."""
     names: dict[str, Value] = {}
     if event is not None:

@@ -22,7 +22,7 @@ from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.model.values import State
 from modelcheck.reference.safety import Safety
 from modelcheck.reference.semantics import Semantics
-from modelcheck.results.graph import Graph
+from modelcheck.results.graph import StateGraph
 from modelcheck.results.outcome import Stats
 from modelcheck.results.progress import Progress, Reports, Snapshot
 
@@ -41,7 +41,7 @@ class Exploration:
     """
 
     semantics: Semantics
-    graph: Graph
+    graph: StateGraph
     safety: Safety
     generated: int = 0
     depth: int = 0
@@ -91,9 +91,11 @@ def explore(
     checked for deadlock; the exploration is then not `complete`.
     """
     safety = Safety(semantics)
-    found = Exploration(semantics, Graph(), safety, enabled=[0] * len(semantics.model.actions))
+    found = Exploration(semantics, StateGraph(), safety, enabled=[0] * len(semantics.model.actions))
     found.at_limits = [0] * semantics.model.limit_counts
-    search = _Search(found, limits, decided, progress, deadline or Deadline(limits.seconds), runs)
+    search = _ReferenceSearch(
+        found, limits, decided, progress, deadline or Deadline(limits.seconds), runs
+    )
     try:
         with stopping_when(search.deadline.is_over):
             search.run()
@@ -102,7 +104,7 @@ def explore(
     return found
 
 
-class _Search:
+class _ReferenceSearch:
     def __init__(
         self,
         found: Exploration,

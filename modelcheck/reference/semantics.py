@@ -45,7 +45,7 @@ from modelcheck.results.graph import NOT_TAKEN, Edge
 from modelcheck.results.trace import Process, Step
 
 
-class Instance(NamedTuple):
+class ActionInstance(NamedTuple):
     """An action with concrete arguments, and the result of executing it in one state.
 
     after    the next state; None if the step cannot be taken
@@ -203,7 +203,7 @@ class Semantics:
 
     # --- steps ---
 
-    def successors(self, state: State) -> Iterator[Instance]:
+    def successors(self, state: State) -> Iterator[ActionInstance]:
         """Yield a state's enabled action instances, and those whose guards raise an error.
 
         They are ordered by action, then by arguments.
@@ -213,7 +213,7 @@ class Semantics:
 
     def steps_of(
         self, action: str, state: State, select: Selector | None = None
-    ) -> Iterator[Instance]:
+    ) -> Iterator[ActionInstance]:
         """Yield the instances of the named action in a state, as `successors` would.
 
         select  restricts the arguments that are tried
@@ -231,7 +231,7 @@ class Semantics:
         """
         return self._by_name[action].choices(state, select)
 
-    def execute(self, action: str, frame: Frame) -> Instance:
+    def execute(self, action: str, frame: Frame) -> ActionInstance:
         """Execute an action's updates without evaluating its guards.
 
         The frame must bind the parameters and the names that the guards bind; KeyError otherwise.
@@ -239,13 +239,13 @@ class Semantics:
         steps = self._by_name[action]
         return steps.step(frame, tuple([frame.names[name] for name in steps.names]))
 
-    def progress_steps(self, state: State) -> Iterator[Instance]:
+    def progress_steps(self, state: State) -> Iterator[ActionInstance]:
         """The steps from the state that can be taken and are not stuttering steps."""
         for each in self.successors(state):
             if each.after is not None and not is_stuttering(self.model, state, each.after):
                 yield each
 
-    def prevents_deadlock(self, state: State, instance: Instance) -> bool:
+    def prevents_deadlock(self, state: State, instance: ActionInstance) -> bool:
         """Return true if this instance, one of the state's successors, rules out a deadlock."""
         if instance.action.fault:
             return False
@@ -314,7 +314,7 @@ class _Steps:
         keys = {o.name: o.key for o in semantics.model.owners if o.key is not None}
         self.members: Container[Value] = key_positions(keys[self.lane]) if self.lane in keys else ()
 
-    def at(self, state: State, select: Selector | None = None) -> Iterator[Instance]:
+    def at(self, state: State, select: Selector | None = None) -> Iterator[ActionInstance]:
         """Yield the action's instances that are enabled in a state, or raise in a guard."""
         if self._is_spent(state):
             return
@@ -406,7 +406,7 @@ class _Steps:
             elif accepted:
                 yield from self._choose(frame, depth + 1, select)
 
-    def step(self, frame: Frame, arguments: tuple[Value, ...]) -> Instance:
+    def step(self, frame: Frame, arguments: tuple[Value, ...]) -> ActionInstance:
         """Execute the updates of the enabled instance whose arguments are in the frame."""
         written = Written()
         after = None
@@ -418,7 +418,7 @@ class _Steps:
             failure = failed.failure
         result = written.returned[0][0] if written.returned else ()
         process = self._process(arguments, written)
-        return Instance(
+        return ActionInstance(
             self.action,
             arguments,
             process,
@@ -436,9 +436,9 @@ class _Steps:
             return after
         return (*after[:counter], after[counter] + 1, *after[counter + 1 :])  # type: ignore[operator]
 
-    def _failed(self, arguments: tuple[Value, ...], failure: Failure) -> Instance:
+    def _failed(self, arguments: tuple[Value, ...], failure: Failure) -> ActionInstance:
         process = self._process(arguments, Written())
-        return Instance(self.action, arguments, process, None, (), failure, enabled=False)
+        return ActionInstance(self.action, arguments, process, None, (), failure, enabled=False)
 
     def _process(self, arguments: tuple[Value, ...], written: Written) -> Process:
         """Return the acting process: an argument that indexes a group, else the first written."""

@@ -16,13 +16,13 @@ from typing import NamedTuple
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
 from modelcheck.model.stopping import polling
-from modelcheck.reference.targets import Target, Targets
-from modelcheck.results.graph import NOT_TAKEN, Edge, Graph
+from modelcheck.reference.targets import Targets, TraceTarget
+from modelcheck.results.graph import NOT_TAKEN, Edge, StateGraph
 from modelcheck.results.trace import Process, Step, Trace
 
 
 @frozen(eq=False)
-class Path:
+class GraphPath:
     """A path in a graph: numbers of states, and the edges between them.
 
     target  what it leads to; if that is a step, it is the last edge
@@ -30,7 +30,7 @@ class Path:
 
     states: tuple[int, ...]
     edges: tuple[Edge, ...]
-    target: Target
+    target: TraceTarget
 
 
 class _Way(NamedTuple):
@@ -43,16 +43,16 @@ class _Way(NamedTuple):
     state: int
     cost: tuple[int, int] = (0, 0)
     last: tuple[_Way, Edge] | None = None
-    target: Target | None = None
+    target: TraceTarget | None = None
 
-    def then(self, edge: Edge, target: Target | None) -> _Way:
+    def then(self, edge: Edge, target: TraceTarget | None) -> _Way:
         """Return the path with one more step."""
         switches, faults = self.cost
         is_switch = self.last is not None and self.last[1].actor != edge.actor
         return _Way(edge.target, (switches + is_switch, faults + edge.fault), (self, edge), target)
 
 
-def shortest_path(graph: Graph, targets: Targets) -> Path:
+def shortest_path(graph: StateGraph, targets: Targets) -> GraphPath:
     """Return the canonical shortest path from an initial state to one of the targets."""
     assert targets.steps is not None and targets.nearest, "there is a target"
     onward = _steps_towards(graph, targets)
@@ -76,23 +76,27 @@ def shortest_path(graph: Graph, targets: Targets) -> Path:
         edges.append(edge)
     edges.reverse()
     reached = (each.target for each in edges if each.target != NOT_TAKEN)
-    return Path((way.state, *reached), tuple(edges), end)
+    return GraphPath((way.state, *reached), tuple(edges), end)
 
 
-def path_to_nearest(graph: Graph, states: Iterable[int]) -> Path | None:
+def path_to_nearest(graph: StateGraph, states: Iterable[int]) -> GraphPath | None:
     """Return the canonical shortest path to one of the states; None if there are none."""
     targets = Targets()
     for state in polling(states):
-        targets.add(graph.depths[state], Target(state))
+        targets.add(graph.depths[state], TraceTarget(state))
     return shortest_path(graph, targets) if targets else None
 
 
-def _steps_towards(graph: Graph, targets: Targets) -> dict[int, list[tuple[Edge, Target | None]]]:
+def _steps_towards(
+    graph: StateGraph, targets: Targets
+) -> dict[int, list[tuple[Edge, TraceTarget | None]]]:
     """Map each state on a shortest path to a target to the steps that continue such a path.
 
     The steps are in the canonical order. One that is a target itself comes with that target.
     """
-    onward: dict[int, list[tuple[Edge, Target | None]]] = {e.state: [] for e in targets.nearest}
+    onward: dict[int, list[tuple[Edge, TraceTarget | None]]] = {
+        e.state: [] for e in targets.nearest
+    }
     for target in targets.nearest:
         if target.step is not None:
             onward[target.state].append((target.step, target))
@@ -105,7 +109,9 @@ def _steps_towards(graph: Graph, targets: Targets) -> dict[int, list[tuple[Edge,
     return onward
 
 
-def trace_of(graph: Graph, path: Path, actions: Sequence[Action], loop: int | None = None) -> Trace:
+def trace_of(
+    graph: StateGraph, path: GraphPath, actions: Sequence[Action], loop: int | None = None
+) -> Trace:
     """Convert a path in the state graph to a trace of states and named steps."""
     return Trace(
         tuple(graph.states[state] for state in path.states),

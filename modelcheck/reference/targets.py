@@ -11,7 +11,7 @@ from modelcheck.results.reasons import Reason
 
 
 @frozen(eq=False)
-class Target:
+class TraceTarget:
     """The end point of a trace: a state of the graph, or a step from that state.
 
     step     the step with which a trace ends; None where it ends in the state
@@ -33,9 +33,9 @@ class Targets:
     """
 
     steps: int | None = None
-    nearest: list[Target] = Factory(list)
+    nearest: list[TraceTarget] = Factory(list)
 
-    def add(self, depth: int, target: Target) -> None:
+    def add(self, depth: int, target: TraceTarget) -> None:
         """Add a trace target whose state is at `depth`, unless a nearer one is known."""
         steps = depth if target.step is None else depth + 1
         if self.steps is None or steps < self.steps:

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeAlias
 
-from modelcheck.analysis.antecedent import Line, lines_of
+from modelcheck.analysis.antecedent import VacuityTest, lines_of
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.model import Property, StepProperty
 from modelcheck.model.stopping import polling
@@ -32,7 +32,7 @@ def coverage_of(run: Exploration, each: Property) -> tuple[Coverage, ...]:
     return tuple(_line_coverage(run, line, frames) for line in lines_of(each))
 
 
-def _line_coverage(run: Exploration, line: Line, frames: _Frames) -> Coverage:
+def _line_coverage(run: Exploration, line: VacuityTest, frames: _Frames) -> Coverage:
     chosen = line.chosen is None or _ever(run, line.chosen, wanted=True, frames=frames)
     if line.triggered is not None:
         triggered = _ever(run, line.triggered, wanted=True, frames=frames)

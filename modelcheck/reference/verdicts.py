@@ -32,12 +32,12 @@ from modelcheck.reference.possible import check_always_possible
 from modelcheck.reference.refinement import check_refinement
 from modelcheck.reference.safety import first_violated, step_frame
 from modelcheck.reference.search import Exploration
-from modelcheck.reference.shortest import Path, shortest_path, trace_of
+from modelcheck.reference.shortest import GraphPath, shortest_path, trace_of
 from modelcheck.reference.targets import Targets
 from modelcheck.reference.vacuity import coverage_of
 from modelcheck.results.conclude import why_open
 from modelcheck.results.outcome import KINDS, Coverage, PropertyKind, PropertyResult, Verdict
-from modelcheck.results.reasons import IN_INIT, NoTimeForTrace, Reason, Undecided
+from modelcheck.results.reasons import IN_INIT, NoTimeForTrace, Reason, UndecidedReason
 from modelcheck.results.trace import Trace
 
 
@@ -121,11 +121,11 @@ def _of_property(case: Case, each: Property) -> PropertyResult:
 
 def _violation(
     case: Case, name: str, kind: PropertyKind, targets: Targets
-) -> tuple[PropertyResult, Path | None]:
+) -> tuple[PropertyResult, GraphPath | None]:
     """Return the result of something that fails at the targets, and the path of its trace."""
     run = case.run
     if not targets:
-        reason = Undecided.NO_VALUE if name in run.safety.unclear else case.why_open
+        reason = UndecidedReason.NO_VALUE if name in run.safety.unclear else case.why_open
         verdict = Verdict.HOLDS if reason is None else Verdict.UNDECIDED
         return PropertyResult(name, kind, verdict, reason=reason), None
     path = shortest_path(run.graph, targets)
@@ -156,7 +156,7 @@ def _of_claim(case: Case, each: Claim) -> PropertyResult:
     return evolve(result, coverage=(Coverage(chosen=True, triggered=returned, needed=True),))
 
 
-def _frame_at_end(case: Case, each: Invariant | StepProperty, path: Path) -> Frame:
+def _frame_at_end(case: Case, each: Invariant | StepProperty, path: GraphPath) -> Frame:
     graph = case.run.graph
     actions = case.run.semantics.model.actions
     if isinstance(each, Invariant):

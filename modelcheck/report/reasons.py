@@ -7,27 +7,31 @@ from typing import assert_never
 
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.results import reasons
-from modelcheck.results.reasons import Evaluated, Reason, Undecided
+from modelcheck.results.reasons import Evaluated, Reason, UndecidedReason
 from modelcheck.text import plural, size_text
 
 _UNDECIDED = {
-    Undecided.ENDED_EARLY: "the search stopped early, once the check's expectations were decided",
-    Undecided.CHECK_FAILED: "the search stopped early, once the check had failed",
-    Undecided.DECIDED_BY_RUNS: "the search stopped early, once random runs had decided the check",
-    Undecided.NO_VALUE: "it is undefined in some reachable state",
-    Undecided.CONSTRAINED: (
+    UndecidedReason.ENDED_EARLY: (
+        "the search stopped early, once the check's expectations were decided"
+    ),
+    UndecidedReason.CHECK_FAILED: "the search stopped early, once the check had failed",
+    UndecidedReason.DECIDED_BY_RUNS: (
+        "the search stopped early, once random runs had decided the check"
+    ),
+    UndecidedReason.NO_VALUE: "it is undefined in some reachable state",
+    UndecidedReason.CONSTRAINED: (
         "the constraint cut some runs short, and their later states were not searched"
     ),
-    Undecided.CAPACITY_TOO_SMALL: "the search exceeded an inferred bound",
-    Undecided.CAPACITY_UNKNOWN: (
+    UndecidedReason.CAPACITY_TOO_SMALL: "the search exceeded an inferred bound",
+    UndecidedReason.CAPACITY_UNKNOWN: (
         "a runtime error may hide that an inferred bound is too small; "
         "declare the bound in the type"
     ),
-    Undecided.BEYOND_BOUNDED: "a bounded search cannot check it",
-    Undecided.BEYOND_SIMULATION: "simulation cannot check it",
-    Undecided.NOT_SIMULATED: "the check does not depend on it, so the simulation skipped it",
-    Undecided.NO_TIME: "the time limit was reached",
-    Undecided.ONLY_SOME_RUNS: "only some runs were explored",
+    UndecidedReason.BEYOND_BOUNDED: "a bounded search cannot check it",
+    UndecidedReason.BEYOND_SIMULATION: "simulation cannot check it",
+    UndecidedReason.NOT_SIMULATED: "the check does not depend on it, so the simulation skipped it",
+    UndecidedReason.NO_TIME: "the time limit was reached",
+    UndecidedReason.ONLY_SOME_RUNS: "only some runs were explored",
 }
 
 _WHERE = {
@@ -45,7 +49,7 @@ def reason_text(reason: Reason | None) -> str:
     match reason:
         case None:
             return ""
-        case Undecided():
+        case UndecidedReason():
             return _UNDECIDED[reason]
         case reasons.Stopped(stops):
             return f"a limit stopped the search ({', '.join(stop_texts(stops))})"

@@ -26,11 +26,11 @@ from modelcheck.resolve.settings import settings_of
 from modelcheck.resolve.symbols.copies import unelaborated
 from modelcheck.resolve.symbols.intervals import exactly, is_number, narrowed
 from modelcheck.resolve.symbols.names import Module, ParameterEntity, SortEntity
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 from modelcheck.source import Span
 
-SETTING = Site("a setting", state=False)
-SIZE = Site("the size of a sort", state=False)
+SETTING = ExpressionSite("a setting", state=False)
+SIZE = ExpressionSite("the size of a sort", state=False)
 
 FIXED = "parameters"
 """The name of the state group for the parameters that a proof turns into variables."""

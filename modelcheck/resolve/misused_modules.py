@@ -13,7 +13,7 @@ from attrs import evolve
 
 from modelcheck.diagnostics import Diagnostic, Label, Severity
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import Part, parts_of
+from modelcheck.resolve.declarations.parts import ModuleUse, parts_of
 from modelcheck.resolve.symbols.names import FormEntity, Module, TypeEntity
 from modelcheck.source import Span
 
@@ -46,7 +46,7 @@ def one_for_each_use(found: Sequence[Diagnostic], user: Module) -> list[Diagnost
 
 
 def _one_for_each_missing_import(
-    found: Sequence[Diagnostic], tops: Sequence[Part], user: Module
+    found: Sequence[Diagnostic], tops: Sequence[ModuleUse], user: Module
 ) -> Iterator[Diagnostic]:
     """Yield the diagnostics, with one error for each type of a library that is not imported."""
     libraries = [part.template.module for part in tops if part.template.module is not user]
@@ -73,7 +73,7 @@ def _unknown_modules(errors: Sequence[Diagnostic], file: tree.File) -> list[Diag
 
 
 def _errors_of(
-    part: Part, tops: Sequence[Part], errors: Sequence[Diagnostic], user: Module
+    part: ModuleUse, tops: Sequence[ModuleUse], errors: Sequence[Diagnostic], user: Module
 ) -> list[Diagnostic]:
     """Return the errors in the text of a `use`, or else the first one inside its module."""
     if in_use := [each for each in errors if _is_in(each, part.use.span)]:
@@ -85,7 +85,7 @@ def _errors_of(
     return [] if first is None else [_moved(first, part, user)]
 
 
-def _user_of(error: Diagnostic, tops: Sequence[Part], user: Module) -> Part | None:
+def _user_of(error: Diagnostic, tops: Sequence[ModuleUse], user: Module) -> ModuleUse | None:
     """Return the `use` of the imported module that an error is in; None for other errors."""
     if error.primary is None or error.primary.span.source is user.source:
         return None
@@ -99,7 +99,7 @@ def _user_of(error: Diagnostic, tops: Sequence[Part], user: Module) -> Part | No
     return next(iter(named or candidates), None)
 
 
-def _moved(error: Diagnostic, part: Part, user: Module) -> Diagnostic:
+def _moved(error: Diagnostic, part: ModuleUse, user: Module) -> Diagnostic:
     """Move an error from inside a module to the user's line that causes it."""
     assert error.primary is not None
     inside = Label(error.primary.span, "in the module")
@@ -118,7 +118,7 @@ def _moved(error: Diagnostic, part: Part, user: Module) -> Diagnostic:
     )
 
 
-def _argument_in(span: Span, part: Part) -> tree.Binding | None:
+def _argument_in(span: Span, part: ModuleUse) -> tree.Binding | None:
     """Return the argument for the one parameter that the module mentions at `span`, if any."""
     nodes = (each for each in tree.nodes(part.members) if span.contains(each.span))
     names = {

@@ -22,9 +22,9 @@ from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.constructors import number_of
 from modelcheck.resolve.instantiate import stems
 from modelcheck.resolve.symbols.names import SortEntity
-from modelcheck.resolve.symbols.scope import Bound, Lets, Scope, Site, wrap
+from modelcheck.resolve.symbols.scope import Bound, ExpressionSite, Lets, Scope, wrap
 
-SCENARIO = Site("a scenario", ghosts=True)
+SCENARIO = ExpressionSite("a scenario", ghosts=True)
 
 
 def scenarios_of(check: tree.Check, protocol: Protocol) -> tuple[Scenario, ...]:

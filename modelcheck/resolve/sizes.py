@@ -10,7 +10,7 @@ from modelcheck.model.model import Growth, Model
 from modelcheck.model.settings import Settings
 from modelcheck.model.types import Sort
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import Part, parts_of
+from modelcheck.resolve.declarations.parts import ModuleUse, parts_of
 from modelcheck.resolve.instantiate import Closing
 from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, TypeEntity
 from modelcheck.resolve.upper_bounds import upper_bounds
@@ -84,7 +84,7 @@ def size_names(module: Module, ranges: bool) -> set[str]:
     waiting = _bounds(module.file)
     if ranges:
         waiting += (e.high for e in tree.nodes(module.file) if isinstance(e, tree.RangeType))
-    passed = defaultdict[Part | None, list[tree.Node]](list, {None: waiting})
+    passed = defaultdict[ModuleUse | None, list[tree.Node]](list, {None: waiting})
     for part in reversed(parts_of(module)):  # inner modules pass arguments on to outer ones
         used_lets = (
             e for e in part.members if isinstance(e, tree.Let) and e.name.name in names_in(waiting)

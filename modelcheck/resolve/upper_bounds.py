@@ -15,11 +15,11 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import Part
+from modelcheck.resolve.declarations.parts import ModuleUse
 
 
 def upper_bounds(
-    declarations: Sequence[tree.Node], parts: Sequence[Part], derived: Mapping[str, tree.Term]
+    declarations: Sequence[tree.Node], parts: Sequence[ModuleUse], derived: Mapping[str, tree.Term]
 ) -> set[str]:
     """Return the parameters that, when raised, widen a type or constraint or only weaken guards.
 

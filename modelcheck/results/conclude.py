@@ -18,7 +18,7 @@ from modelcheck.results.expectations import check_expectations
 from modelcheck.results.notes import note
 from modelcheck.results.outcome import KINDS, Outcome, PropertyKind, PropertyResult, Stats, Verdict
 from modelcheck.results.progress import Snapshot
-from modelcheck.results.reasons import Reason, Stopped, Undecided
+from modelcheck.results.reasons import Reason, Stopped, UndecidedReason
 
 
 def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
@@ -30,7 +30,7 @@ def why_open(complete: bool, limits: Sequence[Stop]) -> Reason | None:
         return None
     if limits:
         return Stopped(tuple(limits))
-    return Undecided.ENDED_EARLY
+    return UndecidedReason.ENDED_EARLY
 
 
 def conclude(

@@ -41,7 +41,7 @@ NOT_TAKEN = -1
 
 
 @define(eq=False)
-class Graph:
+class StateGraph:
     """An explicit state graph, stored as parallel lists that are indexed by state number.
 
     states  by number; in a graph made from another, several may be equal

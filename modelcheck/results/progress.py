@@ -21,7 +21,7 @@ from modelcheck.model.model import (
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.expectations import all_decided, foresees, should_hold
 from modelcheck.results.outcome import KINDS, Machines, PropertyKind, PropertyResult, Verdict
-from modelcheck.results.reasons import Reason, Undecided
+from modelcheck.results.reasons import Reason, UndecidedReason
 
 _BETWEEN_REPORTS_SECONDS = 0.1
 
@@ -169,8 +169,8 @@ class Watch:
     def refined(self, reason: Reason | None) -> Reason | None:
         """Return why the search has left properties undecided, given the result of `why_open`."""
         is_decided = self.is_enough(lambda name: self._steps(name) is not None)
-        if reason is Undecided.ENDED_EARLY and self.has_failed() and not is_decided:
-            return Undecided.CHECK_FAILED
+        if reason is UndecidedReason.ENDED_EARLY and self.has_failed() and not is_decided:
+            return UndecidedReason.CHECK_FAILED
         return reason
 
     @property

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TypeAlias
 
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.rank import Condition
+from modelcheck.model.rank import RankObligation
 from modelcheck.model.variables import Variable
 
 
@@ -71,7 +71,7 @@ class InitialValue:
 class RankCondition:
     """Query subject: one condition of the proof rule for ranking functions."""
 
-    condition: Condition
+    condition: RankObligation
 
     def __str__(self) -> str:
         condition = self.condition

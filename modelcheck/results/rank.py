@@ -5,8 +5,8 @@ from __future__ import annotations
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action
 from modelcheck.model.rank import (
-    Condition,
     Ranking,
+    RankObligation,
 )
 from modelcheck.model.terms import Term
 from modelcheck.model.values import Binding, Value
@@ -24,7 +24,7 @@ class FailedCondition:
              arguments
     """
 
-    condition: Condition
+    condition: RankObligation
     ranking: Ranking
     binding: Binding
     about: Term | None

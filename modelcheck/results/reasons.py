@@ -14,7 +14,7 @@ from modelcheck.model.limits import Stop
 # --- why a property is undecided -----------------------------------------------------
 
 
-class Undecided(Enum):
+class UndecidedReason(Enum):
     """The reasons for an undecided verdict that have no details."""
 
     ENDED_EARLY = auto()
@@ -192,7 +192,7 @@ class AbstractLiveness:
 
 
 Reason: TypeAlias = (
-    Undecided
+    UndecidedReason
     | Stopped
     | NeedsOneMachine
     | NeedsAllInMemory

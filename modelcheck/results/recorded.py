@@ -24,7 +24,7 @@ class Entry:
 
 
 @frozen
-class Run:
+class RecordedRun:
     """The recorded verdict for one property, with its counterexample or witness trace.
 
     trace  empty if it has no trace
@@ -63,7 +63,7 @@ class Recorded:
     about: str
     check: str
     story: str
-    runs: tuple[Run, ...]
+    runs: tuple[RecordedRun, ...]
     is_local: bool = False
 
 

@@ -38,7 +38,7 @@ _T = TypeVar("_T")
 
 
 @frozen(eq=False)
-class Point:
+class SymbolicState:
     """A symbolic state: an arbitrary one, or the result of a step from an arbitrary one.
 
     name    distinguishes it from the other states of a query
@@ -51,12 +51,12 @@ class Point:
 
 
 @frozen(eq=False)
-class Step:
+class SymbolicStep:
     """A transition with the states before and after it."""
 
     transition: Transition
-    before: Point
-    after: Point
+    before: SymbolicState
+    after: SymbolicState
 
 
 class Encoding:
@@ -108,7 +108,7 @@ class Encoding:
             space.ranges = self._ranges or {}
             with name_scope(label):
                 value = build(System(self.proof.model, self.strict, space))
-            if isinstance(value, Point) and self._ranges is not None:
+            if isinstance(value, SymbolicState) and self._ranges is not None:
                 self._ranges |= ranges_in(self.proof.model, value.values)
             self._pieces[label, code] = value, space.sets
         return self._pieces[label, code]
@@ -123,7 +123,7 @@ class Encoder:
     """
 
     encoding: Encoding
-    states: tuple[Point, ...] = ()
+    states: tuple[SymbolicState, ...] = ()
     _assertions: list[Expr] = Factory(list)
     _sets: dict[FiniteSets, None] = Factory(dict)
 
@@ -146,7 +146,7 @@ class Encoder:
 
     # --- states ---
 
-    def add_state(self) -> Point:
+    def add_state(self) -> SymbolicState:
         """Append an arbitrary state to `states`, assert its types, and return it.
 
         The axioms read only what no step changes, so they are asserted of the first state alone.
@@ -154,7 +154,7 @@ class Encoder:
         proof = self.encoding.proof
         number = len(self.states)
         name = f"s{number or ''}"
-        state = self._piece(name, None, lambda system: Point(name, system.state(name)))
+        state = self._piece(name, None, lambda system: SymbolicState(name, system.state(name)))
 
         def allowed(system: System) -> list[Expr]:
             if number > 0:
@@ -169,11 +169,11 @@ class Encoder:
         self.states += (state,)
         return state
 
-    def is_initial(self, state: Point) -> Expr:
+    def is_initial(self, state: SymbolicState) -> Expr:
         """Build the formula that an arbitrary state is initial."""
         return self._piece(f"{state.name} initial", None, lambda s: s.initial(state.values)[0])
 
-    def init_fails(self, state: Point) -> Expr:
+    def init_fails(self, state: SymbolicState) -> Expr:
         """Build the formula that `init` has a runtime error in an arbitrary state."""
 
         def build(system: System) -> Expr:
@@ -181,11 +181,11 @@ class Encoder:
 
         return self._piece(f"{state.name} init fails", None, build)
 
-    def within_capacities(self, state: Point) -> Expr:
+    def within_capacities(self, state: SymbolicState) -> Expr:
         """Build `System.within_capacities` of an arbitrary state."""
         return self._piece(f"{state.name} fits", None, lambda s: s.within_capacities(state.values))
 
-    def holds(self, line: Term, state: Point, assumed: bool = False) -> Expr:
+    def holds(self, line: Term, state: SymbolicState, assumed: bool = False) -> Expr:
         """Build `System.holds` of one line of an invariant."""
         label = f"{state.name} {'assumes' if assumed else 'has'} "
         code = digest(line)
@@ -201,7 +201,9 @@ class Encoder:
 
     # --- steps ---
 
-    def steps(self, action: Action, state: Point, *, strict: bool = False) -> list[Step]:
+    def steps(
+        self, action: Action, state: SymbolicState, *, strict: bool = False
+    ) -> list[SymbolicStep]:
         """Return the steps of an action from an arbitrary state.
 
         strict  whether they must know every runtime error, even if the encoding is not strict
@@ -210,16 +212,16 @@ class Encoder:
         label = f"{state.name} {'strict ' * strict}step {action.name}"
         code = digest(action)
 
-        def build(system: System) -> list[Step]:
+        def build(system: System) -> list[SymbolicStep]:
             transitions = evolve(system, strict=strict).steps_of(action, state.values)
             return [
-                Step(each, state, Point(f"{label} {number}", each.after, code))
+                SymbolicStep(each, state, SymbolicState(f"{label} {number}", each.after, code))
                 for number, each in enumerate(transitions)
             ]
 
         return self._piece(label, code, build)
 
-    def may_change(self, step: Step, line: Term) -> bool:
+    def may_change(self, step: SymbolicStep, line: Term) -> bool:
         """Return false if the step writes no variable that the line of an invariant reads.
 
         The line then has the same value, or the same runtime error, before and after the step,
@@ -229,7 +231,7 @@ class Encoder:
         before, after = step.before.values, step.after.values
         return any(after[each] is not before[each] for each in self.encoding.reads(line))
 
-    def step_holds(self, each: StepProperty, line: int, step: Step) -> Expr:
+    def step_holds(self, each: StepProperty, line: int, step: SymbolicStep) -> Expr:
         """Build `System.step_holds`."""
         code = digest(each)
         return self._piece(

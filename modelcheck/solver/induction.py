@@ -19,7 +19,7 @@ from modelcheck.model.proof import (
 )
 from modelcheck.model.terms import Term
 from modelcheck.results.query_subject import BaseCase, BaseStep, Consequence, InductiveStep, Subject
-from modelcheck.solver.encoder import Encoder, Encoding, Point, Step
+from modelcheck.solver.encoder import Encoder, Encoding, SymbolicState, SymbolicStep
 from modelcheck.solver.formulas.algebra import (
     TRUTH,
     Expr,
@@ -65,7 +65,7 @@ class Induction:
     strict: bool = False
     memory: Memory | None = None
     slots: int | None = None
-    _stepping: dict[str, tuple[Encoder, dict[Step, Expr]]] = field(factory=dict, init=False)
+    _stepping: dict[str, tuple[Encoder, dict[SymbolicStep, Expr]]] = field(factory=dict, init=False)
 
     @property
     def invariants(self) -> tuple[Invariant, ...]:
@@ -226,12 +226,12 @@ class Induction:
             _assume_after(run, {e: chosen[e] for _, e in ends}, each.parts[:line])
         return _situation(run, about, each, line, ends)
 
-    def _take_one_of(self, run: Encoder, steps: Sequence[Step]) -> dict[Step, Expr]:
+    def _take_one_of(self, run: Encoder, steps: Sequence[SymbolicStep]) -> dict[SymbolicStep, Expr]:
         """Return for each step a formula that implies that it is taken.
 
         The invariants proved earlier then hold after it. They must be asserted before it.
         """
-        chosen: dict[Step, Expr] = {
+        chosen: dict[SymbolicStep, Expr] = {
             each: len(steps) == 1 or applied(f"{each.after.name} is taken", TRUTH, ())
             for each in steps
         }
@@ -241,7 +241,11 @@ class Induction:
 
 
 def _situation(
-    run: Encoder, about: Subject, each: Goal, line: int, ends: Sequence[tuple[Expr, Step | None]]
+    run: Encoder,
+    about: Subject,
+    each: Goal,
+    line: int,
+    ends: Sequence[tuple[Expr, SymbolicStep | None]],
 ) -> Situation:
     """Build the query whether one of the `ends` is possible: violations, with their steps."""
     query = run.query(about, each.name, line, some(fails for fails, _ in ends))
@@ -257,12 +261,12 @@ def _lines(goals: Iterable[Goal]) -> Iterator[tuple[Goal, int]]:
     return ((each, line) for each in goals for line in range(line_count(each)))
 
 
-def _steps(run: Encoder, actions: Iterable[Action], state: Point) -> list[Step]:
+def _steps(run: Encoder, actions: Iterable[Action], state: SymbolicState) -> list[SymbolicStep]:
     steps = (step for action in actions for step in run.steps(action, state))
     return [each for each in steps if each.transition.taken is not False]
 
 
-def _assume_after(run: Encoder, chosen: dict[Step, Expr], lines: Iterable[Term]) -> None:
+def _assume_after(run: Encoder, chosen: dict[SymbolicStep, Expr], lines: Iterable[Term]) -> None:
     """Assert that lines, which are asserted before the steps, hold after a chosen one."""
     for line in lines:
         changing = (each for each in chosen if run.may_change(each, line))
@@ -271,14 +275,14 @@ def _assume_after(run: Encoder, chosen: dict[Step, Expr], lines: Iterable[Term])
         )
 
 
-def _violates(run: Encoder, step: Step, each: Invariant | StepProperty, line: int) -> Expr:
+def _violates(run: Encoder, step: SymbolicStep, each: Invariant | StepProperty, line: int) -> Expr:
     if isinstance(each, Invariant):
         return broken(run, each.parts[line], step.after)
     fails: Expr = negated(run.step_holds(each, line, step))
     return fails
 
 
-def _errors(run: Encoder, actions: Iterable[Action]) -> list[tuple[Expr, Step]]:
+def _errors(run: Encoder, actions: Iterable[Action]) -> list[tuple[Expr, SymbolicStep]]:
     """List the steps after the run that may have a runtime error, each with its condition."""
     last = run.states[-1]
     steps = (step for action in actions for step in run.steps(action, last, strict=True))
@@ -305,7 +309,7 @@ def _false_at_end(about: Subject, run: Encoder, each: Invariant, line: int) -> S
     return _situation(run, about, each, line, [(fails, None)])
 
 
-def broken(run: Encoder, line: Term, state: Point) -> Expr:
+def broken(run: Encoder, line: Term, state: SymbolicState) -> Expr:
     """Build the formula that a line is false or undefined in the state."""
     fails: Expr = negated(run.holds(line, state))
     return fails

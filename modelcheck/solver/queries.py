@@ -54,7 +54,7 @@ _OF_MODELS = _shared(z3.Context())
 constants, so a model in the main context would change the solver's work on all later queries."""
 
 
-class Effort(Enum):
+class SolverEffort(Enum):
     """Which of the solver's strategies `ask` tries, by the names of their groups."""
 
     LITTLE = ("quick",)
@@ -94,7 +94,7 @@ class ProofOptions:
     pdr_seconds: float = 120.0
     self_check: bool = True
     memory: Memory | None = field(default=None, eq=False)
-    effort: Effort = Effort.ALL
+    effort: SolverEffort = SolverEffort.ALL
 
     def within(self, seconds: float | None) -> ProofOptions:
         """Return a copy whose overall deadline is at most `seconds` from now."""

@@ -14,7 +14,7 @@ from modelcheck.native.options import Hunting, SearchOptions
 from modelcheck.native.simulation.simulate import SimulationOptions
 from modelcheck.reference.replay import replay
 from modelcheck.results.outcome import VIOLATED, Verdict
-from modelcheck.results.reasons import Undecided
+from modelcheck.results.reasons import UndecidedReason
 from modelcheck.running.search import search
 from modelcheck.running.simulation import run_simulation
 from tests.differential.liveness.check_lasso import complaint
@@ -72,8 +72,8 @@ def compare_hunt(seed: int) -> int:
     for ours in hunted:
         theirs = right[ours.name]
         is_excused = right.limits or theirs.reason in (
-            Undecided.NO_VALUE,
-            Undecided.CAPACITY_UNKNOWN,
+            UndecidedReason.NO_VALUE,
+            UndecidedReason.CAPACITY_UNKNOWN,
         )
         assert theirs.verdict in VIOLATED or is_excused, (seed, ours.name)
     return len(hunted)

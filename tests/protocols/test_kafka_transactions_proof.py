@@ -20,7 +20,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.outcome import Verdict
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Effort, ProofOptions, ask
+from modelcheck.solver.queries import ProofOptions, SolverEffort, ask
 from modelcheck.source import Source
 from tests.searching import plain_search
 
@@ -129,4 +129,6 @@ def test_without_its_safeguard_a_step_is_not_proved(variant: Variant) -> None:
     induction = induction_of(name, evolve(proof, model=evolve(proof.model, actions=actions)))
     queries = (each for each in induction.queries() if each.name == name)
 
-    assert any(ask(each, ProofOptions(effort=Effort.LITTLE)).status != "unsat" for each in queries)
+    assert any(
+        ask(each, ProofOptions(effort=SolverEffort.LITTLE)).status != "unsat" for each in queries
+    )

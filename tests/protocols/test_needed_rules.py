@@ -27,7 +27,7 @@ from modelcheck.results.proof import ProofVerdict
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.running.proofs import run_proofs
 from modelcheck.solver.induction import Induction
-from modelcheck.solver.queries import Effort, ProofOptions, ask
+from modelcheck.solver.queries import ProofOptions, SolverEffort, ask
 from tests import declared
 
 from .mechanisms import ROOT, shipped_protocol
@@ -134,7 +134,7 @@ def test_the_solver_needs_each_rule_of_zab(rule: str) -> None:
     situation = induction.situation_of(InductiveStep(action), lemma, line)
 
     assert situation is not None
-    assert ask(situation.query, ProofOptions(effort=Effort.LITTLE)).status != "unsat"
+    assert ask(situation.query, ProofOptions(effort=SolverEffort.LITTLE)).status != "unsat"
 
 
 @pytest.mark.nightly

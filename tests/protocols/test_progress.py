@@ -15,7 +15,7 @@ from modelcheck.model.model import Invariant, Liveness
 from modelcheck.model.settings import Settings, SettingValue
 from modelcheck.resolve.proof import open_proof
 from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.solver.queries import Effort, ProofOptions, ask
+from modelcheck.solver.queries import ProofOptions, SolverEffort, ask
 from modelcheck.solver.rank.conditions import Conditions
 from modelcheck.solver.rank.prover import STUCK
 from tests.searching import plain_search
@@ -125,7 +125,9 @@ def test_a_proof_by_rank_needs_each_fair_mark(model: str) -> None:
     def is_proved_with(fair: set[str]) -> bool:
         query = conditions.query(STUCK, tuple((name, level) for name in sorted(fair)))
         assert query is not None
-        return ask(query, ProofOptions(seconds=120.0, effort=Effort.BOUNDED)).status == "unsat"
+        return (
+            ask(query, ProofOptions(seconds=120.0, effort=SolverEffort.BOUNDED)).status == "unsat"
+        )
 
     assert is_proved_with(conditions.lowering)
     assert [e for e in conditions.lowering if is_proved_with(conditions.lowering - {e})] == []

@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from modelcheck.browse.site import Site
+from modelcheck.browse.site import Website
 from modelcheck.conformance.drive.adapters.skeleton import skeleton
 from modelcheck.loading import loader
 from modelcheck.lsp.completion import complete
@@ -63,7 +63,7 @@ def test_an_adapter_is_not_asked_for_private_variables_or_fresh_values() -> None
 
 def test_browse_takes_steps_by_their_paths_and_hides_private_variables() -> None:
     steps = "worker.save.read(w1)|worker.save.commit(w1)|inspect(w2)|crash_janitor"
-    site = Site([MODEL], plain_search)
+    site = Website([MODEL], plain_search)
     (name,) = site._paths
     page = site.answer("run", urlencode({"file": name, "check": "small", "then": steps}))
     assert page is not None

@@ -20,7 +20,7 @@ from modelcheck.auditing.mutation.evidence import Evidence, MutantRecord
 from modelcheck.auditing.mutation.mutants import Mutation
 from modelcheck.auditing.mutation.result import MutantVerdict
 from modelcheck.auditing.mutation.targets import Targets
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.result import Audit
 from modelcheck.lazy_attrs import frozen
 from modelcheck.lint.accepted import acceptance_of
@@ -33,7 +33,7 @@ _FEWEST_SAMPLES = 6
 """At least this many larger instances are sampled, if so many are too large to search."""
 
 
-class Method(Enum):
+class SearchPurpose(Enum):
     """What a search is to find out."""
 
     TRIAL = auto()
@@ -53,11 +53,11 @@ class Method(Enum):
 
 
 @frozen
-class Search:
+class AwaitedSearch:
     """A search of a mutant in a target. `mutant` is an index, or None for the protocol."""
 
-    method: Method
-    target: Target
+    method: SearchPurpose
+    target: MutationTarget
     mutant: int | None = None
 
 
@@ -76,7 +76,7 @@ class Need(IntEnum):
     """A finding depends on the result of this very search. The allowance does not apply."""
 
 
-_Awaited: TypeAlias = Iterator[tuple[Search, Need]]
+_Awaited: TypeAlias = Iterator[tuple[AwaitedSearch, Need]]
 
 
 class PossibleFindings:
@@ -91,7 +91,7 @@ class PossibleFindings:
         self, audit: Audit, targets: Targets, must_fail: list[list[str]], evidence: Evidence
     ) -> None:
         self.evidence = evidence
-        self.made: set[Search] = set()
+        self.made: set[AwaitedSearch] = set()
         self._audit = audit
         self._targets = targets
         self._must_fail = must_fail
@@ -119,7 +119,7 @@ class PossibleFindings:
             record = self._records[index]
             is_needed = self.needs_a_verdict(record) or record.mutant in self._decisive
             for search in self._next(self._for_survivor(index)):
-                is_optional = search.method is Method.TRIAL and not is_needed
+                is_optional = search.method is SearchPurpose.TRIAL and not is_needed
                 yield search, Need.REMARK if is_optional else Need.VERDICT
         yield from self._for_never_broken(mutants)
         if self._audit.is_whole:
@@ -163,20 +163,20 @@ class PossibleFindings:
 
     # --- `survivor`, `unneeded-rule` and `idle-rule` ---
 
-    def _for_survivor(self, index: int) -> Iterator[Search]:
+    def _for_survivor(self, index: int) -> Iterator[AwaitedSearch]:
         """Yield, in order, the searches that a mutant must pass before it is reported."""
         record = self._records[index]
         mutant = record.mutant
         yield from self._trials(index, self._targets.main)
         if record.has_passed:
-            yield Search(Method.COMPARISON, self._targets.main[0], index)
+            yield AwaitedSearch(SearchPurpose.COMPARISON, self._targets.main[0], index)
         if mutant.environment or not self.needs_a_verdict(record):
             return
         is_different = record.has_passed and record.is_equivalent is False
         if is_different and not record.lost_failures and mutant.kind is not Mutation.FAIRNESS:
             for control in self._targets.controls:
                 if not (mutant.adds_steps and control.is_monotone):
-                    yield Search(Method.EXPECTED_FAILURES, control.target, index)
+                    yield AwaitedSearch(SearchPurpose.EXPECTED_FAILURES, control.target, index)
         if record.larger_violation is not None:
             is_reported = acceptance_of("check-too-small", mutant.span) is None
         else:
@@ -199,7 +199,7 @@ class PossibleFindings:
             if record.mutant in self._accepted or has_control(rule, self._audit.outcomes):
                 continue
             searches = (
-                Search(Method.LONGER_TRIAL, target, index)
+                AwaitedSearch(SearchPurpose.LONGER_TRIAL, target, index)
                 for target in self._without_lemmas
                 if (trial := record.trials.get(target.check)) is None or trial.open
             )
@@ -219,13 +219,15 @@ class PossibleFindings:
                 awaited += ((each, Need.DOUBT) for each in searches)
         yield from awaited or self._other_constants(claiming)
 
-    def _other_constants(self, targets: Sequence[Target]) -> _Awaited:
+    def _other_constants(self, targets: Sequence[MutationTarget]) -> _Awaited:
         """Yield the last attempts to violate a property: the mutants that write wrong constants."""
         for index in self._constants:
-            searches = (Search(Method.ALL_VIOLATIONS, each, index) for each in targets)
+            searches = (
+                AwaitedSearch(SearchPurpose.ALL_VIOLATIONS, each, index) for each in targets
+            )
             yield from ((each, Need.DOUBT) for each in self._next(searches))
 
-    def _repeated(self, target: Target, wanted: frozenset[str]) -> list[Search]:
+    def _repeated(self, target: MutationTarget, wanted: frozenset[str]) -> list[AwaitedSearch]:
         """Search noticed mutants again, for the properties on which they have no verdict.
 
         A mutant is not searched further once a check has noticed it. But a property that only a
@@ -241,7 +243,7 @@ class PossibleFindings:
 
         # Those that must be compiled one by one come last.
         indexes = sorted(self._records, key=lambda index: not self._records[index].can_share)
-        searches = [Search(Method.ALL_VIOLATIONS, target, index) for index in indexes]
+        searches = [AwaitedSearch(SearchPurpose.ALL_VIOLATIONS, target, index) for index in indexes]
         waiting = [
             search
             for index, search in zip(indexes, searches, strict=True)
@@ -263,7 +265,7 @@ class PossibleFindings:
         # The trials of the mutants that need a verdict have had the highest limit already.
         longer = {
             index: [
-                Search(Method.LONGER_TRIAL, target, index)
+                AwaitedSearch(SearchPurpose.LONGER_TRIAL, target, index)
                 for target in self._targets.main
                 if (trial := record.trials.get(target.check)) is not None and trial.open
             ]
@@ -294,22 +296,22 @@ class PossibleFindings:
         ]
 
     def _for_check_too_small(self) -> _Awaited:
-        searches = (Search(Method.PROTOCOL, each) for each in self.evidence.instances)
+        searches = (AwaitedSearch(SearchPurpose.PROTOCOL, each) for each in self.evidence.instances)
         yield from ((each, Need.INSTANCE) for each in searches if each not in self.made)
         yield from ((each, Need.VERDICT) for each in self._samples() if each not in self.made)
         mutants = self.for_larger_instances()
         for target in self.evidence.larger.values():
-            trials = (Search(Method.TRIAL, target, index) for index in mutants)
+            trials = (AwaitedSearch(SearchPurpose.TRIAL, target, index) for index in mutants)
             yield from ((each, Need.SIZES) for each in trials if each not in self.made)
 
-    def _samples(self) -> list[Search]:
+    def _samples(self) -> list[AwaitedSearch]:
         """Choose the larger instances that are sampled, of those in which no search has finished.
 
         Each must be compiled, and a file may have dozens. So a default audit takes, for each sort
         and parameter, the instance that raises it highest, and others only if these are few.
         """
         searches = [
-            Search(Method.SAMPLE, target)
+            AwaitedSearch(SearchPurpose.SAMPLE, target)
             for target, instance in self.evidence.instances.items()
             if instance.needs_a_sample or instance.runs
         ]
@@ -322,21 +324,25 @@ class PossibleFindings:
 
     # --- shared ---
 
-    def _next(self, searches: Iterable[Search]) -> Iterator[Search]:
+    def _next(self, searches: Iterable[AwaitedSearch]) -> Iterator[AwaitedSearch]:
         """Yield the first of these searches that has not been made, if there is one."""
         return islice((each for each in searches if each not in self.made), 1)
 
-    def _to_refute(self, mutants: Iterable[int], targets: Collection[Target]) -> _Awaited:
+    def _to_refute(self, mutants: Iterable[int], targets: Collection[MutationTarget]) -> _Awaited:
         """Yield the next trial in these targets of each mutant that no check has noticed."""
         for index in mutants:
             yield from ((each, Need.DOUBT) for each in self._next(self._trials(index, targets)))
 
-    def _trials(self, index: int, targets: Iterable[Target]) -> list[Search]:
+    def _trials(self, index: int, targets: Iterable[MutationTarget]) -> list[AwaitedSearch]:
         """The trials in these targets that a mutant lacks; none if a check has settled it."""
         record = self._records[index]
         if self._is_settled(record):
             return []
-        return [Search(Method.TRIAL, e, index) for e in targets if e.check not in record.trials]
+        return [
+            AwaitedSearch(SearchPurpose.TRIAL, e, index)
+            for e in targets
+            if e.check not in record.trials
+        ]
 
     def _is_settled(self, record: MutantRecord) -> bool:
         """Return true if a mutant needs no trial in further checks."""

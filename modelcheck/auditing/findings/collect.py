@@ -25,10 +25,10 @@ from modelcheck.auditing.guarantees import violated
 from modelcheck.auditing.mutation.controls import has_control
 from modelcheck.auditing.mutation.mutants import Mutant
 from modelcheck.auditing.mutation.result import (
+    CheckViolation,
     LargerInstance,
     MutantResult,
     MutantVerdict,
-    Violation,
 )
 from modelcheck.auditing.phrases import command_for, sizes_text, violation_text
 from modelcheck.auditing.result import Audit, Finding
@@ -255,7 +255,9 @@ def _needed_only_in_a_control(audit: Audit, mutant: Mutant) -> Diagnostic | None
                     "check-too-small",
                     f"no check that must hold would notice the loss of the rule `{rule}`",
                     Label(one_line(mutant.span)),
-                    notes=(f"without it, {violation_text(Violation.of(each, name))} in `{name}`",),
+                    notes=(
+                        f"without it, {violation_text(CheckViolation.of(each, name))} in `{name}`",
+                    ),
                     help=(f"add a check like `{name}` that has `with {rule}` and `expect holds`",),
                 )
     return None
@@ -324,7 +326,7 @@ def _failing_instances(audit: Audit) -> Iterator[Diagnostic]:
 
 def _not_in_a_check(
     larger: LargerInstance, settings: Settings, audit: Audit
-) -> Iterator[Violation]:
+) -> Iterator[CheckViolation]:
     """The violations of an instance that the file does not already show at the raised sizes.
 
     A check shows one if it differs from the instance at most in other sizes and in its faults.

@@ -19,7 +19,7 @@ from modelcheck.auditing import guarantees
 from modelcheck.auditing.mutation.controls import controls_of
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation, code_of
 from modelcheck.auditing.mutation.searcher import MutantSearcher
-from modelcheck.auditing.mutation.trials import Effort, Target
+from modelcheck.auditing.mutation.trials import MutantEffort, MutationTarget
 from modelcheck.auditing.result import Audit
 from modelcheck.diagnostics import SpecError
 from modelcheck.lazy_attrs import frozen
@@ -47,7 +47,7 @@ class LostEffect:
 
 
 def lost_effect(
-    searcher: MutantSearcher, audit: Audit, targets: Sequence[Target]
+    searcher: MutantSearcher, audit: Audit, targets: Sequence[MutationTarget]
 ) -> LostEffect | None:
     """Return a dropped update that deletes the main effect of the design, or None.
 
@@ -182,7 +182,7 @@ def _well_typed(searcher: MutantSearcher, conditions: Sequence[str]) -> dict[str
 
 def _lost_goals(
     searcher: MutantSearcher,
-    targets: Sequence[Target],
+    targets: Sequence[MutationTarget],
     mutants: Sequence[int],
     goals: dict[str, tree.Reachable],
 ) -> tuple[list[str], dict[int, set[str]]]:
@@ -201,7 +201,7 @@ def _lost_goals(
         with_goals = evolve(target, claims=target.claims.union(reached if target.claims else ()))
         group = tuple(lost)
         for index in group:
-            trial = extended.trial(index, with_goals, group, Effort.ALL)
+            trial = extended.trial(index, with_goals, group, MutantEffort.ALL)
             if target.claims:
                 lost[index] &= {each.name for each in trial.violations}
             if trial.errors or trial.open or not trial.violates_only(texts) or not lost[index]:
@@ -209,7 +209,7 @@ def _lost_goals(
     return [texts[e] for e in reached], {i: {texts[e] for e in lost[i]} for i in lost}
 
 
-def _reached(searcher: MutantSearcher, target: Target, goals: Sequence[str]) -> list[str]:
+def _reached(searcher: MutantSearcher, target: MutationTarget, goals: Sequence[str]) -> list[str]:
     """Those of the named goals that the protocol is seen to reach in a check."""
     try:
         outcome = searcher.decide(searcher.check_of(None, target), goals)

@@ -23,7 +23,7 @@ from attrs import evolve
 
 from modelcheck.auditing.bounds import with_fixed_bounds
 from modelcheck.auditing.findings.declarations import finding
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import frozen
@@ -71,7 +71,7 @@ class _Stronger:
 
 
 def weak_properties(
-    searcher: Searcher, targets: Sequence[Target]
+    searcher: Searcher, targets: Sequence[MutationTarget]
 ) -> tuple[list[Diagnostic], list[Diagnostic]]:
     """Return a finding for each alternative without which its property holds in all targets.
 
@@ -206,7 +206,7 @@ def _is_well_typed(file: File, copies: Sequence[_Stronger]) -> bool:
 
 
 def _hold_in(
-    searcher: Searcher, target: Target, copies: list[_Stronger]
+    searcher: Searcher, target: MutationTarget, copies: list[_Stronger]
 ) -> dict[_Stronger, bool | None]:
     """Whether a check would pass with each property; None if the search lacked memory or time."""
     if searcher.is_over():
@@ -226,7 +226,7 @@ def _hold_in(
 
 
 def _follows_from_others(
-    searcher: Searcher, targets: Sequence[Target], copy: _Stronger
+    searcher: Searcher, targets: Sequence[MutationTarget], copy: _Stronger
 ) -> bool | None:
     """Return true if, in each check, the other invariants make a property imply its stronger copy.
 
@@ -240,7 +240,7 @@ def _follows_from_others(
         return False
     from modelcheck.solver.implication import follows  # most audits need not load the solver
 
-    def follows_in(target: Target, check: Check) -> bool:
+    def follows_in(target: MutationTarget, check: Check) -> bool:
         # The solver assumes the inferred bounds, and their first guesses are tiny.
         model = with_fixed_bounds(check, {e: AMPLE[e.kind] for e in check.model.inferred}).model
         invariants = {each.name: each for each in model.properties if isinstance(each, Invariant)}

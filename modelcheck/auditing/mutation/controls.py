@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.auditing.mutation.result import Violation
-from modelcheck.auditing.mutation.trials import Target, Trial
+from modelcheck.auditing.mutation.result import CheckViolation
+from modelcheck.auditing.mutation.trials import MutationTarget, Trial
 from modelcheck.checking.allowance import stored_states
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Model
@@ -21,7 +21,7 @@ class Control:
     is_monotone  a mutant that only adds steps keeps all of them
     """
 
-    target: Target
+    target: MutationTarget
     is_monotone: bool
 
 
@@ -33,7 +33,9 @@ def controls_of(outcomes: Sequence[Outcome]) -> list[Control]:
         if expected := [each for each in violated if is_listed(outcome.check, each.name)]:
             names = frozenset(each.name for each in expected)
             states = outcome.stats.distinct
-            target = Target(outcome.check.name, names, states=states, stored=stored_states(outcome))
+            target = MutationTarget(
+                outcome.check.name, names, states=states, stored=stored_states(outcome)
+            )
             controls.append(Control(target, all(e.kind in ("invariant", "step") for e in expected)))
     return controls
 
@@ -43,7 +45,9 @@ def has_control(rule: str, outcomes: Sequence[Outcome]) -> bool:
     return any(rule in outcome.check.model.settings.removed_rules for outcome in outcomes)
 
 
-def trial_by_control(rule: str, target: Target, outcomes: Sequence[Outcome]) -> Trial | None:
+def trial_by_control(
+    rule: str, target: MutationTarget, outcomes: Sequence[Outcome]
+) -> Trial | None:
     """Return the trial of the mutant without a rule, if a control already shows a violation.
 
     The control must be the target without the rule, with at most as many faults. Its runs are then
@@ -52,7 +56,7 @@ def trial_by_control(rule: str, target: Target, outcomes: Sequence[Outcome]) -> 
     base = next(each.check.model for each in outcomes if each.check.name == target.check)
     for control in (each for each in outcomes if _is_without(rule, each.check.model, base)):
         violations = tuple(
-            Violation.of(result, target.check)
+            CheckViolation.of(result, target.check)
             for result in control.results
             if result.verdict in VIOLATED
             and result.name in target.claims

@@ -21,8 +21,8 @@ from modelcheck.model.stopping import OutOfTime, polling
 from modelcheck.model.terms import Read, Truth
 from modelcheck.model.values import State
 from modelcheck.model.visit import walk
-from modelcheck.native.engine import NotCompiled, OrderMatters, Run
-from modelcheck.native.layout import Layout, Unsupported, layout_of
+from modelcheck.native.engine import NativeRun, NotCompiled, OrderMatters
+from modelcheck.native.layout import StateLayout, Unsupported, layout_of
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search.stepper import Stepper
 from modelcheck.reference.semantics import Semantics
@@ -37,7 +37,7 @@ class PackedStates:
     """States as integers, with the layout that decodes them."""
 
     codes: Sequence[int]
-    layout: Layout
+    layout: StateLayout
 
 
 def reachable_states(check: Check, is_over: Callable[[], bool]) -> PackedStates:
@@ -55,7 +55,7 @@ def reachable_states(check: Check, is_over: Callable[[], bool]) -> PackedStates:
 def _stored_states(check: Check, is_over: Callable[[], bool], *, symmetry: bool) -> PackedStates:
     options = SearchOptions(limits=Limits(), keep_going=True, symmetry=symmetry)
     try:
-        run = Run(check, options, lambda _: is_over())
+        run = NativeRun(check, options, lambda _: is_over())
     except NotCompiled:
         raise OutOfTime from None
     with closing(run):

@@ -8,13 +8,13 @@ from attrs import Factory, evolve
 
 from modelcheck.auditing.mutation.mutants import Mutant
 from modelcheck.auditing.mutation.result import (
+    CheckViolation,
     LargerInstance,
     LargerViolation,
     MutantResult,
     MutantVerdict,
-    Violation,
 )
-from modelcheck.auditing.mutation.trials import Target, Trial
+from modelcheck.auditing.mutation.trials import MutationTarget, Trial
 from modelcheck.lazy_attrs import define
 
 
@@ -34,8 +34,8 @@ class MutantRecord:
     can_share: bool
     trials: dict[str, Trial] = Factory(dict)
     is_equivalent: bool | None = None
-    lost: dict[str, list[Violation] | None] = Factory(dict)
-    larger_trials: dict[Target, Trial] = Factory(dict)
+    lost: dict[str, list[CheckViolation] | None] = Factory(dict)
+    larger_trials: dict[MutationTarget, Trial] = Factory(dict)
 
     @property
     def has_passed(self) -> bool:
@@ -48,7 +48,7 @@ class MutantRecord:
         return {each.name for trial in self.trials.values() for each in trial.violations}
 
     @property
-    def lost_failures(self) -> tuple[Violation, ...]:
+    def lost_failures(self) -> tuple[CheckViolation, ...]:
         """The failures that a check expects, and that it was shown not to have."""
         return tuple(each for lost in self.lost.values() for each in lost or ())
 
@@ -103,8 +103,8 @@ class Evidence:
     """
 
     records: dict[int, MutantRecord]
-    instances: dict[Target, LargerInstance]
-    larger: dict[Target, Target] = Factory(dict)
+    instances: dict[MutationTarget, LargerInstance]
+    larger: dict[MutationTarget, MutationTarget] = Factory(dict)
 
     def violated(self) -> set[str]:
         """Return the names of all that some mutant was seen to violate in the checks."""

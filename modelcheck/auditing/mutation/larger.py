@@ -14,9 +14,9 @@ from itertools import combinations_with_replacement
 from attrs import evolve
 
 from modelcheck.auditing.bounds import Bounds, recording
-from modelcheck.auditing.mutation.result import LargerInstance, Violation
+from modelcheck.auditing.mutation.result import CheckViolation, LargerInstance
 from modelcheck.auditing.mutation.searcher import MutantSearcher
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.settings import AuditSettings
 from modelcheck.checking.allowance import COMPILING, stored_states, work_of
 from modelcheck.checking.simulate import simulate
@@ -35,8 +35,8 @@ _SHORTEST_RUN_LIMIT = 100
 
 
 def larger_instances(
-    searcher: MutantSearcher, targets: Sequence[Target], steps: int
-) -> Iterator[Target]:
+    searcher: MutantSearcher, targets: Sequence[MutationTarget], steps: int
+) -> Iterator[MutationTarget]:
     """Yield each larger instance once, except those that a check of the file already covers.
 
     Each has the claims and the numbers of states of its check, until `search_protocol` knows more.
@@ -56,7 +56,7 @@ def larger_instances(
                 yield evolve(target, sizes=sizes, scenarios=frozenset())
 
 
-def _identity(check: Check, target: Target) -> object:
+def _identity(check: Check, target: MutationTarget) -> object:
     model = check.model
     settings = model.settings.excluding_faults().excluding_properties()
     budgets = tuple(each.at_most for each in model.actions)
@@ -73,8 +73,8 @@ def _raised(sizes: Settings, steps: int) -> Iterator[Settings]:
 
 
 def search_protocol(
-    searcher: MutantSearcher, target: Target, settings: AuditSettings
-) -> tuple[LargerInstance, Target | None, int]:
+    searcher: MutantSearcher, target: MutationTarget, settings: AuditSettings
+) -> tuple[LargerInstance, MutationTarget | None, int]:
     """Search the protocol; also return the target for mutants, if a claim holds, and the work."""
     skipped = LargerInstance(target.check, target.sizes, finished=False)
     states = settings.states_per_instance
@@ -108,7 +108,7 @@ def search_protocol(
 
 
 def sample_protocol(
-    searcher: MutantSearcher, target: Target, settings: AuditSettings
+    searcher: MutantSearcher, target: MutationTarget, settings: AuditSettings
 ) -> LargerInstance | None:
     """Check the safety claims of a larger instance on random runs of the protocol.
 
@@ -131,11 +131,11 @@ def sample_protocol(
     return evolve(_instance_of(target, sample.outcome), runs=sample.runs, most_steps=steps)
 
 
-def _instance_of(target: Target, outcome: Outcome) -> LargerInstance:
+def _instance_of(target: MutationTarget, outcome: Outcome) -> LargerInstance:
     """Summarise a search or a simulation of the protocol in a larger instance."""
     violated = [each for each in outcome.results if each.verdict in VIOLATED]
     # A `reachable` property or another missed goal may be tied to the sizes of its check.
     claimed = (e for e in violated if e.name in target.claims and not e.misses_a_goal)
-    violations = tuple(Violation.of(each, target.check) for each in claimed)
+    violations = tuple(CheckViolation.of(each, target.check) for each in claimed)
     errors = tuple(each.name for each in violated if each.kind in ERROR_KINDS)
     return LargerInstance(target.check, target.sizes, outcome.complete, violations, errors=errors)

@@ -31,7 +31,7 @@ class MutantVerdict(Enum):
 
 
 @frozen
-class Violation:
+class CheckViolation:
     """A property, scenario or deadlock that is violated in a check.
 
     steps  the length of the shortest trace; None if there is no trace, as for `reachable`
@@ -44,7 +44,7 @@ class Violation:
     check: str
 
     @classmethod
-    def of(cls, result: PropertyResult, check: str) -> Violation:
+    def of(cls, result: PropertyResult, check: str) -> CheckViolation:
         """Summarise a violated property of a check, without its trace."""
         return cls(result.name, result.kind, result.verdict, result.steps, check)
 
@@ -57,7 +57,7 @@ class LargerViolation:
     """
 
     sizes: Settings
-    violation: Violation
+    violation: CheckViolation
 
 
 @frozen
@@ -74,10 +74,10 @@ class MutantResult:
 
     mutant: Mutant
     verdict: MutantVerdict
-    violations: tuple[Violation, ...] = ()
+    violations: tuple[CheckViolation, ...] = ()
     errors: tuple[str, ...] = ()
     larger: LargerViolation | None = None
-    lost: tuple[Violation, ...] = ()
+    lost: tuple[CheckViolation, ...] = ()
     assumptions: tuple[str, ...] = ()
     is_complete: bool = False
 
@@ -125,7 +125,7 @@ class LargerInstance:
     check: str
     sizes: Settings
     finished: bool
-    violations: tuple[Violation, ...] = ()
+    violations: tuple[CheckViolation, ...] = ()
     unfinished: int = 0
     errors: tuple[str, ...] = ()
     runs: int = 0

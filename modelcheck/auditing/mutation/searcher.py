@@ -11,10 +11,10 @@ from attrs import evolve
 from modelcheck.auditing.bounds import Bounds, recording, widened, with_fixed_bounds
 from modelcheck.auditing.mutation import equivalence
 from modelcheck.auditing.mutation.mutants import Mutant, Mutation
-from modelcheck.auditing.mutation.result import Violation
+from modelcheck.auditing.mutation.result import CheckViolation
 from modelcheck.auditing.mutation.separation import Separated
 from modelcheck.auditing.mutation.switch import Switched, with_switch
-from modelcheck.auditing.mutation.trials import OVERFLOWS, Effort, Target, Trial
+from modelcheck.auditing.mutation.trials import OVERFLOWS, MutantEffort, MutationTarget, Trial
 from modelcheck.auditing.searcher import (
     INTERPRETED_STATES,
     Searcher,
@@ -91,7 +91,7 @@ class MutantSearcher(Searcher):
             return False
         return True
 
-    def check_of(self, index: int | None, target: Target) -> Check:
+    def check_of(self, index: int | None, target: MutationTarget) -> Check:
         """Instantiate a mutant, or for None the unchanged protocol. Raises SpecError."""
         rule = None if index is None else self.mutants[index].rule
         removed = Settings(rules={rule: False} if rule else {})
@@ -123,7 +123,7 @@ class MutantSearcher(Searcher):
         except SpecError:  # one of the mutants is rejected at these sizes
             return None
 
-    def _searched(self, index: int, target: Target, group: Group, work: _Work[T]) -> T:
+    def _searched(self, index: int, target: MutationTarget, group: Group, work: _Work[T]) -> T:
         """Apply `work` to the check of a mutant, with the code of its group if possible."""
         if index in group and len(group) > 1:
             switched = self._switched(group, target.check, target.sizes)
@@ -143,7 +143,7 @@ class MutantSearcher(Searcher):
     # --- searching ---
 
     def _first_violation(
-        self, check: Check, target: Target, states: int, code: SharedCode | None
+        self, check: Check, target: MutationTarget, states: int, code: SharedCode | None
     ) -> Outcome:
         """Search until a claim is violated, or a new error other than an overflow occurs."""
         required = target.claims | frozenset(ERROR_KINDS) - target.errors - OVERFLOWS
@@ -151,7 +151,9 @@ class MutantSearcher(Searcher):
         options = evolve(without_traces(check, states, code), until=(ANY_VIOLATION,))
         return self.search(evolve(check, expectations=expectations), options)
 
-    def trial(self, index: int, target: Target, group: Group, effort: Effort) -> Trial:
+    def trial(
+        self, index: int, target: MutationTarget, group: Group, effort: MutantEffort
+    ) -> Trial:
         """Search a mutant in a target, and run the target's scenarios.
 
         group  the mutants that are searched in this target next; it need not contain this one
@@ -174,17 +176,17 @@ class MutantSearcher(Searcher):
             return unfinished
 
     def _trial(
-        self, target: Target, effort: Effort, check: Check, code: SharedCode | None
+        self, target: MutationTarget, effort: MutantEffort, check: Check, code: SharedCode | None
     ) -> Trial:
         scenarios = run_scenarios(check) if target.scenarios else ()
         if not target.claims:
             return _trial_of(scenarios, target, None)
         check = with_fixed_bounds(check, dict(target.bounds))
-        most = 3 * target.states + (_SHORT_SEARCH if effort is Effort.BOUNDED else 5000)
-        first = most if effort is Effort.ALL else min(most, _SHORT_SEARCH)
-        if effort in (Effort.BOUNDED, Effort.FIRST) and target.states > _SHORT_SEARCH:
+        most = 3 * target.states + (_SHORT_SEARCH if effort is MutantEffort.BOUNDED else 5000)
+        first = most if effort is MutantEffort.ALL else min(most, _SHORT_SEARCH)
+        if effort in (MutantEffort.BOUNDED, MutantEffort.FIRST) and target.states > _SHORT_SEARCH:
             first //= 4  # this search can hardly finish, and the next one starts again
-        if effort is Effort.PERSIST:  # a limit counts the states before symmetry reduction
+        if effort is MutantEffort.PERSIST:  # a limit counts the states before symmetry reduction
             most = max(
                 self._most_states * target.states // max(1, target.stored), 10 * target.states
             )
@@ -200,7 +202,9 @@ class MutantSearcher(Searcher):
             raise SpecError([nothing])
         return evolve(trial, work=work)
 
-    def lost_failures(self, index: int, control: Target, group: Group) -> list[Violation] | None:
+    def lost_failures(
+        self, index: int, control: MutationTarget, group: Group
+    ) -> list[CheckViolation] | None:
         """Return the failures that a check expects, and that a mutant is shown not to have.
 
         Returns None if it lost none so far, but the search ended before it had found them all.
@@ -223,7 +227,7 @@ class MutantSearcher(Searcher):
         except (OutOfTime, MemoryError):
             return None
         expected = [each for each in outcome.results if each.name in control.claims]
-        lost = [Violation.of(e, control.check) for e in expected if e.verdict is Verdict.HOLDS]
+        lost = [CheckViolation.of(e, control.check) for e in expected if e.verdict is Verdict.HOLDS]
         is_open = any(each.verdict is Verdict.UNDECIDED for each in expected)
         return None if is_open and not lost else lost
 
@@ -232,7 +236,7 @@ class MutantSearcher(Searcher):
     def has_same_runs(
         self,
         index: int,
-        targets: Sequence[Target],
+        targets: Sequence[MutationTarget],
         trials: dict[str, Trial],
         too_large: Collection[str],
     ) -> bool | None:
@@ -266,7 +270,7 @@ class MutantSearcher(Searcher):
         except SpecError:
             return False
 
-    def is_equivalent(self, index: int, target: Target) -> bool:
+    def is_equivalent(self, index: int, target: MutationTarget) -> bool:
         """Return true if a mutant has the same runs as the protocol. Raises OutOfTime."""
         # Targets are compared by identity, and a worker gets a new copy with each task.
         key = target.check, target.sizes
@@ -276,7 +280,7 @@ class MutantSearcher(Searcher):
             original, bounds = self._originals[key]
             return original.is_equivalent(_with_bounds(self.check_of(index, target), bounds))
 
-    def _list_states(self, target: Target) -> tuple[equivalence.Original, Bounds]:
+    def _list_states(self, target: MutationTarget) -> tuple[equivalence.Original, Bounds]:
         """List the states of the protocol; also return the inferred bounds that they need."""
         sized = original = self.check_of(None, target)
         bounds: Bounds = {}
@@ -298,7 +302,9 @@ def _with_bounds(check: Check, bounds: Bounds) -> Model:
     return check.resized(dict(bounds)) if bounds and check.resized else check.model
 
 
-def _trial_of(results: Sequence[PropertyResult], target: Target, outcome: Outcome | None) -> Trial:
+def _trial_of(
+    results: Sequence[PropertyResult], target: MutationTarget, outcome: Outcome | None
+) -> Trial:
     """Compare the results of a mutant with those of the unchanged protocol."""
     violated = [each for each in results if each.verdict in VIOLATED]
     errors = [e.name for e in violated if e.kind in ERROR_KINDS and e.name not in target.errors]
@@ -309,7 +315,7 @@ def _trial_of(results: Sequence[PropertyResult], target: Target, outcome: Outcom
             errors.append(each.failure.kind)
         # A step with a runtime error is not taken, which alone can put a goal out of reach.
         elif not (errors and each.misses_a_goal):
-            violations.append(Violation.of(each, target.check))
+            violations.append(CheckViolation.of(each, target.check))
     holding = {each.name for each in results if each.verdict is Verdict.HOLDS}
     # A runtime error may lie behind the end of a search that has decided all claims.
     unsearched = (

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from modelcheck.auditing.mutation.controls import Control, controls_of
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.lazy_attrs import frozen
 from modelcheck.results.outcome import Outcome
 
@@ -26,18 +26,18 @@ class Targets:
     lemmas    the names of the lemmas
     """
 
-    main: Sequence[Target]
-    large: Sequence[Target]
+    main: Sequence[MutationTarget]
+    large: Sequence[MutationTarget]
     controls: Sequence[Control]
     lemmas: frozenset[str]
 
     @classmethod
     def of(
-        cls, targets: Sequence[Target], outcomes: Sequence[Outcome], *, all_main: bool
+        cls, targets: Sequence[MutationTarget], outcomes: Sequence[Outcome], *, all_main: bool
     ) -> Targets:
         """Sort the targets of the checks with these outcomes. With `all_main`, none is large."""
-        main: list[Target] = []
-        large: list[Target] = []
+        main: list[MutationTarget] = []
+        large: list[MutationTarget] = []
         for each in sorted(targets, key=lambda each: each.stored):
             claims = frozenset[str]().union(*(smaller.claims for smaller in main))
             actions = frozenset[str]().union(*(smaller.actions for smaller in main))
@@ -48,7 +48,7 @@ class Targets:
         return cls(main, large, controls_of(outcomes), lemmas)
 
     @property
-    def checks(self) -> list[Target]:
+    def checks(self) -> list[MutationTarget]:
         """The main targets, and then the large ones."""
         return [*self.main, *self.large]
 

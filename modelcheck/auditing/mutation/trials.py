@@ -9,7 +9,7 @@ from attrs import evolve
 
 from modelcheck.analysis.unread_ghosts import unread_ghosts
 from modelcheck.auditing.bounds import Bounds
-from modelcheck.auditing.mutation.result import Violation
+from modelcheck.auditing.mutation.result import CheckViolation
 from modelcheck.checking.allowance import stored_states
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
@@ -25,7 +25,7 @@ OVERFLOWS = frozenset({"range", "capacity", "keeps-growing"})
 """The errors that show only that a bound was exceeded, and not that anything is wrong."""
 
 
-class Effort(Enum):
+class MutantEffort(Enum):
     """How far a mutant is searched. Many mutants have far more states than the protocol."""
 
     FIRST = auto()
@@ -39,7 +39,7 @@ class Effort(Enum):
 
 
 @frozen(eq=False)
-class Target:
+class MutationTarget:
     """An instance in which mutants are searched, with the results of the unchanged protocol.
 
     claims     the properties that hold in it and are required to, and perhaps `deadlock`
@@ -78,7 +78,7 @@ class Target:
         return bool(self.sizes.numbers)
 
     @classmethod
-    def of(cls, outcome: Outcome, bounds: Bounds) -> Target:
+    def of(cls, outcome: Outcome, bounds: Bounds) -> MutationTarget:
         """Build the target for a check that has passed."""
         holding = [each for each in outcome.results if each.verdict is Verdict.HOLDS]
         required = [each for each in holding if matters(outcome.check, each.name)]
@@ -111,7 +111,7 @@ class Trial:
     work    its cost in states
     """
 
-    violations: tuple[Violation, ...] = ()
+    violations: tuple[CheckViolation, ...] = ()
     errors: tuple[str, ...] = ()
     open: frozenset[str] = frozenset()
     counts: tuple[int, int] | None = None

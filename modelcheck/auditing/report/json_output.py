@@ -6,7 +6,7 @@ from typing import Any
 
 from attrs import asdict
 
-from modelcheck.auditing.mutation.result import MutantResult, Violation
+from modelcheck.auditing.mutation.result import CheckViolation, MutantResult
 from modelcheck.auditing.result import Audit
 from modelcheck.auditing.tolerance.result import BudgetViolation, Tolerance
 from modelcheck.checking.faults.frontiers import Budgets
@@ -113,5 +113,5 @@ def _mutant(result: MutantResult) -> dict[str, Any]:
     }
 
 
-def _violation(violation: Violation) -> dict[str, Any]:
+def _violation(violation: CheckViolation) -> dict[str, Any]:
     return asdict(violation) | {"verdict": violation.verdict.value}

@@ -21,14 +21,14 @@ from random import Random
 from modelcheck.conformance.drive.options import DEFAULT_OVERLAP_STEPS, DEFAULT_STEPS, DriveOptions
 from modelcheck.conformance.drive.planning import criteria
 from modelcheck.conformance.drive.planning.decisions import Decisions
-from modelcheck.conformance.drive.planning.graph import Edge, Node
+from modelcheck.conformance.drive.planning.graph import InputEdge, Node
 from modelcheck.conformance.drive.planning.own_decisions import OwnDecisions
-from modelcheck.conformance.drive.planning.planner import Path, Planner
+from modelcheck.conformance.drive.planning.planner import PlannedPath, Planner
 from modelcheck.conformance.drive.planning.scripts import Script
 from modelcheck.conformance.drive.planning.walker import Walker
 from modelcheck.conformance.drive.playback import Ending, initial_nodes, play
 from modelcheck.conformance.drive.races.tester import OverlapTester
-from modelcheck.conformance.drive.run import Run, RunFailed, Session
+from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import Input
 from modelcheck.model.deadline import Deadline
 
@@ -174,7 +174,7 @@ class Campaign:
             if self.graph.ways:  # interruptions have led to states with goals of their own
                 self._required_runs()
 
-    def _planned_run(self, planner: Planner, path: Path) -> None:
+    def _planned_run(self, planner: Planner, path: PlannedPath) -> None:
         """Follow a path, and then go on to the nearest open goals."""
         with self._run(path.start) as run:
             self._follow(run, planner, path)
@@ -182,7 +182,7 @@ class Campaign:
                 self._follow(run, *near)
             self._walk(run, _TAIL_STEPS, with_faults=False)
 
-    def _near_goal(self, run: Run, main: Planner) -> tuple[Planner, Path] | None:
+    def _near_goal(self, run: SystemRun, main: Planner) -> tuple[Planner, PlannedPath] | None:
         if self._is_over_budget():
             return None
         planners = self.required if self._is_spent() else [main, *self.required]
@@ -226,7 +226,7 @@ class Campaign:
     # --- steps ---
 
     @contextmanager
-    def _run(self, start: Node | None) -> Iterator[Run]:
+    def _run(self, start: Node | None) -> Iterator[SystemRun]:
         for planner in self.planners:
             planner.begin_run()
         self._walker.begin_run()
@@ -245,7 +245,7 @@ class Campaign:
                 raise RunFailed(run)
             yield run
 
-    def _follow(self, run: Run, planner: Planner, path: Path) -> None:
+    def _follow(self, run: SystemRun, planner: Planner, path: PlannedPath) -> None:
         """Give the inputs of a path, for as long as the system does what was planned."""
         planner.attempt(path)
         for edge in path.edges:
@@ -258,7 +258,7 @@ class Campaign:
             if edge.enabled:
                 self._probe(run)
 
-    def _probe(self, run: Run) -> None:
+    def _probe(self, run: SystemRun) -> None:
         """Try the inputs that must be refused now, and that have not yet followed the last step."""
         for edge in self._offered(run):
             if self._is_spent() or edge.source not in run.settled:
@@ -266,18 +266,18 @@ class Campaign:
             if self._walker.is_new_probe(edge) and run.offers(edge.input):
                 self._give(run, edge.input)
 
-    def _walk(self, run: Run, steps: int, *, with_faults: bool) -> None:
+    def _walk(self, run: SystemRun, steps: int, *, with_faults: bool) -> None:
         for _ in range(steps):
             edges = [edge for edge in self._offered(run) if with_faults or not edge.fault]
             if not edges or self._is_spent():
                 return
             self._give(run, self._walker.choose(edges).input)
 
-    def _offered(self, run: Run) -> Sequence[Edge]:
+    def _offered(self, run: SystemRun) -> Sequence[InputEdge]:
         edges = self.graph.edges(run.settled[0]).values()
         return [edge for edge in edges if run.offers(edge.input)]
 
-    def _give(self, run: Run, input_: Input) -> None:
+    def _give(self, run: SystemRun, input_: Input) -> None:
         edges = run.request(input_)
         for planner in self.planners:
             planner.credit(edges, run.facts[-1])

@@ -19,7 +19,7 @@ from modelcheck.conformance.drive.planning.parameters import with_parameter_guar
 from modelcheck.conformance.drive.races.timeline import doubts, rejected_orders, timeline
 from modelcheck.conformance.drive.rerun import schedule_of
 from modelcheck.conformance.drive.result import Difference, FailedRun
-from modelcheck.conformance.drive.run import Run
+from modelcheck.conformance.drive.run import SystemRun
 from modelcheck.conformance.drive.schedule import CallRecord, calls_of
 from modelcheck.conformance.drive.shrink import Shrinker
 from modelcheck.conformance.drive.subject import Subject
@@ -38,7 +38,7 @@ from modelcheck.report.checks.why_not import reasons
 from modelcheck.results.trace import Process, Step, Trace
 
 
-def diagnose(found: Run, subject: Subject | None, width: int, *, shrink: bool) -> FailedRun:
+def diagnose(found: SystemRun, subject: Subject | None, width: int, *, shrink: bool) -> FailedRun:
     """Shrink a failed run against the real system, and explain the result.
 
     subject  None not to look for broken checks that allow the run
@@ -84,7 +84,9 @@ def diagnose(found: Run, subject: Subject | None, width: int, *, shrink: bool) -
     return evolve(failed, guard=reasons(stepper.actions[name], state, tried, width), notes=notes)
 
 
-def _with_differences(failed: FailedRun, run: Run, deviation: Deviation, width: int) -> FailedRun:
+def _with_differences(
+    failed: FailedRun, run: SystemRun, deviation: Deviation, width: int
+) -> FailedRun:
     follower = run.follower
     state = deviation.closest.state
     overdue = deviation.overdue
@@ -150,7 +152,7 @@ def _taken_while_disabled(
                 yield (wrong, move.truths.count(False)), state, move
 
 
-def _allows(name: str, run: Run) -> bool:
+def _allows(name: str, run: SystemRun) -> bool:
     """Return true if another check has a run with the same entries and observations."""
     # The settings or the reports may not fit that check, in which a map may have fewer keys.
     with suppress(SpecError, BadValue, IndexError):
@@ -158,7 +160,7 @@ def _allows(name: str, run: Run) -> bool:
     return False
 
 
-def _follows(follower: Follower, run: Run) -> bool:
+def _follows(follower: Follower, run: SystemRun) -> bool:
     found: Candidates | Deviation = {state: History(state) for state in follower.initial}
     for number, (record, seen) in enumerate(
         zip([None, *run.records], run.observations, strict=True)
@@ -169,7 +171,7 @@ def _follows(follower: Follower, run: Run) -> bool:
     return not isinstance(found, Deviation)
 
 
-def _events_with_steps(run: Run, prefixes: Sequence[History]) -> Iterator[str]:
+def _events_with_steps(run: SystemRun, prefixes: Sequence[History]) -> Iterator[str]:
     """Yield a sentence that relates the events to the numbered steps of the trace."""
     entries = []
     for number, event in enumerate(run.entries, 1):

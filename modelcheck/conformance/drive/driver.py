@@ -24,7 +24,7 @@ from modelcheck.conformance.drive.following.requests import RequestFollower
 from modelcheck.conformance.drive.options import DriveOptions
 from modelcheck.conformance.drive.overlapper import Overlapper
 from modelcheck.conformance.drive.planning.criteria import AfterFault, changed_variables
-from modelcheck.conformance.drive.planning.graph import Graph
+from modelcheck.conformance.drive.planning.graph import InputGraph
 from modelcheck.conformance.drive.planning.scripts import SEARCH_STATES, Scripts
 from modelcheck.conformance.drive.playback import Ending
 from modelcheck.conformance.drive.races.serial import SerialSearch
@@ -123,7 +123,7 @@ def _lead(
 ) -> DriveResult:
     """Test a system with runs that are planned from the model."""
     most_edges = MOST_EDGES_FOR_TRANSITIONS if options.cover == "transitions" else MOST_EDGES
-    graph = Graph(check.model, system.interface, most_edges, expected_to_hold(check))
+    graph = InputGraph(check.model, system.interface, most_edges, expected_to_hold(check))
     follower = RequestFollower(graph, lambda name: subject.other(name, check))
     session = Session(system, follower, options.patience)
     _require_initial_state(session, check)
@@ -285,7 +285,7 @@ def _property_gaps(session: Session) -> Iterator[Gap]:
         yield Gap(name, description, "run `modelcheck check`")
 
 
-def _untested_guards(graph: Graph) -> tuple[str, ...]:
+def _untested_guards(graph: InputGraph) -> tuple[str, ...]:
     found = (
         f"{condition} of `{move.action.name}`"
         for move in graph.withheld.values()
@@ -294,7 +294,7 @@ def _untested_guards(graph: Graph) -> tuple[str, ...]:
     return tuple(dict.fromkeys(found))
 
 
-def _never_enabled(graph: Graph, suspects: list[str], handled: list[str]) -> set[str]:
+def _never_enabled(graph: InputGraph, suspects: list[str], handled: list[str]) -> set[str]:
     """Return the suspects that no run of the handled actions enables; none if that is unknown.
 
     The graph cannot tell, because it lacks the states behind own steps that the system never took.

@@ -26,7 +26,7 @@ from modelcheck.conformance.drive.event_schedules import (
 from modelcheck.conformance.drive.following.events import EventFollower
 from modelcheck.conformance.drive.options import DEFAULT_EVENTS, DriveOptions
 from modelcheck.conformance.drive.result import OUT_OF_TIME, Coverage, DriveResult
-from modelcheck.conformance.drive.run import Run, RunFailed, Session, System
+from modelcheck.conformance.drive.run import RunFailed, Session, System, SystemRun
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.conformance.tracking.assumptions import (
@@ -35,7 +35,7 @@ from modelcheck.conformance.tracking.assumptions import (
     of_bounds,
     of_unapplied,
 )
-from modelcheck.conformance.tracking.bounds import Instance, Request
+from modelcheck.conformance.tracking.bounds import RequestedCheck, WidenedCheck
 from modelcheck.conformance.tracking.obstacles import bounds_behind
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.deadline import Deadline
@@ -59,7 +59,9 @@ class EventCampaign:
             help = "leave out `cover`: the code leads, and its events are chosen at random"
             raise SpecError([Diagnostic("invalid-adapter", headline, help=(help,))])
         assert system.interface.events is not None
-        instance = Instance(Request(subject.file, subject.name, Settings.of(subject.settings)), {})
+        instance = WidenedCheck(
+            RequestedCheck(subject.file, subject.name, Settings.of(subject.settings)), {}
+        )
         self._literal_limits = instance.literal_limits
         self._follower = EventFollower(instance.without_removable_limits())
         self.session = Session(system, self._follower, options.patience)
@@ -85,7 +87,7 @@ class EventCampaign:
             if run.deviation is not None and not run.records:
                 break  # the model cannot even follow the start, so the budget would never end
 
-    def _run(self, schedule: Schedule) -> Run:
+    def _run(self, schedule: Schedule) -> SystemRun:
         self._listed = []
         with self.session.run() as run:
             while run.deviation is None:
@@ -109,7 +111,7 @@ class EventCampaign:
             length = min(run_length(self.runs + 1), budget - self.events)
             yield RandomSchedule(random, self._source.weights, length)
 
-    def _with_grown_bounds(self, run: Run) -> Run:
+    def _with_grown_bounds(self, run: SystemRun) -> SystemRun:
         """While a bound that can grow has ended a run, raise it and repeat the run."""
         while (end := run.deviation) and end.obstacles and self._futile_lifts < _MOST_FUTILE_LIFTS:
             instance = self._follower.instance

@@ -7,9 +7,9 @@ from itertools import pairwise
 
 from modelcheck.conformance.drive.following.events import MOST_STATES, EventFollower
 from modelcheck.conformance.drive.following.follower import History
-from modelcheck.conformance.drive.run import Run, Session
+from modelcheck.conformance.drive.run import Session, SystemRun
 from modelcheck.conformance.drive.schedule import SystemEvent
-from modelcheck.conformance.tracking.bounds import Instance
+from modelcheck.conformance.tracking.bounds import WidenedCheck
 from modelcheck.conformance.tracking.obstacles import (
     BeyondType,
     LimitReached,
@@ -35,7 +35,7 @@ class Evidence:
     disabled_within  as in `Transitions`, but also of the runs before a bound has grown
     """
 
-    def __init__(self, instance: Instance, left_out: Collection[str]) -> None:
+    def __init__(self, instance: WidenedCheck, left_out: Collection[str]) -> None:
         self.model_steps = 0
         self.unapplied = property_lines(instance.checked)
         self.disabled_within: dict[str, str] = {}
@@ -55,7 +55,7 @@ class Evidence:
             if not any(isinstance(each, Guard) and each.limit for each in action.guards)
         ]
 
-    def add(self, run: Run, listed: Sequence[Collection[SystemEvent]]) -> None:
+    def add(self, run: SystemRun, listed: Sequence[Collection[SystemEvent]]) -> None:
         """Count a run, as far as the model has followed it, and the events that were listed."""
         follower = run.follower
         assert isinstance(follower, EventFollower)
@@ -82,7 +82,7 @@ class Evidence:
             self.unapplied = triggers.remaining(self.unapplied, before, each.step, each.state)
             before = each.state
 
-    def _note_overdue(self, run: Run, follower: EventFollower) -> None:
+    def _note_overdue(self, run: SystemRun, follower: EventFollower) -> None:
         """Note the fair actions that an idle system still has to take, whichever state it is in."""
         transitions = follower.transitions
         model = follower.model
@@ -138,7 +138,7 @@ class Evidence:
             yield Gap("initial-states", description)
 
 
-def _cause(instance: Instance, obstacle: Obstacle) -> tuple[str, str]:
+def _cause(instance: WidenedCheck, obstacle: Obstacle) -> tuple[str, str]:
     """Return a clause that says why a run ended early, and the help for it."""
     names = [each for each in bounds_behind(instance, [obstacle]) if isinstance(each, str)]
     raising = f"raise {' or '.join(names)}, or let `events` keep the system within the bound"

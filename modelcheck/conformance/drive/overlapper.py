@@ -12,7 +12,12 @@ from attrs import evolve
 
 from modelcheck.conformance.drive.adapters.adapter import Adapter, AdapterFailure, Job
 from modelcheck.conformance.drive.pausing.bypasses import OLD_SQLITE
-from modelcheck.conformance.drive.pausing.pauses import Contact, Interruption, Point, Stop
+from modelcheck.conformance.drive.pausing.pauses import (
+    Breakpoint,
+    Contact,
+    ContactPoint,
+    Interruption,
+)
 from modelcheck.conformance.drive.pausing.stage import Stage
 from modelcheck.conformance.drive.pausing.waits import Waits
 from modelcheck.conformance.drive.pausing.watch import Hold, Watch
@@ -95,7 +100,7 @@ class Overlapper:
         self._notes: dict[str, dict[str, None]] = {}
         self._remote: set[str] = set()
         self._with_contacts: set[str] = set()
-        self._gets_to_server: dict[tuple[str, Point, str], bool] = {}
+        self._gets_to_server: dict[tuple[str, ContactPoint, str], bool] = {}
         self._in_progress: list[_Started] = []
 
     def make(self, record: CallRecord, phases: Sequence[Phase], read: Read | None = None) -> None:
@@ -290,7 +295,7 @@ class Overlapper:
         call.watch.resume()
         return True
 
-    def _make_during_pause(self, record: CallRecord, situation: tuple[str, Point]) -> bool:
+    def _make_during_pause(self, record: CallRecord, situation: tuple[str, ContactPoint]) -> bool:
         """Make a call, and return false if it is blocked."""
         action = record.input.action
         call = self._begin(record, Watch())
@@ -325,7 +330,7 @@ class Overlapper:
         points = call.watch.points
         if any(each.contact is Contact.SEND for each in points):
             self._remote.add(input_.action)
-        if any(map(Stop().counts, points)):
+        if any(map(Breakpoint().counts, points)):
             self.pausable.add(input_.action)
         # An `await` for a thread pool says nothing about what happens in there.
         if any(each.contact not in (Contact.AWAIT, Contact.READ) for each in points):

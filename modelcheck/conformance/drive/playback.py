@@ -6,9 +6,9 @@ from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
 from modelcheck.analysis.reachable import reachable
-from modelcheck.conformance.drive.planning.graph import Graph, Node
+from modelcheck.conformance.drive.planning.graph import InputGraph, Node
 from modelcheck.conformance.drive.planning.scripts import Script, ScriptStep
-from modelcheck.conformance.drive.run import Run
+from modelcheck.conformance.drive.run import SystemRun
 from modelcheck.conformance.drive.schedule import Input
 
 
@@ -23,12 +23,12 @@ class Ending(Enum):
     """The system took other steps that the model allows, or the observations leave that open."""
 
 
-def initial_nodes(graph: Graph, script: Script) -> list[Node]:
+def initial_nodes(graph: InputGraph, script: Script) -> list[Node]:
     """Return the initial state of a script; all of them if it has none of this model's."""
     return [each for each in graph.initial if graph.states[each] == script.start] or graph.initial
 
 
-def play(script: Script, run: Run, give: Callable[[Input], None]) -> Ending:
+def play(script: Script, run: SystemRun, give: Callable[[Input], None]) -> Ending:
     """Make every request of a script that is possible. Own steps may come between its steps."""
     graph = run.session.graph
     ending = None
@@ -61,12 +61,12 @@ def play(script: Script, run: Run, give: Callable[[Input], None]) -> Ending:
     return Ending.CUT_OFF if is_split else ending
 
 
-def _ending(run: Run, reached: set[Node], if_there: Ending) -> Ending:
+def _ending(run: SystemRun, reached: set[Node], if_there: Ending) -> Ending:
     """Return `if_there` if the system is certainly in a state to which the script leads."""
     return if_there if reached.issuperset(run.settled) else Ending.DIVERGED
 
 
-def offered_inputs(run: Run, step: ScriptStep) -> list[Input]:
+def offered_inputs(run: SystemRun, step: ScriptStep) -> list[Input]:
     """Return the inputs that match a step and can be given now."""
     method = run.session.graph.interface.inputs.get(step.action)
     return [
@@ -77,7 +77,7 @@ def offered_inputs(run: Run, step: ScriptStep) -> list[Input]:
     ]
 
 
-def _after(graph: Graph, nodes: Iterable[Node], step: ScriptStep) -> set[Node]:
+def _after(graph: InputGraph, nodes: Iterable[Node], step: ScriptStep) -> set[Node]:
     if step.action not in graph.stepper.actions:
         return set()
     return {
@@ -89,5 +89,5 @@ def _after(graph: Graph, nodes: Iterable[Node], step: ScriptStep) -> set[Node]:
     }
 
 
-def _with_own_steps(graph: Graph, nodes: Iterable[Node]) -> set[Node]:
+def _with_own_steps(graph: InputGraph, nodes: Iterable[Node]) -> set[Node]:
     return set(reachable(sorted(nodes), lambda n: sorted(to for _, to in graph.own_steps(n))))

@@ -13,11 +13,11 @@ from attrs import evolve
 from modelcheck.conformance.drive.diagnosis import diagnose
 from modelcheck.conformance.drive.following.requests import RequestFollower
 from modelcheck.conformance.drive.options import DriveOptions
-from modelcheck.conformance.drive.planning.graph import Graph
+from modelcheck.conformance.drive.planning.graph import InputGraph
 from modelcheck.conformance.drive.planning.scripts import SEARCH_STATES, ScriptStep
 from modelcheck.conformance.drive.playback import offered_inputs
 from modelcheck.conformance.drive.result import DriveResult, Replay, ReplayOutcome
-from modelcheck.conformance.drive.run import Run, Session, System
+from modelcheck.conformance.drive.run import Session, System, SystemRun
 from modelcheck.conformance.drive.subject import Subject
 from modelcheck.diagnostics import Diagnostic, SpecError, hint, listing
 from modelcheck.model.limits import Limits
@@ -44,7 +44,7 @@ def reproduce(subject: Subject, system: System, options: DriveOptions, width: in
         reason = f"the search for a counterexample of `{name}` did not finish"
         return DriveResult(check, check.name, 0, 0, 0, reason=reason)
     claim = check.model.property(name)
-    graph = Graph(check.model, system.interface, 0, (claim,))
+    graph = InputGraph(check.model, system.interface, 0, (claim,))
     session = Session(system, RequestFollower(graph), options.patience)
     with session.run(graph.node(trace.states[0])) as run:
         position, obstacle = _follow(run, trace)
@@ -92,7 +92,7 @@ def _counterexample(check: Check, name: str, seconds: float | None) -> tuple[Che
     return outcome.check, outcome[name].trace if outcome[name].verdict is Verdict.FAILS else None
 
 
-def _follow(run: Run, trace: Trace) -> tuple[int, str]:
+def _follow(run: SystemRun, trace: Trace) -> tuple[int, str]:
     """Request the steps. Return the number of the last one tried, and why it was not requested."""
     interface = run.session.graph.interface
     reached = 0

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
-from modelcheck.conformance.drive.planning.graph import Graph, Node
+from modelcheck.conformance.drive.planning.graph import InputGraph, Node
 from modelcheck.conformance.drive.races.racer import Avoided, Plan
 from modelcheck.conformance.drive.races.tester import OverlapTester
-from modelcheck.conformance.drive.run import Run, RunFailed, Session
+from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import Input, Overlap, invalid_entry, read_entry
 from modelcheck.diagnostics import hint
 from modelcheck.results.caveats import Caveats, Gap
@@ -17,7 +17,7 @@ from modelcheck.results.caveats import Caveats, Gap
 _START = re.compile(r"\[initial state ([1-9][0-9]{0,8})\]")
 
 
-def schedule_of(run: Run) -> tuple[str, ...]:
+def schedule_of(run: SystemRun) -> tuple[str, ...]:
     """Return the texts with which the option `schedule` repeats a run."""
     texts = tuple(map(str, run.entries))
     if run.start is None or len(initial := run.session.graph.initial) == 1:
@@ -52,7 +52,7 @@ def rerun(session: Session, schedule: Sequence[str]) -> Caveats:
     return Caveats((*gaps, *found.gaps), found.assumptions)
 
 
-def _given(run: Run, texts: Sequence[str]) -> Iterator[Input | Overlap]:
+def _given(run: SystemRun, texts: Sequence[str]) -> Iterator[Input | Overlap]:
     """Give each entry to the system, and yield it. The meaning of a text depends on the state."""
     for text in texts:
         if run.deviation is not None:
@@ -72,7 +72,7 @@ def _given(run: Run, texts: Sequence[str]) -> Iterator[Input | Overlap]:
         yield entry
 
 
-def _entry(run: Run, text: str) -> Input | Overlap:
+def _entry(run: SystemRun, text: str) -> Input | Overlap:
     graph = run.session.graph
     nodes = run.settled[:1]
 
@@ -89,7 +89,7 @@ def _entry(run: Run, text: str) -> Input | Overlap:
     return read_entry(text, call)
 
 
-def _start(graph: Graph, schedule: Sequence[str]) -> tuple[Node | None, Sequence[str]]:
+def _start(graph: InputGraph, schedule: Sequence[str]) -> tuple[Node | None, Sequence[str]]:
     found = _START.fullmatch(schedule[0])
     if found is None:
         return None, schedule

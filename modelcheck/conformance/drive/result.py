@@ -61,7 +61,7 @@ class Role(Enum):
 
 
 @frozen
-class Event:
+class CallSegment:
     """A call in a run with overlaps, or the part of a call before or after its pause.
 
     caller  the member that is the call's first argument, or else the name of its action
@@ -130,7 +130,7 @@ class FailedRun:
     allowed_by: tuple[str, ...] = ()
     notes: tuple[str, ...] = ()
     schedule: tuple[str, ...] = ()
-    timeline: tuple[Event, ...] = ()
+    timeline: tuple[CallSegment, ...] = ()
     orders: tuple[RejectedOrder, ...] = ()
     pair: str = ""
     cause: BaseException | None = field(default=None, eq=False, repr=False)

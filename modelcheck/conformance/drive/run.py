@@ -30,7 +30,7 @@ from modelcheck.conformance.drive.following.follower import (
 from modelcheck.conformance.drive.following.observed_parts import ObservedParts
 from modelcheck.conformance.drive.following.requests import RequestFollower
 from modelcheck.conformance.drive.overlapper import Overlapper
-from modelcheck.conformance.drive.planning.graph import Edge, Graph, Node
+from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph, Node
 from modelcheck.conformance.drive.planning.orders import is_offered
 from modelcheck.conformance.drive.planning.routes import Routes
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, SystemEvent
@@ -50,7 +50,7 @@ _invalid_observation = partial(invalid_answer, "invalid-observation")
 class RunFailed(Exception):
     """Raised when a run has failed, which ends the test."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: SystemRun) -> None:
         super().__init__()
         self.run = run
 
@@ -114,7 +114,7 @@ class Session:
     has_skipped_observation: bool = False
 
     @property
-    def graph(self) -> Graph:
+    def graph(self) -> InputGraph:
         """The map from which runs are planned. There is none if the code leads."""
         assert isinstance(self.follower, RequestFollower)
         return self.follower.graph
@@ -125,7 +125,7 @@ class Session:
         return self.system.overlapper.steps
 
     @contextmanager
-    def run(self, start: Node | None = None) -> Iterator[Run]:
+    def run(self, start: Node | None = None) -> Iterator[SystemRun]:
         """Start a new system, and close it at the end of the `with` block.
 
         start  the initial state to ask for, if the adapter can start in a given one
@@ -138,7 +138,7 @@ class Session:
             start = self.graph.initial[0]
         states = self.follower.initial if start is None else [self.graph.states[start]]
         slots = {} if start is None else self._open_slots
-        run = Run(self, start, states)
+        run = SystemRun(self, start, states)
         initial = {name: (s.variable.type, s.value(states[0])) for name, s in slots.items()}
         with self.system.running(initial, lambda: run.has_failed):
             run.follow(None)
@@ -146,7 +146,7 @@ class Session:
         if not run.has_failed:
             self.taken |= frozenset.intersection(*(h.taken for h in run.candidates.values()))
 
-    def replay(self, start: Node | None, entries: Iterable[Entry]) -> Run:
+    def replay(self, start: Node | None, entries: Iterable[Entry]) -> SystemRun:
         """Give entries to a new system. Those that are not offered at their turn are skipped."""
         with self.run(start) as run:
             for entry in entries:
@@ -166,7 +166,7 @@ class Session:
         }
 
 
-class Run:
+class SystemRun:
     """A running system, and the states of the model that agree with all that was seen of it.
 
     start         the initial state that the adapter was asked for; None if the system chose
@@ -241,7 +241,7 @@ class Run:
             else:
                 self._call(entry)
 
-    def request(self, input_: Input) -> list[Edge]:
+    def request(self, input_: Input) -> list[InputEdge]:
         """Give an input, and return the edges that the system may have taken. Raises RunFailed."""
         follower = self.follower
         assert isinstance(follower, RequestFollower)
@@ -251,7 +251,7 @@ class Run:
         if self.deviation is not None or not isinstance(record, CallRecord):
             raise RunFailed(self)
 
-        def is_possible(edge: Edge) -> bool:
+        def is_possible(edge: InputEdge) -> bool:
             state = follower.graph.states[edge.source]
             after = follower.after({state: self.before[state]}, record, len(self.records))
             return not after.keys().isdisjoint(self.candidates)

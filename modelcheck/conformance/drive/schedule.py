@@ -10,7 +10,12 @@ from typing import NamedTuple, TypeAlias
 
 from attrs import Factory, field
 
-from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption, Point, Stop
+from modelcheck.conformance.drive.pausing.pauses import (
+    Breakpoint,
+    CodeLine,
+    ContactPoint,
+    Interruption,
+)
 from modelcheck.conformance.tracking.patterns import Fact
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define, frozen
@@ -42,7 +47,7 @@ class Phase(NamedTuple):
     others  the calls during a pause; after a kill, the fault that goes with it
     """
 
-    stop: Stop
+    stop: Breakpoint
     others: tuple[Input, ...] = ()
 
 
@@ -127,7 +132,7 @@ class StopRecord:
     stack        the lines that lead there, outermost first; empty if they are unknown
     """
 
-    stop: Stop
+    stop: Breakpoint
     description: str = ""
     stack: tuple[CodeLine, ...] = ()
     others: list[CallRecord] = Factory(list)
@@ -146,7 +151,7 @@ class CallRecord:
     input: Input
     ending: Ending | None = None
     reply: object = None
-    points: Sequence[Point] = ()
+    points: Sequence[ContactPoint] = ()
     stops: list[StopRecord] = Factory(list)
     changes: tuple[Fact, ...] = ()
     was_blocked: bool = False
@@ -167,7 +172,7 @@ def read_entry(text: str, call: Callable[[str], Input]) -> Input | Overlap:
     stopped = call(first.strip())
     phases = []
     for kind, number, others in zip(parts[::3], parts[1::3], parts[2::3], strict=True):
-        stop = Stop(int(number), None if kind == "pause" else Interruption(kind))
+        stop = Breakpoint(int(number), None if kind == "pause" else Interruption(kind))
         texts = filter(None, map(str.strip, others.split(";")))
         phases.append(Phase(stop, tuple(map(call, texts))))
     return Overlap(stopped, tuple(phases)) if phases else stopped

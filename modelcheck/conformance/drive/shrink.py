@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
-from modelcheck.conformance.drive.planning.graph import Graph, Node
-from modelcheck.conformance.drive.run import Run
+from modelcheck.conformance.drive.planning.graph import InputGraph, Node
+from modelcheck.conformance.drive.run import SystemRun
 from modelcheck.conformance.drive.schedule import Entry, Input, Overlap, SystemEvent
 from modelcheck.conformance.tracking.patterns import differing
 from modelcheck.model.deadline import Deadline
@@ -26,7 +26,7 @@ class Shrinker:
     reproduced  whether a replay has failed too; None if there was none
     """
 
-    def __init__(self, failed: Run) -> None:
+    def __init__(self, failed: SystemRun) -> None:
         self.best = failed
         self.reproduced: bool | None = None
         self._session = failed.session
@@ -115,7 +115,7 @@ class Shrinker:
         return True
 
 
-def _symptom(run: Run) -> tuple[object, ...] | None:
+def _symptom(run: SystemRun) -> tuple[object, ...] | None:
     """Return a key that tells failures apart, so that shrinking does not slip to another bug."""
     if (found := run.deviation) is None or not run.has_failed:
         return None
@@ -130,7 +130,7 @@ def _symptom(run: Run) -> tuple[object, ...] | None:
     )
 
 
-def _shortest_way(graph: Graph, start: Node, goal: Node) -> tuple[Input, ...] | None:
+def _shortest_way(graph: InputGraph, start: Node, goal: Node) -> tuple[Input, ...] | None:
     ways: dict[Node, tuple[Input, ...]] = {start: ()}
     queue = deque(ways)
     while queue and goal not in ways:

@@ -13,7 +13,7 @@ from modelcheck.conformance.histories.keys import Keys
 from modelcheck.conformance.histories.objects import load_object
 from modelcheck.conformance.histories.reading import HistoryReader, Recording, is_event
 from modelcheck.conformance.histories.records import records
-from modelcheck.conformance.histories.result import HistoryResult, HistoryVerdict, Violation
+from modelcheck.conformance.histories.result import HistoryResult, HistoryVerdict, HistoryViolation
 from modelcheck.conformance.records.fields import named_fields
 from modelcheck.conformance.records.json_lines import JsonLines, distinct_files
 from modelcheck.conformance.records.mapping import MappingFunction
@@ -182,8 +182,8 @@ class HistoryChecker:
                 problem = keys.problem(operations)
         except OutOfTime:
             problem = self._memory.reached or deadline.reason
-        violation = problem if isinstance(problem, Violation) else None
-        obstacle = None if isinstance(problem, Violation) else problem
+        violation = problem if isinstance(problem, HistoryViolation) else None
+        obstacle = None if isinstance(problem, HistoryViolation) else problem
 
         assumed = (*_assumptions_of(files), *skew_assumptions(self._skew))
         ordering = files[0].times.ordering()

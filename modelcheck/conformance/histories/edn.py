@@ -16,7 +16,7 @@ import edn_format
 
 from modelcheck.conformance.histories.jepsen import is_jepsen
 from modelcheck.conformance.histories.reading import is_event
-from modelcheck.conformance.records.json_lines import Line, RepeatedKey, unique_keys
+from modelcheck.conformance.records.json_lines import JsonLine, RepeatedKey, unique_keys
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.model.stopping import poll
 from modelcheck.source import Source, Span
@@ -41,7 +41,7 @@ class _Map(NamedTuple):
     text: str
 
 
-def edn_lines(source: Source, *, only_jepsen: bool) -> Iterator[Line]:
+def edn_lines(source: Source, *, only_jepsen: bool) -> Iterator[JsonLine]:
     """Yield the maps of a file, or of its one vector or list, as JSON data. Raises SpecError.
 
     Keywords become strings, and tags such as `#jepsen.history.Op` are dropped.
@@ -60,7 +60,7 @@ def edn_lines(source: Source, *, only_jepsen: bool) -> Iterator[Line]:
                 headline = "this is not an operation of Jepsen, with `:f` and `:type`"
                 raise _invalid(source, each.start, headline)
             text = each.text.splitlines()[0]
-            yield Line(source.path, number, each.start, text, data, as_json=json.dumps(data))
+            yield JsonLine(source.path, number, each.start, text, data, as_json=json.dumps(data))
 
 
 def _maps(source: Source) -> Iterator[_Map]:

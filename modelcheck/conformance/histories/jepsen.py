@@ -17,8 +17,7 @@ from typing import Any, NamedTuple
 from modelcheck.conformance.records.errors import BadValue, unknown_name
 from modelcheck.linearizability.sequential import writes
 from modelcheck.model import terms, types
-from modelcheck.model.model import Operation as Declared
-from modelcheck.model.model import SequentialObject
+from modelcheck.model.model import ObjectOperation, SequentialObject
 from modelcheck.model.statements import Choice, Guard, ReturnOperation
 from modelcheck.model.visit import walk
 from modelcheck.results.caveats import Gap
@@ -45,7 +44,7 @@ class _Invocation(NamedTuple):
     is_pair  true if the key came in a value `[key value]`, as from `jepsen.independent`
     """
 
-    operation: Declared
+    operation: ObjectOperation
     key: object
     value: object
     is_pair: bool
@@ -152,14 +151,14 @@ class Jepsen:
         return "?"
 
 
-def _may_have_no_effect(operation: Declared) -> bool:
+def _may_have_no_effect(operation: ObjectOperation) -> bool:
     """Return true if its updates have an `if`, or read the state while it answers yes or no."""
     updates = tuple(e for e in operation.body if not isinstance(e, Guard | ReturnOperation))
     reads = (terms.Read,) if operation.result == types.BOOL else ()
     return any(isinstance(each, (Choice, terms.If, *reads)) for each in walk(updates))
 
 
-def _is_conditional(operation: Declared) -> bool:
+def _is_conditional(operation: ObjectOperation) -> bool:
     """Return true if an operation is `if C` with its updates, and `returns C`.
 
     Jepsen records it as `ok` if it has had its effect, so it has then returned true.
@@ -170,7 +169,7 @@ def _is_conditional(operation: Declared) -> bool:
     return False
 
 
-def _is_pair(operation: Declared, value: object) -> bool:
+def _is_pair(operation: ObjectOperation, value: object) -> bool:
     """Return true if a value is `[key value]`, because it cannot be the operation's arguments."""
     if not isinstance(value, list) or len(value) != 2:
         return False

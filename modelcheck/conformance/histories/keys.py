@@ -11,11 +11,15 @@ from typing import TypeAlias
 
 from modelcheck.conformance.histories.merging import conflict
 from modelcheck.conformance.histories.objects import library_name
-from modelcheck.conformance.histories.operations import Event, Operation, in_caller_order
+from modelcheck.conformance.histories.operations import (
+    HistoryEvent,
+    HistoryOperation,
+    in_caller_order,
+)
 from modelcheck.conformance.histories.prefixes import by_prefixes
 from modelcheck.conformance.histories.queues import QueueHistory, has_distinct_values
-from modelcheck.conformance.histories.result import Violation
-from modelcheck.conformance.histories.search import Search
+from modelcheck.conformance.histories.result import HistoryViolation
+from modelcheck.conformance.histories.search import LinearizationSearch
 from modelcheck.conformance.records.times import Time
 from modelcheck.interpreter.frame import Failed
 from modelcheck.linearizability.sequential import Sequential
@@ -25,10 +29,10 @@ from modelcheck.model.limits import Stop, StopReason
 from modelcheck.model.stopping import polling
 from modelcheck.model.values import State
 
-Problem: TypeAlias = Violation | Stop | Failure
+Problem: TypeAlias = HistoryViolation | Stop | Failure
 """Why no linearization was found."""
 
-_Order: TypeAlias = list[Operation]
+_Order: TypeAlias = list[HistoryOperation]
 
 _FIRST_TURN = 1000
 _TURN_GROWTH = 4
@@ -44,7 +48,7 @@ class Keys:
         self._object = sequential
         self._max_nodes = max_nodes
         self._library_name = library_name(sequential.declared)
-        self._search: Search | None = None
+        self._search: LinearizationSearch | None = None
         self._earlier_nodes = 0
         self._decided_returns = 0
 
@@ -58,15 +62,15 @@ class Keys:
         """About how many returns are explained. A key that is searched again counts twice."""
         return self._decided_returns + (0 if self._search is None else self._search.explained)
 
-    def problem(self, operations: Sequence[Operation]) -> Problem | None:
+    def problem(self, operations: Sequence[HistoryOperation]) -> Problem | None:
         """Decide the keys one by one, and together where their orders contradict each other."""
-        by_key: dict[str | None, list[Operation]] = defaultdict(list)
+        by_key: dict[str | None, list[HistoryOperation]] = defaultdict(list)
         for each in operations:
             by_key[each.key].append(each)
         orders: list[_Order] = []
         obstacle = None
         for outcome in self._in_turns([in_caller_order(each) for each in by_key.values()]):
-            if isinstance(outcome, Violation):
+            if isinstance(outcome, HistoryViolation):
                 return outcome
             if isinstance(outcome, list):
                 orders.append(outcome)
@@ -77,7 +81,7 @@ class Keys:
             return obstacle
         return self._problem_of_merging(operations, orders)
 
-    def _in_turns(self, histories: list[list[Operation]]) -> Iterator[_Order | Problem]:
+    def _in_turns(self, histories: list[list[HistoryOperation]]) -> Iterator[_Order | Problem]:
         """Yield the outcome for each key, the easy ones first: a hard one may never end.
 
         A search that exceeds its turn starts again with a longer one. That repeats some work, but
@@ -102,7 +106,9 @@ class Keys:
             waiting = unfinished
             turn *= _TURN_GROWTH
 
-    def _without_search(self, history: Sequence[Operation]) -> _Order | Violation | None:
+    def _without_search(
+        self, history: Sequence[HistoryOperation]
+    ) -> _Order | HistoryViolation | None:
         if self._library_name != "Queue" or not has_distinct_values(history):
             return None
         # If coarse times hide the order of a caller's operations, that of the lines may show it.
@@ -113,11 +119,11 @@ class Keys:
                     return order
             elif clock == "time":
                 position = [each.called for each in history].index(fault.dequeue.called)
-                return Violation(tuple(history), position, (), (), queue_fault=fault)
+                return HistoryViolation(tuple(history), position, (), (), queue_fault=fault)
         return None
 
     def _problem_of_merging(
-        self, operations: Sequence[Operation], orders: list[_Order]
+        self, operations: Sequence[HistoryOperation], orders: list[_Order]
     ) -> Problem | None:
         whole = in_caller_order(operations)
         while conflicting := conflict(whole, orders):
@@ -130,11 +136,13 @@ class Keys:
             orders.append(outcome)
         return None
 
-    def _searched(self, history: Sequence[Operation], max_nodes: int) -> _Order | Problem:
+    def _searched(self, history: Sequence[HistoryOperation], max_nodes: int) -> _Order | Problem:
         keys = sorted({each.key for each in history if each.key is not None})
         is_store = self._library_name == "KeyValue" and len(keys) < 2
         self._earlier_nodes = self.nodes
-        search = Search(self._object, history, by_prefixes(history) if is_store else None)
+        search = LinearizationSearch(
+            self._object, history, by_prefixes(history) if is_store else None
+        )
         self._search = search
         is_linearizable = search.run(max_nodes)
         if is_linearizable:
@@ -146,7 +154,7 @@ class Keys:
         position, states = search.stuck()
         stuck = history[position]
         own = tuple(each for each in history if each.key == stuck.key)
-        return Violation(
+        return HistoryViolation(
             own,
             [each.called for each in own].index(stuck.called),
             tuple(sorted(set(self._answers(stuck, states)))),
@@ -155,7 +163,7 @@ class Keys:
             has_all_states=not search.has_merged,
         )
 
-    def _answers(self, operation: Operation, states: Iterable[State]) -> Iterator[Answer]:
+    def _answers(self, operation: HistoryOperation, states: Iterable[State]) -> Iterator[Answer]:
         for state in states:
             with suppress(Failed):
                 if effect := self._object.effect(operation.kind, operation.arguments, state):
@@ -163,14 +171,14 @@ class Keys:
 
 
 def is_linearization(
-    order: Sequence[Operation], history: Sequence[Operation], sequential: Sequential
+    order: Sequence[HistoryOperation], history: Sequence[HistoryOperation], sequential: Sequential
 ) -> bool:
     """Return true if the order has all returns, respects time and callers, and gives the results.
 
     It starts from the first initial state of the object. A runtime error makes it false.
     """
     state = next(sequential.first())
-    done: set[Event | None] = {None}
+    done: set[HistoryEvent | None] = {None}
     latest_call: Time = -math.inf
     for each in polling(order):
         latest_call = max(latest_call, each.called.time)

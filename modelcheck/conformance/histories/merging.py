@@ -9,11 +9,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from modelcheck.conformance.histories.operations import Event, Operation
+from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOperation
 from modelcheck.model.stopping import polling
 
 
-def conflict(history: Sequence[Operation], orders: Sequence[Sequence[Operation]]) -> set[int]:
+def conflict(
+    history: Sequence[HistoryOperation], orders: Sequence[Sequence[HistoryOperation]]
+) -> set[int]:
     """Interleave the orders. Return the positions of some that wait for each other, or none.
 
     history  all operations, with `previous` set across keys
@@ -22,7 +24,7 @@ def conflict(history: Sequence[Operation], orders: Sequence[Sequence[Operation]]
     previous = {each.called: each.previous for each in history}
     owner = {each.called: position for position, order in enumerate(orders) for each in order}
     returns = sorted((each.returned.time, each.called) for each in history if each.returned)
-    merged: set[Event] = set()
+    merged: set[HistoryEvent] = set()
     heads = [0] * len(orders)
     for earliest_return, due in polling(returns):
         # Each of these orders waits for an operation of the one after it.

@@ -10,7 +10,7 @@ from modelcheck.conformance.tracking.patterns import Pattern
 from modelcheck.model.values import Value
 
 
-class Event(NamedTuple):
+class HistoryEvent(NamedTuple):
     """The line of a file that records a call or a return, and when that happened.
 
     time      a timestamp, or the position if the history has no timestamps
@@ -28,7 +28,7 @@ class Event(NamedTuple):
         return f"{self.path}:{self.line}"
 
 
-class Operation(NamedTuple):
+class HistoryOperation(NamedTuple):
     """One call of an operation of the object.
 
     kind      the operation's position among those of the object
@@ -42,16 +42,16 @@ class Operation(NamedTuple):
     caller: str
     kind: int
     arguments: tuple[Value, ...]
-    called: Event
+    called: HistoryEvent
     key: str | None = None
-    previous: Event | None = None
-    returned: Event | None = None
+    previous: HistoryEvent | None = None
+    returned: HistoryEvent | None = None
     answer: Pattern = ()
 
 
-def in_caller_order(operations: Iterable[Operation]) -> list[Operation]:
+def in_caller_order(operations: Iterable[HistoryOperation]) -> list[HistoryOperation]:
     """Set `previous` among these operations. Those of one file come in the order of their calls."""
-    last_returned: dict[tuple[str, str], Event] = {}
+    last_returned: dict[tuple[str, str], HistoryEvent] = {}
     linked = []
     for each in operations:
         caller = (each.called.path, each.caller)

@@ -11,13 +11,13 @@ from bisect import bisect_left
 from collections.abc import Hashable, Sequence
 from typing import Any
 
-from modelcheck.conformance.histories.operations import Operation
+from modelcheck.conformance.histories.operations import HistoryOperation
 from modelcheck.conformance.histories.search import Summary
 from modelcheck.conformance.tracking.patterns import UNKNOWN, is_value
 from modelcheck.model.values import State
 
 
-def by_prefixes(history: Sequence[Operation]) -> Summary | None:
+def by_prefixes(history: Sequence[HistoryOperation]) -> Summary | None:
     """Build the summary of states for a history of `KeyValue`; None if a result is partly known."""
     # An unknown result fits every value, so it tells none apart.
     results = [each.answer[0] for each in history if each.answer and each.answer[0] is not UNKNOWN]

@@ -26,20 +26,20 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import zip_longest
 from typing import NamedTuple, TypeAlias
 
-from modelcheck.conformance.histories.operations import Event, Operation
+from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOperation
 from modelcheck.conformance.histories.result import QueueFault, QueuePattern
 from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.patterns import is_value
 from modelcheck.model.values import Value
 
-Clock: TypeAlias = Callable[[Event], Time]
+Clock: TypeAlias = Callable[[HistoryEvent], Time]
 
 
 class _Item(NamedTuple):
     """A value that enters the queue, with the intervals in which it can enter and leave."""
 
-    enqueue: Operation
-    dequeue: Operation | None
+    enqueue: HistoryOperation
+    dequeue: HistoryOperation | None
     enters_from: Time
     enters_by: Time
     leaves_from: Time
@@ -54,7 +54,7 @@ class _Occupied(NamedTuple):
     items: list[_Item]
 
 
-def has_distinct_values(history: Sequence[Operation]) -> bool:
+def has_distinct_values(history: Sequence[HistoryOperation]) -> bool:
     """Return true if no value is enqueued twice, and all results are known."""
     values = [each.arguments for each in history if each.arguments]
     return len(set(values)) == len(values) and all(is_value(each.answer) for each in history)
@@ -66,11 +66,11 @@ class QueueHistory:
     clock  gives the time of an event
     """
 
-    def __init__(self, history: Sequence[Operation], clock: Clock) -> None:
+    def __init__(self, history: Sequence[HistoryOperation], clock: Clock) -> None:
         self._clock = clock
         self._enqueues = {each.arguments[0]: each for each in history if each.arguments}
-        self._dequeues: dict[Value, list[Operation]] = defaultdict(list)
-        self._empty: list[Operation] = []
+        self._dequeues: dict[Value, list[HistoryOperation]] = defaultdict(list)
+        self._empty: list[HistoryOperation] = []
         abandoned = []
         for each in sorted(history, key=self._returned):
             if each.arguments:
@@ -90,7 +90,7 @@ class QueueHistory:
         faults = (*self._wrong_values(), *self._overtaking(), *self._wrongly_empty())
         return min(faults, key=lambda each: self._returned(each.dequeue), default=None)
 
-    def order(self) -> list[Operation]:
+    def order(self) -> list[HistoryOperation]:
         """Construct a linearization of a history without a fault."""
         # The moments at which the queue is empty cut the history into independent segments.
         cuts = sorted((self._empty_moment(each), n) for n, each in enumerate(self._empty))
@@ -104,14 +104,14 @@ class QueueHistory:
             order += _interleaved(_first_in_first_out(segment))
         return order
 
-    def _called(self, operation: Operation | None) -> Time:
+    def _called(self, operation: HistoryOperation | None) -> Time:
         return math.inf if operation is None else self._clock(operation.called)
 
-    def _returned(self, operation: Operation | None) -> Time:
+    def _returned(self, operation: HistoryOperation | None) -> Time:
         returned = None if operation is None else operation.returned
         return math.inf if returned is None else self._clock(returned)
 
-    def _paired(self, abandoned: list[Operation]) -> Iterator[_Item]:
+    def _paired(self, abandoned: list[HistoryOperation]) -> Iterator[_Item]:
         left = []
         for value, enqueue in self._enqueues.items():
             if value in self._dequeues:
@@ -123,7 +123,7 @@ class QueueHistory:
         for enqueue, dequeue in zip_longest(left, abandoned[: len(left)]):
             yield self._item(enqueue, dequeue)
 
-    def _item(self, enqueue: Operation, dequeue: Operation | None) -> _Item:
+    def _item(self, enqueue: HistoryOperation, dequeue: HistoryOperation | None) -> _Item:
         leaves_by = self._returned(dequeue)
         enters_by = min(self._returned(enqueue), leaves_by)
         enters_from = self._called(enqueue)
@@ -157,13 +157,13 @@ class QueueHistory:
                 yield QueueFault(QueuePattern.NOT_EMPTY, dequeue, tuple(self._cover(dequeue)))
                 return  # the others return later
 
-    def _empty_moment(self, dequeue: Operation) -> Time:
+    def _empty_moment(self, dequeue: HistoryOperation) -> Time:
         """Return the first moment from the call on at which no value is surely inside."""
         called = self._called(dequeue)
         position = bisect_left(self._begins, called)
         return max(called, self._occupied[position - 1].end) if position else called
 
-    def _cover(self, dequeue: Operation) -> Iterator[Operation]:
+    def _cover(self, dequeue: HistoryOperation) -> Iterator[HistoryOperation]:
         """Yield the enqueues of few values, of which one is inside at each moment of a call."""
         moment = self._called(dequeue)
         waiting = self._occupied[bisect_left(self._begins, moment) - 1].items[::-1]
@@ -196,7 +196,7 @@ def _first_in_first_out(items: Sequence[_Item]) -> Iterator[_Item]:
     """
     entering = deque(sorted(items, key=lambda each: (each.enters_by, each.leaves_by)))
     leaving = deque(sorted(items, key=lambda each: (each.leaves_by, each.enters_by)))
-    done: set[Event] = set()
+    done: set[HistoryEvent] = set()
     for _ in items:
         for waiting in (entering, leaving):
             while waiting[0].enqueue.called in done:
@@ -206,9 +206,9 @@ def _first_in_first_out(items: Sequence[_Item]) -> Iterator[_Item]:
         yield item
 
 
-def _interleaved(items: Iterator[_Item]) -> list[Operation]:
+def _interleaved(items: Iterator[_Item]) -> list[HistoryOperation]:
     """Let each item enter and leave as early as its turn allows, and sort these operations."""
-    timed: list[tuple[Time, bool, int, Operation]] = []
+    timed: list[tuple[Time, bool, int, HistoryOperation]] = []
     enters: Time = -math.inf
     leaves: Time = -math.inf
     for position, item in enumerate(items):

@@ -15,9 +15,9 @@ from typing import Any
 from attrs import Factory
 
 from modelcheck.conformance.histories.jepsen import Jepsen, clock_fields, is_jepsen
-from modelcheck.conformance.histories.operations import Event, Operation
+from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOperation
 from modelcheck.conformance.records.errors import BadValue, unknown_name
-from modelcheck.conformance.records.json_lines import Line, invalid_event
+from modelcheck.conformance.records.json_lines import JsonLine, invalid_event
 from modelcheck.conformance.records.ordering import Times
 from modelcheck.conformance.records.stray_fields import (
     LOGGER_FIELDS,
@@ -30,8 +30,7 @@ from modelcheck.conformance.records.unread_fields import UnreadFields
 from modelcheck.conformance.tracking.patterns import Pattern, ValuePatterns, with_plain_maps
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.lazy_attrs import define
-from modelcheck.model.model import Operation as Declared
-from modelcheck.model.model import SequentialObject
+from modelcheck.model.model import ObjectOperation, SequentialObject
 from modelcheck.model.types import Int, Range, Sort
 from modelcheck.model.values import Value
 from modelcheck.results.caveats import Gap
@@ -67,7 +66,7 @@ class Recording:
 
     path: str
     times: Times
-    operations: list[Operation] = Factory(list)
+    operations: list[HistoryOperation] = Factory(list)
     timed: bool | None = None
     skipped: int = 0
     failed: int = 0
@@ -100,16 +99,16 @@ class HistoryReader:
         self._patterns = patterns
         self._indices = {each.name: index for index, each in enumerate(declared.operations)}
         self._open: dict[str, int] = {}
-        self._possible_returns: dict[int, Line] = {}
+        self._possible_returns: dict[int, JsonLine] = {}
         self._earliest: dict[str, Time] = {}
 
-    def read(self, lines: Iterable[Line]) -> Recording:
+    def read(self, lines: Iterable[JsonLine]) -> Recording:
         """Read the whole file. Raises SpecError if a line is invalid, or none is of a history."""
         for line in lines:
             self._add_record(line)
         return self._finish()
 
-    def _add_record(self, line: Line) -> None:
+    def _add_record(self, line: JsonLine) -> None:
         self._field = None
         self._position += 1
         try:
@@ -129,7 +128,7 @@ class HistoryReader:
         except BadValue as error:
             raise invalid_event(line, error, self._field) from None
 
-    def _add(self, line: Line) -> None:
+    def _add(self, line: JsonLine) -> None:
         if not line.data.keys() <= _FIELDS:
             self._reject_misspelled(line)
         match [each for each in KINDS if each in line.data]:
@@ -172,7 +171,7 @@ class HistoryReader:
         file.gaps = (*file.unread.gaps(), *self._jepsen.gaps.values())
         return file
 
-    def _reject_misspelled(self, line: Line) -> None:
+    def _reject_misspelled(self, line: JsonLine) -> None:
         if not any(each in line.data for each in KINDS):
             for name in line.data:
                 if (kind := name.strip().lower()) in KINDS:
@@ -195,7 +194,7 @@ class HistoryReader:
                 advice = 'write a result on a line of its own: {"return": RESULT, "by": CALLER}'
             raise BadValue(f"an event has no field `{name}`", advice, name)
 
-    def _skip(self, line: Line) -> None:
+    def _skip(self, line: JsonLine) -> None:
         reject_misnamed_event(line.data, "call", self._indices)
         self._file.skipped += 1
         # Whatever its fields are called, a misnamed return leaves its call open.
@@ -206,7 +205,7 @@ class HistoryReader:
             for position in self._open.values():
                 self._possible_returns.setdefault(position, line)
 
-    def _call(self, line: Line) -> None:
+    def _call(self, line: JsonLine) -> None:
         caller = self._caller(line, "by")
         if caller in self._open:
             called = self._file.operations[self._open[caller]].called
@@ -227,12 +226,12 @@ class HistoryReader:
         if self._file.operations and (key is None) != (self._file.operations[0].key is None):
             raise BadValue("only some calls have a `key`", "give all calls a key, or none")
         begin, _ = self._interval(line, caller, key)
-        called = Event(line.path, line.number, begin, self._position)
+        called = HistoryEvent(line.path, line.number, begin, self._position)
         self._file.unread.add(line.data, _FIELDS)
         self._open[caller] = len(self._file.operations)
-        self._file.operations.append(Operation(caller, index, arguments, called, key))
+        self._file.operations.append(HistoryOperation(caller, index, arguments, called, key))
 
-    def _return(self, line: Line) -> None:
+    def _return(self, line: JsonLine) -> None:
         caller = self._caller(line, "by")
         position = self._close(caller)
         operation = self._file.operations[position]
@@ -241,11 +240,11 @@ class HistoryReader:
             raise BadValue("the `key` differs from that of the call", "leave it out of the return")
         answer = self._answer(line, self._declared.operations[operation.kind])
         _, end = self._interval(line, caller, operation.key)
-        returned = Event(line.path, line.number, end, self._position)
+        returned = HistoryEvent(line.path, line.number, end, self._position)
         self._file.operations[position] = operation._replace(returned=returned, answer=answer)
         self._file.unread.add(line.data, _FIELDS - {"args"})
 
-    def _abandon(self, line: Line) -> None:
+    def _abandon(self, line: JsonLine) -> None:
         self._file.unread.add(line.data, _FIELDS - {"args"})
         # As in the language, a caller without an open operation may abandon nothing.
         if (caller := self._caller(line, "abandon")) in self._open:
@@ -258,7 +257,7 @@ class HistoryReader:
         self._possible_returns.pop(self._open[caller], None)
         return self._open.pop(caller)
 
-    def _caller(self, line: Line, field: str) -> str:
+    def _caller(self, line: JsonLine, field: str) -> str:
         self._field = field
         caller = line.data.get(field)
         if type(caller) not in (str, int):
@@ -266,7 +265,7 @@ class HistoryReader:
             raise BadValue(f"`{field}` is missing, or neither a string nor an integer", help_)
         return str(caller)
 
-    def _arguments(self, line: Line, operation: Declared) -> tuple[Value, ...]:
+    def _arguments(self, line: JsonLine, operation: ObjectOperation) -> tuple[Value, ...]:
         self._field = "args"
         names = [name for name, _ in operation.parameters]
         given: Any = line.data.get("args", [])
@@ -278,7 +277,7 @@ class HistoryReader:
         types = [type_ for _, type_ in operation.parameters]
         return tuple(map(self._patterns.value, types, given))
 
-    def _answer(self, line: Line, operation: Declared) -> Pattern:
+    def _answer(self, line: JsonLine, operation: ObjectOperation) -> Pattern:
         self._field = "return"
         returned = line.data["return"]
         if operation.result is not None:
@@ -295,7 +294,7 @@ class HistoryReader:
             raise BadValue(f"`{operation.name}` has no result", help_, returned)
         return ()
 
-    def _interval(self, line: Line, caller: str, key: str | None) -> tuple[Time, Time]:
+    def _interval(self, line: JsonLine, caller: str, key: str | None) -> tuple[Time, Time]:
         """Return the earliest and the latest time at which an event can have happened."""
         self._field = "time"
         timed = "time" in line.data

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, assert_never
 
-from modelcheck.conformance.histories.operations import Operation
-from modelcheck.conformance.histories.result import QueueFault, QueuePattern, Violation
+from modelcheck.conformance.histories.operations import HistoryOperation
+from modelcheck.conformance.histories.result import HistoryViolation, QueueFault, QueuePattern
 from modelcheck.conformance.tracking.patterns import (
     UNKNOWN,
     Entries,
@@ -26,10 +26,10 @@ _LONGEST_PART = 60
 def queue_reason(declared: SequentialObject, fault: QueueFault, *, with_paths: bool) -> str:
     """Describe a violation of a queue, as the rest of a sentence about its dequeue."""
 
-    def line(operation: Operation) -> str:
+    def line(operation: HistoryOperation) -> str:
         return operation.called.place if with_paths else f"line {operation.called.line}"
 
-    def enqueued(enqueue: Operation) -> str:
+    def enqueued(enqueue: HistoryOperation) -> str:
         [(_, type_)] = declared.operations[enqueue.kind].parameters
         return f"{show(type_, enqueue.arguments[0])} (enqueued at {line(enqueue)})"
 
@@ -48,7 +48,7 @@ def queue_reason(declared: SequentialObject, fault: QueueFault, *, with_paths: b
             assert_never(fault.pattern)
 
 
-def result_notes(declared: SequentialObject, violation: Violation) -> Iterator[str]:
+def result_notes(declared: SequentialObject, violation: HistoryViolation) -> Iterator[str]:
     """Yield what a timeline does not show: a partly known result, and where a long one differs."""
     answer = violation.operation.answer
     type_ = declared.operations[violation.operation.kind].result

@@ -6,7 +6,12 @@ import json
 import re
 from collections.abc import Iterator
 
-from modelcheck.conformance.records.json_lines import JsonLines, Line, RepeatedKey, decode_unique
+from modelcheck.conformance.records.json_lines import (
+    JsonLine,
+    JsonLines,
+    RepeatedKey,
+    decode_unique,
+)
 from modelcheck.conformance.records.translation import Translate
 from modelcheck.diagnostics import Diagnostic, Label, SpecError
 from modelcheck.model.stopping import poll
@@ -20,7 +25,7 @@ _HEAD = 1 << 16
 """The format is recognised by this many bytes."""
 
 
-def records(log: JsonLines, translate: Translate | None) -> Iterator[Line]:
+def records(log: JsonLines, translate: Translate | None) -> Iterator[JsonLine]:
     """Yield the records of a file, or the events that they are translated to. Raises SpecError.
 
     A record without events gives one line without data. Only JSON lines are read as a stream.
@@ -42,7 +47,7 @@ def records(log: JsonLines, translate: Translate | None) -> Iterator[Line]:
     )
 
 
-def _elements(source: Source) -> Iterator[Line]:
+def _elements(source: Source) -> Iterator[JsonLine]:
     text = source.text
     opening = _JSON_ARRAY.match(text)
     assert opening is not None
@@ -63,7 +68,7 @@ def _elements(source: Source) -> Iterator[Line]:
             raise _invalid(source, start, "expected an object")
         number += text.count("\n", counted, start)
         counted = start
-        yield Line(source.path, number, start, " ".join(text[start:end].splitlines()), data)
+        yield JsonLine(source.path, number, start, " ".join(text[start:end].splitlines()), data)
         following = _AFTER_ELEMENT.match(text, end)
         if following is None:
             raise _invalid(source, end, "expected a comma, or a `]` that ends the file")

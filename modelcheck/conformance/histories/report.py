@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from modelcheck.conformance.histories.reasons import queue_reason, result_notes
-from modelcheck.conformance.histories.result import HistoryResult, Violation
+from modelcheck.conformance.histories.result import HistoryResult, HistoryViolation
 from modelcheck.conformance.histories.window import around, timeline
 from modelcheck.conformance.tracking.patterns import show_pattern
 from modelcheck.diagnose.timeline import Timeline
@@ -97,7 +97,7 @@ def notes(result: HistoryResult) -> list[tuple[str, str]]:
     return [("note", clipped(each, _LONGEST_NOTE)) for each in sentences]
 
 
-def _violation_notes(result: HistoryResult, violation: Violation) -> list[str]:
+def _violation_notes(result: HistoryResult, violation: HistoryViolation) -> list[str]:
     stuck = violation.operation
     assert stuck.returned is not None
     with timeline(result, [stuck]) as drawn:
@@ -120,7 +120,7 @@ def _violation_notes(result: HistoryResult, violation: Violation) -> list[str]:
     return sentences
 
 
-def _why_wrong(result: HistoryResult, violation: Violation, drawn: Timeline) -> list[str]:
+def _why_wrong(result: HistoryResult, violation: HistoryViolation, drawn: Timeline) -> list[str]:
     declared = result.claim.object
     if violation.queue_fault is not None:
         reason = queue_reason(declared, violation.queue_fault, with_paths=len(result.paths) > 1)
@@ -132,7 +132,7 @@ def _why_wrong(result: HistoryResult, violation: Violation, drawn: Timeline) -> 
     return [f"{timelines.wrong_return(drawn)}, which no valid order gives", *notes]
 
 
-def _drawn(result: HistoryResult, violation: Violation, width: int) -> str:
+def _drawn(result: HistoryResult, violation: HistoryViolation, width: int) -> str:
     """Draw as many earlier operations as fit. If not even two fit, list the events instead."""
     for earlier in (*range(_CONTEXT, 1, -1), _CONTEXT // 2):
         with timeline(result, around(violation, earlier)) as drawn:
@@ -173,7 +173,7 @@ def record(result: HistoryResult) -> dict[str, Any]:
     }
 
 
-def _violation_record(result: HistoryResult, violation: Violation) -> dict[str, Any]:
+def _violation_record(result: HistoryResult, violation: HistoryViolation) -> dict[str, Any]:
     stuck = violation.operation
     assert stuck.returned is not None
     declared = result.claim.object.operations[stuck.kind]

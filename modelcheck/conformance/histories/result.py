@@ -7,7 +7,7 @@ from typing import Literal, TypeAlias
 
 from attrs import field
 
-from modelcheck.conformance.histories.operations import Operation
+from modelcheck.conformance.histories.operations import HistoryOperation
 from modelcheck.conformance.records.ordering import Ordering
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.events import Answer
@@ -39,12 +39,12 @@ class QueueFault:
     """
 
     pattern: QueuePattern
-    dequeue: Operation
-    others: tuple[Operation, ...]
+    dequeue: HistoryOperation
+    others: tuple[HistoryOperation, ...]
 
 
 @frozen
-class Violation:
+class HistoryViolation:
     """The furthest return that any order reaches, and that none explains.
 
     history   all operations on the same key
@@ -56,7 +56,7 @@ class Violation:
     queue_fault     set if the violation was found without a search. There are no `states` then
     """
 
-    history: tuple[Operation, ...] = field(repr=False)
+    history: tuple[HistoryOperation, ...] = field(repr=False)
     position: int
     possible: tuple[Answer, ...]
     states: tuple[State, ...] = field(repr=False)
@@ -65,7 +65,7 @@ class Violation:
     queue_fault: QueueFault | None = None
 
     @property
-    def operation(self) -> Operation:
+    def operation(self) -> HistoryOperation:
         """The operation whose return no order explains."""
         return self.history[self.position]
 
@@ -101,7 +101,7 @@ class HistoryResult(Result):
     seconds: float = field(default=0.0, eq=False, repr=False)
     members: dict[str, list[str]] = field(factory=dict, hash=False, repr=False)
     ordering: Ordering = Ordering()
-    violation: Violation | None = None
+    violation: HistoryViolation | None = None
     obstacle: Stop | Failure | None = None
     _caveats: Caveats = field(default=Caveats(), repr=False)
 

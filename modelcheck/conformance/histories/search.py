@@ -28,7 +28,7 @@ from heapq import heappop, heappush
 from itertools import islice, product
 from typing import Any, NamedTuple, TypeAlias
 
-from modelcheck.conformance.histories.operations import Event, Operation
+from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOperation
 from modelcheck.interpreter.frame import Failed
 from modelcheck.linearizability.sequential import Effect, Sequential
 from modelcheck.model.failure import Failure
@@ -49,7 +49,7 @@ class _Candidate(NamedTuple):
     """
 
     position: int
-    operation: Operation
+    operation: HistoryOperation
     bit: int
     writes: bool
 
@@ -64,10 +64,10 @@ class _Return(NamedTuple):
 
     pending: tuple[_Candidate, ...]
     unfinished: int
-    bits: dict[Event | None, int]
+    bits: dict[HistoryEvent | None, int]
 
 
-_Taken: TypeAlias = "tuple[Operation, _Taken] | None"
+_Taken: TypeAlias = "tuple[HistoryOperation, _Taken] | None"
 """The operations that have taken effect, as a linked list with the last one first."""
 
 
@@ -79,7 +79,7 @@ class _Node(NamedTuple):
     taken: _Taken
 
 
-class Search:
+class LinearizationSearch:
     """One search for a linearization. `run` can raise OutOfTime; the attributes stay valid.
 
     nodes      the number of nodes visited so far
@@ -91,14 +91,17 @@ class Search:
     """
 
     def __init__(
-        self, sequential: Sequential, history: Sequence[Operation], summary: Summary | None = None
+        self,
+        sequential: Sequential,
+        history: Sequence[HistoryOperation],
+        summary: Summary | None = None,
     ) -> None:
         self.has_merged = False
         self._summary = summary
         self.nodes = 0
         self.explained = 0
         self.failure: Failure | None = None
-        self.order: list[Operation] = []
+        self.order: list[HistoryOperation] = []
         self._object = sequential
         keys = dict.fromkeys(each.key for each in history)
         self._slots = {key: slot for slot, key in enumerate(keys)} if len(keys) > 1 else None
@@ -143,12 +146,12 @@ class Search:
         states = (self._state_of(returning.operation, each) for each in self._furthest_states)
         return returning.position, frozenset(states)
 
-    def _state_of(self, operation: Operation, state: Any) -> State:
+    def _state_of(self, operation: HistoryOperation, state: Any) -> State:
         """Return the state of the object on which an operation is called."""
         own: State = state if self._slots is None else state[self._slots[operation.key]]
         return own
 
-    def _schedule(self, history: Sequence[Operation]) -> Iterator[_Return]:
+    def _schedule(self, history: Sequence[HistoryOperation]) -> Iterator[_Return]:
         """Yield the returns in the order of time, and collect the operations that never return."""
         # At equal times calls come first, which makes the operations concurrent.
         events = [(each.called.time, False, position) for position, each in enumerate(history)]
@@ -163,7 +166,7 @@ class Search:
         for _, is_return, position in sorted(events):
             operation = history[position]
             if is_return:
-                bits: dict[Event | None, int] = {
+                bits: dict[HistoryEvent | None, int] = {
                     each.operation.called: each.bit for each in pending.values()
                 }
                 returning = pending.pop(position)
@@ -221,7 +224,7 @@ class Search:
             return None
         return effect[0]
 
-    def _effect(self, operation: Operation, state: State) -> Effect:
+    def _effect(self, operation: HistoryOperation, state: State) -> Effect:
         own = self._state_of(operation, state)
         try:
             effect = self._object.effect(operation.kind, operation.arguments, own)
@@ -241,7 +244,7 @@ class Search:
             self._furthest_states.add(node.state)
 
 
-def _in_order(taken: _Taken) -> list[Operation]:
+def _in_order(taken: _Taken) -> list[HistoryOperation]:
     backwards = []
     while taken is not None:
         operation, taken = taken

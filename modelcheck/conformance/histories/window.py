@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 
-from modelcheck.conformance.histories.operations import Event, Operation
-from modelcheck.conformance.histories.result import HistoryResult, Violation
+from modelcheck.conformance.histories.operations import HistoryEvent, HistoryOperation
+from modelcheck.conformance.histories.result import HistoryResult, HistoryViolation
 from modelcheck.conformance.records.times import Time
 from modelcheck.conformance.tracking.patterns import is_value
 from modelcheck.diagnose.timeline import Interval, Timeline, Unplaced
@@ -18,7 +18,7 @@ _CALLER = Sort("recorded caller")
 """The type of the callers in a timeline. No file can declare a sort of this name."""
 
 
-def around(violation: Violation, earlier: int) -> list[Operation]:
+def around(violation: HistoryViolation, earlier: int) -> list[HistoryOperation]:
     """Return the violating operation with its context, in the order of their calls.
 
     The context is the last `earlier` operations that returned before it, and those that were still
@@ -38,7 +38,7 @@ def around(violation: Violation, earlier: int) -> list[Operation]:
 
 
 @contextmanager
-def timeline(result: HistoryResult, operations: Sequence[Operation]) -> Iterator[Timeline]:
+def timeline(result: HistoryResult, operations: Sequence[HistoryOperation]) -> Iterator[Timeline]:
     """Arrange operations as a timeline that ends with the violation, labelled with line numbers.
 
     Show it within the `with` block, where callers and members have their recorded names.
@@ -81,5 +81,5 @@ def timeline(result: HistoryResult, operations: Sequence[Operation]) -> Iterator
         yield Timeline(claim, (_CALLER,), tuple(intervals), unplaced)
 
 
-def _order(event: Event) -> tuple[Time, str, int]:
+def _order(event: HistoryEvent) -> tuple[Time, str, int]:
     return event.time, event.path, event.position

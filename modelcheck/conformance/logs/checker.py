@@ -19,7 +19,7 @@ from modelcheck.conformance.logs.hints import Hints
 from modelcheck.conformance.logs.index import RunIndex, Window, names_in
 from modelcheck.conformance.logs.opaque import OpaqueNumbers
 from modelcheck.conformance.logs.result import DeadEnd, Disabled, EarlyEnd, LogResult, LogVerdict
-from modelcheck.conformance.logs.search import Attempt, Problem, Search
+from modelcheck.conformance.logs.search import LogSearch, MatchAttempt, Problem
 from modelcheck.conformance.logs.survey import Survey
 from modelcheck.conformance.records.json_lines import JsonLines, distinct_files, invalid_event
 from modelcheck.conformance.records.mapping import MappingFunction
@@ -36,8 +36,8 @@ from modelcheck.conformance.tracking.bounds import (
     LARGEST_GROWTH,
     UNBOUNDED,
     Bound,
-    Instance,
-    Request,
+    RequestedCheck,
+    WidenedCheck,
 )
 from modelcheck.conformance.tracking.influence import Role
 from modelcheck.conformance.tracking.obstacles import (
@@ -47,7 +47,7 @@ from modelcheck.conformance.tracking.obstacles import (
     bounds_behind,
 )
 from modelcheck.conformance.tracking.patterns import Patterns, numbers_in
-from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.conformance.tracking.transitions import Transitions, beyond_types
 from modelcheck.conformance.tracking.triggers import Triggers, property_lines
 from modelcheck.diagnose.disabled import GuardFalse, NothingToChoose
@@ -150,14 +150,14 @@ def conform(
     on_verdict = under_users_limit(on_verdict)
     loaded = file if isinstance(file, File) else loader.load(file)
     paths = [logs] if isinstance(logs, str | os.PathLike) else list(logs)
-    request = Request(loaded, check, Settings.of(settings), require_stop=require_stop)
+    request = RequestedCheck(loaded, check, Settings.of(settings), require_stop=require_stop)
     actions = list(as_names(unlogged))
     types = list(as_names(opaque))
     with ExitStack() as stack:
-        instance = Instance(request, {})
+        instance = WidenedCheck(request, {})
         format = LogFormat(instance.checked, fields or {}, map, skew)
         opened = [stack.enter_context(format.open(path)) for path in distinct_files(paths)]
-        checker = _Checker(instance, format, actions, types, limits or Limits(), progress)
+        checker = _LogChecker(instance, format, actions, types, limits or Limits(), progress)
         waivers = tuple(as_names(waive))
         result = checker.run(opened, unordered=unordered, waivers=waivers)
         if on_verdict is not None:
@@ -173,18 +173,18 @@ class _Failure(NamedTuple):
 
     run: RunIndex | None
     dead_end: DeadEnd | None = None
-    violation: Violation | None = None
+    violation: PropertyViolation | None = None
     obstacles: tuple[Obstacle, ...] = ()
     early_end: EarlyEnd | None = None
     assumptions: tuple[str, ...] = ()
 
 
-class _Checker:
+class _LogChecker:
     """The state of one call of `conform`. It is kept up to date, so that a stop can be reported."""
 
     def __init__(
         self,
-        instance: Instance,
+        instance: WidenedCheck,
         format: LogFormat,
         unlogged: list[str],
         opaque: list[str],
@@ -208,7 +208,7 @@ class _Checker:
             _require_final_states(self._instance)
         self._survey = self._new_survey(instance)
         self._needs: dict[Bound, int] = {}
-        self._prepared: tuple[Instance, Transitions, Triggers, EventParser] | None = None
+        self._prepared: tuple[WidenedCheck, Transitions, Triggers, EventParser] | None = None
         self._unapplied = property_lines(self._instance.checked)
         self._literal_limits: list[str] = []
         self._disabled_within: dict[str, str] = {}
@@ -272,7 +272,7 @@ class _Checker:
         self._instance = self._instance.without_removable_limits()
         return True
 
-    def _new_survey(self, instance: Instance) -> Survey:
+    def _new_survey(self, instance: WidenedCheck) -> Survey:
         return Survey(instance.checked, self._opaque, self._unlogged, self._format.skew)
 
     def _sorts_for(self, runs: Iterable[RunIndex]) -> Settings:
@@ -380,7 +380,7 @@ class _Checker:
                 )
                 return failure if failure.obstacles else self._with_new_members(failure, search)
 
-    def _with_new_members(self, failure: _Failure, search: Search) -> _Failure:
+    def _with_new_members(self, failure: _Failure, search: LogSearch) -> _Failure:
         """Turn a rejection into an undecided run if members that no line names explain more.
 
         The size of a sort may be part of the design, so only the user may raise it for a pass.
@@ -418,7 +418,7 @@ class _Checker:
         return failure._replace(assumptions=tuple(assumed))
 
     def _explains_more(
-        self, sizes: dict[str, int], failure: _Failure, failed: Search
+        self, sizes: dict[str, int], failure: _Failure, failed: LogSearch
     ) -> bool | None:
         """Return whether larger sorts get further than a search that failed; None if unknown."""
         run = failure.run
@@ -438,7 +438,7 @@ class _Checker:
 
     def _attempt(
         self,
-        instance: Instance,
+        instance: WidenedCheck,
         run: RunIndex,
         goal: int,
         *,
@@ -446,7 +446,7 @@ class _Checker:
         for_hint: bool = False,
         must_stop: bool = False,
         most_visits: float = math.inf,
-    ) -> Attempt:
+    ) -> MatchAttempt:
         """Search deepest first, and level by level too if that was inconclusive.
 
         main      true if this is the search whose progress is reported
@@ -480,8 +480,8 @@ class _Checker:
             stage: Literal["checking", "diagnosing"] = "checking" if main else "diagnosing"
             self._advance(LogProgress(stage, self._finished + depth, self._survey.events))
 
-        def searched(*, by_level: bool) -> Search:
-            search = Search(problem, [Window(f, parser) for f in run.files], by_level=by_level)
+        def searched(*, by_level: bool) -> LogSearch:
+            search = LogSearch(problem, [Window(f, parser) for f in run.files], by_level=by_level)
             try:
                 search.run(advance)
             finally:
@@ -497,7 +497,7 @@ class _Checker:
         obstacles = list(transitions.obstacles.values())
         if last.overflow:
             obstacles.append(Stop(StopReason.STATES, problem.most_states))
-        return Attempt(best, tuple(obstacles))
+        return MatchAttempt(best, tuple(obstacles))
 
     # --- bounds ---
 
@@ -512,7 +512,7 @@ class _Checker:
 
         A bound can stop a step without being reached: in a `when`, or as the end of a domain.
         """
-        if end is None or isinstance(end.mismatch, Violation):
+        if end is None or isinstance(end.mismatch, PropertyViolation):
             return {}
         instance = self._instance
         events = (end.event, *end.others)
@@ -574,7 +574,7 @@ class _Checker:
             result = evolve(result, obstacles=tuple(obstacles))
             end = failure.dead_end
             run = failure.run
-            if not obstacles and run and end and not isinstance(end.mismatch, Violation):
+            if not obstacles and run and end and not isinstance(end.mismatch, PropertyViolation):
                 hints = self._hints(run)
                 events = min(len(run), end.explained + 1 + _LOOKAHEAD)
                 allowing = hints.allowing(events, names_in([run]))
@@ -582,7 +582,7 @@ class _Checker:
         return result
 
     def _hints(self, run: RunIndex) -> Hints:
-        def explain(instance: Instance, events: int, most_visits: int) -> Attempt:
+        def explain(instance: WidenedCheck, events: int, most_visits: int) -> MatchAttempt:
             return self._attempt(instance, run, events, for_hint=True, most_visits=most_visits)
 
         return Hints(self._instance, explain, self._states)
@@ -675,7 +675,7 @@ class _Checker:
 
 
 def _stopped_by_quantifier(
-    end: DeadEnd | None, instance: Instance, bounds: Iterable[Bound]
+    end: DeadEnd | None, instance: WidenedCheck, bounds: Iterable[Bound]
 ) -> bool:
     """Return true if the closest run ends at a false condition that enumerates a bound's type.
 
@@ -691,7 +691,7 @@ def _stopped_by_quantifier(
     return any(enumerated & instance.influences[each].types for each in parameters)
 
 
-def _require_final_states(instance: Instance) -> None:
+def _require_final_states(instance: WidenedCheck) -> None:
     stops = instance.checked.stops
     if stops is None:
         headline = "`--require-stop` needs a model with `stops when`"
@@ -703,7 +703,7 @@ def _require_final_states(instance: Instance) -> None:
     raise SpecError([Diagnostic("log-option", headline, help=(advice,))])
 
 
-def _reject_counted_budgets(instance: Instance) -> None:
+def _reject_counted_budgets(instance: WidenedCheck) -> None:
     """Raise SpecError if the user has set a budget that the search would not keep."""
     for action in instance.checked.actions:
         if action.at_most and action.name in instance.request.settings.budgets:
@@ -714,7 +714,7 @@ def _reject_counted_budgets(instance: Instance) -> None:
             raise SpecError([Diagnostic("log-option", headline, help=(advice,))])
 
 
-def _unlogged_actions(instance: Instance, names: Sequence[str]) -> set[str]:
+def _unlogged_actions(instance: WidenedCheck, names: Sequence[str]) -> set[str]:
     actions = [action.name for action in instance.checked.actions]
     for name in names:
         if name != "all" and name not in actions:
@@ -723,7 +723,7 @@ def _unlogged_actions(instance: Instance, names: Sequence[str]) -> set[str]:
     return set(actions) if "all" in names and "all" not in actions else set(names)
 
 
-def _opaque_types(instance: Instance, names: list[str]) -> list[str]:
+def _opaque_types(instance: WidenedCheck, names: list[str]) -> list[str]:
     model = instance.checked
     used = [each.type for each in model.variables]
     used += [binder.type for action in model.actions for binder in action.binders]

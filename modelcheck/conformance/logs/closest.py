@@ -17,10 +17,10 @@ from modelcheck.conformance.logs.result import (
     OutOfOrder,
     WrongReply,
 )
-from modelcheck.conformance.logs.search import Node, Search
-from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.logs.search import LogSearch, Node
+from modelcheck.conformance.tracking.events import LogEvent, RunStep
 from modelcheck.conformance.tracking.patterns import differing
-from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.diagnose.disabled import attempts
 from modelcheck.interpreter.frame import Failed
 
@@ -28,7 +28,7 @@ _MOST_NODES = 200
 _MOST_ATTEMPTS = 1000
 
 
-def dead_end(search: Search) -> DeadEnd | None:
+def dead_end(search: LogSearch) -> DeadEnd | None:
     """Describe the best of the deepest runs of a failed search; None without an initial state.
 
     The event that ends earliest is blamed. Among the runs, one that violates a property is closer
@@ -47,7 +47,7 @@ def dead_end(search: Search) -> DeadEnd | None:
     return DeadEnd(event, node.depth, node.steps, node.state, mismatch, others)
 
 
-def early_end(search: Search) -> EarlyEnd | None:
+def early_end(search: LogSearch) -> EarlyEnd | None:
     """Describe a run of a failed search that explains all events but does not stop, if any."""
     if search.depth == search.problem.goal:
         for node in search.deepest():
@@ -57,7 +57,7 @@ def early_end(search: Search) -> EarlyEnd | None:
     return None
 
 
-def _mismatches(search: Search, node: Node, event: Event) -> Iterator[Mismatch]:
+def _mismatches(search: LogSearch, node: Node, event: LogEvent) -> Iterator[Mismatch]:
     transitions = search.problem.transitions
     steps, is_optional = transitions.choices_for(event, node.state)
     for step in steps:
@@ -87,7 +87,7 @@ def _mismatches(search: Search, node: Node, event: Event) -> Iterator[Mismatch]:
 
 def _distance(mismatch: Mismatch | None) -> tuple[int, int]:
     match mismatch:
-        case Violation():
+        case PropertyViolation():
             return 0, 0
         case OutOfOrder() | WrongReply():
             return 1, 0

@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 
 from modelcheck.conformance.logs.replies import ReplyParser
 from modelcheck.conformance.records.errors import BadValue, unknown_name
-from modelcheck.conformance.records.json_lines import Line, invalid_event
+from modelcheck.conformance.records.json_lines import JsonLine, invalid_event
 from modelcheck.conformance.records.times import Stamp, Time, read_time
-from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.events import LogEvent, Mode
 from modelcheck.conformance.tracking.patterns import KeyOutOfRange, Pattern, Patterns
 from modelcheck.conformance.tracking.replies import LoggedReply
 from modelcheck.model.model import Model
@@ -29,7 +29,7 @@ _MODES = {each.value: each for each in Mode}
 class EventBeyondBounds(Exception):
     """A line has a key that is outside its type, so it cannot be converted for this instance."""
 
-    def __init__(self, line: Line, cause: KeyOutOfRange) -> None:
+    def __init__(self, line: JsonLine, cause: KeyOutOfRange) -> None:
         super().__init__(str(cause))
         self.line = line
         self.cause = cause
@@ -67,7 +67,7 @@ class EventParser:
         self._skew = skew
         self._field = ""  # the one that is being read, so that an error can point at it
 
-    def parse(self, line: Line) -> list[Event]:
+    def parse(self, line: JsonLine) -> list[LogEvent]:
         """Convert a line for which `is_event` is true. Raises SpecError and EventBeyondBounds."""
         try:
             return self._events(line)
@@ -76,7 +76,7 @@ class EventParser:
         except BadValue as error:
             raise invalid_event(line, error, self._field) from None
 
-    def _events(self, line: Line) -> list[Event]:
+    def _events(self, line: JsonLine) -> list[LogEvent]:
         data = line.data
         steps = [self._step(data)] if "step" in data else []
         if isinstance(data.get("steps"), list) or not steps:
@@ -91,7 +91,7 @@ class EventParser:
         self.stamp = stamp = read_time(line) if "time" in data else None
         begin, end = (-math.inf, math.inf) if stamp is None else stamp.interval(self._skew)
         return [
-            Event(
+            LogEvent(
                 path=line.path,
                 number=line.number,
                 text=line.text,

@@ -10,8 +10,8 @@ from contextlib import suppress
 from typing import TypeAlias
 
 from modelcheck.conformance.logs.events import EventBeyondBounds
-from modelcheck.conformance.logs.search import Attempt
-from modelcheck.conformance.tracking.bounds import LARGEST_GROWTH, Bound, Instance, Kind
+from modelcheck.conformance.logs.search import MatchAttempt
+from modelcheck.conformance.tracking.bounds import LARGEST_GROWTH, Bound, Kind, WidenedCheck
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck, checks_allowing
 from modelcheck.diagnostics import SpecError
 from modelcheck.loading.file import sort_sizes
@@ -20,7 +20,7 @@ from modelcheck.model.settings import Settings
 LEAST_BUDGET = 20_000
 """The searches may visit this many states, and twice as many as those for the verdict did."""
 
-Explain: TypeAlias = Callable[[Instance, int, int], Attempt]
+Explain: TypeAlias = Callable[[WidenedCheck, int, int], MatchAttempt]
 """Searches for a run of an instance that explains some events, within a number of states."""
 
 
@@ -32,7 +32,7 @@ class Hints:
     untried   the broken checks about which the budget has left the question open
     """
 
-    def __init__(self, instance: Instance, explain: Explain, visited: int) -> None:
+    def __init__(self, instance: WidenedCheck, explain: Explain, visited: int) -> None:
         self.untried: list[str] = []
         self._instance = instance
         self._explain = explain
@@ -71,17 +71,17 @@ class Hints:
         sorts = {sort: len(each) for sort, each in names.items() if len(each) > own.get(sort, 0)}
         request = self._instance.request._replace(check=check, sorts=Settings(sorts))
         grown = self._instance.grown
-        attempt = self._attempt(Instance(request, grown, kept_limits=()), events)
+        attempt = self._attempt(WidenedCheck(request, grown, kept_limits=()), events)
         if attempt is None or (attempt.search.found is None and attempt.obstacles):
             # Only now is it worth analysing the bounds, which this check may use in another way.
-            other = Instance(request, grown).without_removable_limits()
+            other = WidenedCheck(request, grown).without_removable_limits()
             for bound in self._instance.removed:
                 if bound in other.influences and other.kind(bound) is Kind.REMOVABLE:
                     other = other.lifted(bound) or other
             attempt = self._attempt(other, events)
         return attempt is not None and attempt.search.found is not None
 
-    def _attempt(self, instance: Instance, events: int) -> Attempt | None:
+    def _attempt(self, instance: WidenedCheck, events: int) -> MatchAttempt | None:
         """Search within the budget. Return None if a line does not fit the instance's types."""
         try:
             attempt = self._explain(instance, events, self._budget)

@@ -8,9 +8,9 @@ from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
 
 from modelcheck.conformance.logs.events import EventParser
-from modelcheck.conformance.records.json_lines import JsonLines, Line
+from modelcheck.conformance.records.json_lines import JsonLine, JsonLines
 from modelcheck.conformance.records.times import Time, iso_time
-from modelcheck.conformance.tracking.events import Event
+from modelcheck.conformance.tracking.events import LogEvent
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.stopping import poll
 
@@ -41,11 +41,11 @@ class FileIndex:
         """The number of lines."""
         return len(self.positions) // 2
 
-    def line(self, index: int) -> Line:
+    def line(self, index: int) -> JsonLine:
         """Read a line again."""
         return self.log.line_at(self.positions[2 * index], self.positions[2 * index + 1])
 
-    def add(self, line: Line, events: Sequence[Event]) -> None:
+    def add(self, line: JsonLine, events: Sequence[LogEvent]) -> None:
         """Append a line. Raises SpecError if its time contradicts the order of the file."""
         event = events[0]
         if event.clock is not None:
@@ -112,9 +112,9 @@ class Window:
         self.length = index.events
         self._unread = _with_narrowed_times(index, parser)
         self._first = 0
-        self._events: list[Event] = []
+        self._events: list[LogEvent] = []
 
-    def event(self, position: int) -> Event:
+    def event(self, position: int) -> LogEvent:
         """Return the event at a position, counted from 0, that has not been released."""
         offset = position - self._first
         while offset >= len(self._events):
@@ -127,13 +127,13 @@ class Window:
         self._first = position
 
 
-def _with_narrowed_times(index: FileIndex, parser: EventParser) -> Iterator[Event]:
+def _with_narrowed_times(index: FileIndex, parser: EventParser) -> Iterator[LogEvent]:
     """Yield the events, each with an interval that respects the order of the file.
 
     An event takes effect after the earlier ones begin and before the later ones end. So an event is
     held back until no later one can lower its end.
     """
-    held: deque[Event] = deque()
+    held: deque[LogEvent] = deque()
     latest: Time = -math.inf
     for position in range(index.lines):
         poll()

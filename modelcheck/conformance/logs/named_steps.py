@@ -9,7 +9,7 @@ from typing import Any
 
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.records.fields import Path, find, other_fields, value_at
-from modelcheck.conformance.records.json_lines import Line, invalid_event
+from modelcheck.conformance.records.json_lines import JsonLine, invalid_event
 from modelcheck.conformance.records.stray_fields import LOGGER_LABELS
 from modelcheck.conformance.records.translation import named_values
 from modelcheck.conformance.records.unread_fields import some_names, unread_assumptions
@@ -41,7 +41,7 @@ class NamedSteps:
         }
         self._other_steps: set[str] = set()
 
-    def __call__(self, line: Line) -> list[dict[str, Any]]:
+    def __call__(self, line: JsonLine) -> list[dict[str, Any]]:
         """Return the event of a record, if it is one. Raises SpecError."""
         path = find(line.data, self._fields["step"])
         if path is None:
@@ -84,7 +84,7 @@ def _letters(name: str) -> str:
     return re.sub(r"[\s_.-]", "", name).lower()
 
 
-def _parameters(line: Line, action: Action, step: Path) -> dict[str, Path]:
+def _parameters(line: JsonLine, action: Action, step: Path) -> dict[str, Path]:
     """Find the least nested field for each parameter that has one. Raises SpecError."""
     found: dict[str, Path] = {}
     missing = {each.name for each in action.binders}

@@ -19,7 +19,7 @@ from modelcheck.conformance.logs.result import (
     WrongReply,
 )
 from modelcheck.conformance.records.json_lines import shown_translation
-from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.tracking.events import LogEvent, RunStep
 from modelcheck.conformance.tracking.obstacles import (
     BeyondType,
     FaultSwitchedOff,
@@ -30,7 +30,7 @@ from modelcheck.conformance.tracking.obstacles import (
     TooManyChoices,
 )
 from modelcheck.conformance.tracking.patterns import show_pattern
-from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.conformance.tracking.replies import show_replies, show_reported
 from modelcheck.diagnose.blame import blame
 from modelcheck.diagnose.disabled import NothingToChoose, furthest
@@ -110,7 +110,7 @@ def verdict_text(result: LogResult) -> str:
             return _fails(result.violation, "in the initial state")
         if end is None:
             return "the model has no initial state"
-        if isinstance(end.mismatch, Violation):
+        if isinstance(end.mismatch, PropertyViolation):
             return _fails(end.mismatch, f"at {end.event.place}")
         return f"no run explains {end.event.place}"
     stops = [each for each in result.obstacles if isinstance(each, Stop)]
@@ -217,13 +217,13 @@ def _mismatch_text(end: DeadEnd, mismatch: Mismatch, width: int) -> str:
         case OutOfOrder(step):
             text = "an opaque number is not in the order that the model gives it"
             return f"{_after(step)}\n{_indented(text, width)}"
-        case Violation():
+        case PropertyViolation():
             return _violation(mismatch, width)
         case _:
             assert_never(mismatch)
 
 
-def _missing_argument(event: Event, disabled: Disabled, width: int) -> str:
+def _missing_argument(event: LogEvent, disabled: Disabled, width: int) -> str:
     """Explain that a logged argument is not in its parameter's domain; "" if that is not so."""
     answer = furthest(list(disabled.attempts)).answer
     if not isinstance(answer, NothingToChoose) or answer.binder.name not in event.arguments:
@@ -240,12 +240,12 @@ def _missing_argument(event: Event, disabled: Disabled, width: int) -> str:
     return excerpt(f"disabled: {disabled.action.name}", marks, width=width)
 
 
-def _fails(violation: Violation, where: str) -> str:
+def _fails(violation: PropertyViolation, where: str) -> str:
     message = violation.message
     return f"{violation.name} fails {where}" + (f" ({message})" if message else "")
 
 
-def _violation(violation: Violation, width: int, headline: str = "") -> str:
+def _violation(violation: PropertyViolation, width: int, headline: str = "") -> str:
     where = "in the initial state" if violation.step is None else f"at {_call(violation.step)}"
     headline = headline or f"{violation.name} fails {where}"
     shown = explanation_of(
@@ -262,7 +262,11 @@ def notes(result: LogResult) -> Iterator[tuple[str, str]]:
         places = ", ".join(event.place for event in end.others)
         yield "note", f"the run cannot continue with {places} either"
     violation = result.violation
-    if end is not None and violation is not None and not isinstance(end.mismatch, Violation):
+    if (
+        end is not None
+        and violation is not None
+        and not isinstance(end.mismatch, PropertyViolation)
+    ):
         event = None if violation.step is None else violation.step.event
         at = "" if event is None else f" at {event.place}"
         yield "note", f"another run was abandoned because {violation.name} fails{at}"
@@ -417,7 +421,7 @@ def _dead_end_record(model: Model, end: DeadEnd) -> dict[str, Any]:
     }
 
 
-def _event_record(event: Event | None) -> dict[str, Any] | None:
+def _event_record(event: LogEvent | None) -> dict[str, Any] | None:
     return event and {"file": event.path, "line": event.number, "text": event.text}
 
 
@@ -440,7 +444,7 @@ def _reason_record(end: DeadEnd) -> dict[str, Any] | None:
             return {"kind": "reply", "model": show_replies(replies), "log": show_reported(logged)}
         case OutOfOrder():
             return {"kind": "out of order"}
-        case Violation(name, condition) as violation:
+        case PropertyViolation(name, condition) as violation:
             span = violation.use or condition.span
             where = {"property": name, "place": span and place(span)}
             return {"kind": "violation", **where, "message": violation.message}

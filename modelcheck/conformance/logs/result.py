@@ -8,11 +8,11 @@ from attrs import field
 
 from modelcheck.conformance.records.ordering import Ordering
 from modelcheck.conformance.tracking.broken_checks import BrokenCheck
-from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.tracking.events import LogEvent, RunStep
 from modelcheck.conformance.tracking.obstacles import Obstacle
 from modelcheck.conformance.tracking.patterns import Fact
-from modelcheck.conformance.tracking.properties import Violation
-from modelcheck.diagnose.disabled import Attempt
+from modelcheck.conformance.tracking.properties import PropertyViolation
+from modelcheck.diagnose.disabled import ChoiceAttempt
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.events import Reply
 from modelcheck.model.model import Action, Check, Model
@@ -28,7 +28,7 @@ class Disabled:
     """The action of the event is disabled for all matching arguments."""
 
     action: Action
-    attempts: tuple[Attempt, ...]
+    attempts: tuple[ChoiceAttempt, ...]
 
 
 @frozen
@@ -59,7 +59,7 @@ class OutOfOrder:
     step: RunStep | None
 
 
-Mismatch: TypeAlias = Disabled | Differs | WrongReply | OutOfOrder | Violation
+Mismatch: TypeAlias = Disabled | Differs | WrongReply | OutOfOrder | PropertyViolation
 
 
 @frozen
@@ -72,12 +72,12 @@ class DeadEnd:
     others     the next events of other files, which the run cannot explain either
     """
 
-    event: Event
+    event: LogEvent
     explained: int
     steps: tuple[RunStep, ...]
     state: State
     mismatch: Mismatch | None
-    others: tuple[Event, ...] = ()
+    others: tuple[LogEvent, ...] = ()
 
 
 @frozen
@@ -89,7 +89,7 @@ class EarlyEnd:
 
     steps: tuple[RunStep, ...]
     state: State
-    unmet: Violation
+    unmet: PropertyViolation
 
 
 LogVerdict: TypeAlias = Literal["explained", "rejected", "undecided"]
@@ -146,7 +146,7 @@ class LogResult(Result):
     key: str | None = None
     dead_end: DeadEnd | None = field(default=None, repr=False)
     early_end: EarlyEnd | None = field(default=None, repr=False)
-    violation: Violation | None = field(default=None, repr=False)
+    violation: PropertyViolation | None = field(default=None, repr=False)
     obstacles: tuple[Obstacle, ...] = ()
     allowed_by: tuple[BrokenCheck, ...] = ()
     untried: tuple[str, ...] = ()

@@ -25,16 +25,16 @@ from attrs import evolve
 from modelcheck.conformance.logs.index import Window
 from modelcheck.conformance.logs.opaque import Numbering, OpaqueNumbers
 from modelcheck.conformance.records.vector_clocks import happens_before
-from modelcheck.conformance.tracking.events import Event, RunStep
+from modelcheck.conformance.tracking.events import LogEvent, RunStep
 from modelcheck.conformance.tracking.obstacles import Obstacle
 from modelcheck.conformance.tracking.patterns import Opaque, differing, opaque_pairs
-from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.conformance.tracking.transitions import Transitions
 from modelcheck.conformance.tracking.triggers import PropertyLine, Triggers
 from modelcheck.interpreter.frame import Failed
 from modelcheck.model.stopping import poll
 from modelcheck.model.values import State
-from modelcheck.reference.semantics import Instance
+from modelcheck.reference.semantics import ActionInstance
 
 LEVELS_KEPT = 1000
 """The deepest-first search can go back at least this many events, if its states fit in memory."""
@@ -119,7 +119,7 @@ class Problem(NamedTuple):
     most_visits: float = math.inf
 
 
-class Search:
+class LogSearch:
     """One search in one order. Call `run`, then read the attributes.
 
     found      the node at the goal; None if it was not reached
@@ -136,7 +136,7 @@ class Search:
         self.depth = -1
         self.visited = 0
         self.forgot = self.overflow = False
-        self.violation: Violation | None = None
+        self.violation: PropertyViolation | None = None
         self._violation_depth = -1
         self._windows = windows
         self._by_level = by_level
@@ -182,7 +182,7 @@ class Search:
         """List the nodes of the deepest level, sorted by their recent unlogged steps."""
         return sorted(self._levels.get(self.depth, _Level()).nodes, key=lambda node: node.in_a_row)
 
-    def next_events(self, node: Node) -> list[tuple[int, Event]]:
+    def next_events(self, node: Node) -> list[tuple[int, LogEvent]]:
         """List the events that may come next, with their files, those that end earliest first.
 
         The next event of a file may come unless that of another file ends before it begins, or has
@@ -210,7 +210,9 @@ class Search:
         earliest_end = heads[0][1].end
         return [head for head in heads if head[1].begin <= earliest_end]
 
-    def numbering_after(self, node: Node, event: Event, step: Instance | None) -> Numbering | None:
+    def numbering_after(
+        self, node: Node, event: LogEvent, step: ActionInstance | None
+    ) -> Numbering | None:
         """Return the numbering after a step that fits an event; None if it is out of order.
 
         step  None if the event takes no step, and its facts fit the node's own state
@@ -260,7 +262,7 @@ class Search:
                 )
                 self._add(new, node.state, step)
 
-    def _add(self, node: Node, before: State | None, step: Instance | None) -> None:
+    def _add(self, node: Node, before: State | None, step: ActionInstance | None) -> None:
         """Store and enqueue a node, unless it is known or its run violates a property."""
         level = self._levels.get(node.depth)
         if level is not None and level.has(node[:3]):
@@ -289,7 +291,7 @@ class Search:
             transitions.note(failed.failure)
             return False
 
-    def _is_safe(self, node: Node, before: State | None, step: Instance | None) -> bool:
+    def _is_safe(self, node: Node, before: State | None, step: ActionInstance | None) -> bool:
         transitions = self.problem.transitions
         try:
             violation = transitions.violation(before, step, node.state)
@@ -328,18 +330,20 @@ class Search:
             window.release(min(node.consumed[file] for node in self._levels[depth].nodes))
 
 
-class Attempt(NamedTuple):
+class MatchAttempt(NamedTuple):
     """The searches of one run in one instance: the one that got furthest, and what they met."""
 
-    search: Search
+    search: LogSearch
     obstacles: tuple[Obstacle, ...]
 
 
-def _extended(node: Node, step: Instance, event: Event | None) -> tuple[RunStep, ...]:
+def _extended(node: Node, step: ActionInstance, event: LogEvent | None) -> tuple[RunStep, ...]:
     return (*node.steps[1 - STEPS_KEPT :], RunStep(step.action, step.arguments, event))
 
 
-def _opaque_pairs(event: Event, node: Node, step: Instance | None) -> Iterator[tuple[Opaque, int]]:
+def _opaque_pairs(
+    event: LogEvent, node: Node, step: ActionInstance | None
+) -> Iterator[tuple[Opaque, int]]:
     after = node.state if step is None else step.after
     assert after is not None
     for fact in event.facts:

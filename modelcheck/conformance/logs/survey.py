@@ -13,12 +13,12 @@ from modelcheck.conformance.logs.index import FileIndex, RunIndex
 from modelcheck.conformance.logs.stray_fields import EVENT_FIELDS, StrayFields
 from modelcheck.conformance.logs.unnamed import UnnamedMembers
 from modelcheck.conformance.records.errors import BadValue
-from modelcheck.conformance.records.json_lines import JsonLines, Line, invalid_event
+from modelcheck.conformance.records.json_lines import JsonLine, JsonLines, invalid_event
 from modelcheck.conformance.records.ordering import Ordering, Times
 from modelcheck.conformance.records.times import Stamp, Time
 from modelcheck.conformance.records.unread_fields import UnreadFields, some_names
 from modelcheck.conformance.records.vector_clocks import Causality
-from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.events import LogEvent, Mode
 from modelcheck.conformance.tracking.obstacles import LargestNumbers
 from modelcheck.conformance.tracking.patterns import KeyedNames, Opaque, Patterns, is_known, leaves
 from modelcheck.conformance.tracking.replies import returns_a_value
@@ -125,7 +125,7 @@ class Survey:
         advice = f"{remedy}, or accept any interleaving with `--unordered`"
         raise SpecError([Diagnostic("unordered-logs", headline, notes=notes, help=(advice,))])
 
-    def _add(self, log: JsonLines, line: Line) -> None:
+    def _add(self, log: JsonLines, line: JsonLine) -> None:
         try:
             run = self._run(line.key())
         except BadValue as error:
@@ -153,7 +153,7 @@ class Survey:
             if all(each.mode is Mode.MUST and not each.maybe for each in events):
                 certain.add(number.number)
 
-    def _watch_unread(self, line: Line, sequence: object, event: Event) -> None:
+    def _watch_unread(self, line: JsonLine, sequence: object, event: LogEvent) -> None:
         read = EVENT_FIELDS | {"process"} if _names_process(line) else EVENT_FIELDS
         self.unread.add(line.data, read)
         if line.is_translated and "time" in line.data:
@@ -163,7 +163,7 @@ class Survey:
         begin = event.begin if event.clock is None else event.end
         self.unread.watch(line, fields, sequence, (begin, event.end))
 
-    def _count(self, event: Event) -> None:
+    def _count(self, event: LogEvent) -> None:
         if not self.has_arguments and event.action is not None:
             parameters = self._actions[event.action].binders
             self.has_parameters |= bool(parameters)
@@ -184,7 +184,7 @@ class Survey:
         self.gaps += event.is_gap or event.maybe or event.mode is Mode.MAY
 
     def _process(
-        self, log: JsonLines, line: Line, key: str | None, stamp: Stamp | None
+        self, log: JsonLines, line: JsonLine, key: str | None, stamp: Stamp | None
     ) -> str | None:
         """Record the time of a line, and return the process whose lines keep their order with it.
 
@@ -224,7 +224,7 @@ class Survey:
         return self.runs[key]
 
 
-def _reject_opaque_condition(line: Line, event: Event) -> None:
+def _reject_opaque_condition(line: JsonLine, event: LogEvent) -> None:
     """Whether such a step is enabled depends on which number of the model is meant."""
     parts = leaves(tuple(event.arguments.values()))
     if event.mode is Mode.IF_ENABLED and any(isinstance(each, Opaque) for each in parts):
@@ -232,10 +232,10 @@ def _reject_opaque_condition(line: Line, event: Event) -> None:
         raise invalid_event(line, error, "steps")
 
 
-def _names_process(line: Line) -> bool:
+def _names_process(line: JsonLine) -> bool:
     """Return true if the field `process` is read. Many loggers write their process id there."""
     return line.is_translated or isinstance(line.data.get("time"), dict)
 
 
-def _observes(event: Event) -> bool:
+def _observes(event: LogEvent) -> bool:
     return any(is_known(fact.type, fact.pattern) for fact in event.facts)

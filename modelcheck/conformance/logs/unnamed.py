@@ -11,7 +11,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator
 
 from modelcheck.analysis.members import sorts_in
-from modelcheck.conformance.tracking.events import Event
+from modelcheck.conformance.tracking.events import LogEvent
 from modelcheck.conformance.tracking.patterns import UNKNOWN, Entries, Pattern
 from modelcheck.model.model import Model
 from modelcheck.model.types import Bag, Map, Option, Seq, Set, Sort, Type, Union
@@ -42,7 +42,7 @@ class UnnamedMembers:
                 for sort, number in _unnamed(variable.type, UNKNOWN):
                     self.most[sort] += number if variable.owner.key is None else math.inf
 
-    def add(self, event: Event) -> None:
+    def add(self, event: LogEvent) -> None:
         """Count the members that an event leaves unknown."""
         if event.is_observation:
             return

@@ -64,7 +64,7 @@ def _decode_checked(text: str, start: int) -> tuple[Any, int]:
     return data, end
 
 
-class Line(NamedTuple):
+class JsonLine(NamedTuple):
     """One line of a file of JSON lines.
 
     number  counted from 1
@@ -118,7 +118,7 @@ class Line(NamedTuple):
         return Label(line_span(self.path, self.number, self.text))
 
 
-def invalid_event(line: Line, error: BadValue, field: str | None = None) -> SpecError:
+def invalid_event(line: JsonLine, error: BadValue, field: str | None = None) -> SpecError:
     """Build the error for a line that does not fit the format or the model."""
     at = line.label(error.subject, field)
     notes = (f"it was read as {shown_translation(line.data)}",) if line.is_translated else ()
@@ -150,7 +150,7 @@ class JsonLines:
     def __exit__(self, *_: object) -> None:
         self._file.close()
 
-    def __iter__(self) -> Iterator[Line]:
+    def __iter__(self) -> Iterator[JsonLine]:
         """Yield the lines from the start of the file, except blank ones. Can raise OutOfTime."""
         number = offset = 0
         while raw := self._read(offset):
@@ -160,7 +160,7 @@ class JsonLines:
                 yield self._parse(raw, number, offset, _decode_checked)
             offset += len(raw)
 
-    def line_at(self, offset: int, number: int) -> Line:
+    def line_at(self, offset: int, number: int) -> JsonLine:
         """Read a line again, given the `offset` and the `number` that it had."""
         return self._parse(self._read(offset), number, offset, _decode)
 
@@ -192,7 +192,7 @@ class JsonLines:
 
     def _parse(
         self, raw: bytes, number: int, offset: int, decode: Callable[[str, int], tuple[Any, int]]
-    ) -> Line:
+    ) -> JsonLine:
         if len(raw) > LONGEST_LINE:
             start = raw[:60].decode("utf-8", "replace")
             raise self._invalid(f"the line is longer than {LONGEST_LINE:,} bytes", number, start, 0)
@@ -224,7 +224,7 @@ class JsonLines:
             raise self._invalid("the line continues after its JSON value", number, text, end)
         if not isinstance(data, dict):
             raise self._invalid("the line is not a JSON object", number, text, 0)
-        return Line(self.path, number, offset, text, data)
+        return JsonLine(self.path, number, offset, text, data)
 
     def _invalid(self, headline: str, number: int, text: str, column: int) -> SpecError:
         column = max(0, column)

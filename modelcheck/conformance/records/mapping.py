@@ -14,7 +14,7 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Any, TypeAlias
 
-from modelcheck.conformance.records.json_lines import Line
+from modelcheck.conformance.records.json_lines import JsonLine
 from modelcheck.diagnostics import Diagnostic, Label, SpecError, hint
 from modelcheck.model.stopping import OutOfTime, polling
 from modelcheck.recursion import (
@@ -54,7 +54,7 @@ def wants_path(function: MappingFunction) -> bool:
         return False
 
 
-def mapped(function: MappingFunction, line: Line, *, with_path: bool) -> list[dict[str, Any]]:
+def mapped(function: MappingFunction, line: JsonLine, *, with_path: bool) -> list[dict[str, Any]]:
     """Return the events of a record as JSON data. Raises SpecError if the function fails."""
     with _reporting("the mapping function", line):
         result = function(line.data, path=line.path) if with_path else function(line.data)
@@ -65,7 +65,7 @@ def mapped(function: MappingFunction, line: Line, *, with_path: bool) -> list[di
         return [_as_json(each, line) for each in polling(result)]  # a generator may never end
 
 
-def _as_json(event: object, line: Line) -> dict[str, Any]:
+def _as_json(event: object, line: JsonLine) -> dict[str, Any]:
     """Copy an event, so that the function may go on to change what it has returned."""
     if not isinstance(event, Mapping):
         headline = f"the mapping function returned a `{type(event).__name__}`, and not an event"
@@ -90,7 +90,7 @@ def _json_value(value: object) -> object:
 
 
 @contextmanager
-def _reporting(subject: str, line: Line | None) -> Iterator[None]:
+def _reporting(subject: str, line: JsonLine | None) -> Iterator[None]:
     """Open a block of the user's code. What that prints must not get into a JSON report."""
     try:
         with redirect_stdout(sys.stderr), users_recursion_limit():

@@ -19,7 +19,7 @@ from itertools import accumulate, chain, pairwise
 from typing import NamedTuple
 
 from modelcheck.conformance.records.errors import BadValue
-from modelcheck.conformance.records.json_lines import Line
+from modelcheck.conformance.records.json_lines import JsonLine
 from modelcheck.conformance.records.times import Stamp, Time, TimeFormat, is_date
 from modelcheck.conformance.records.vector_clocks import VectorClock
 from modelcheck.diagnostics import Diagnostic, SpecError
@@ -86,7 +86,7 @@ class Times:
         # These are by writer and `_unit`, so that a change of the unit splits a span.
         self._spans: dict[tuple[str, int | None], tuple[Time, Time]] = {}
 
-    def add(self, line: Line, key: str | None, writer: str, stamp: Stamp | None) -> None:
+    def add(self, line: JsonLine, key: str | None, writer: str, stamp: Stamp | None) -> None:
         """Add the time of a line. With a vector clock, `writer` is its process. Raises BadValue."""
         if stamp is None:
             self._intervals[key][writer].extend((-math.inf, math.inf))

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.records.fields import Path, value_at
-from modelcheck.conformance.records.json_lines import Line
+from modelcheck.conformance.records.json_lines import JsonLine
 from modelcheck.conformance.records.vector_clocks import VectorClock, vector_clock
 from modelcheck.diagnostics import Diagnostic, SpecError
 
@@ -55,7 +55,7 @@ class Stamp(NamedTuple):
         return self.begin, _EXACT.add(Decimal(self.end), Decimal(skew))
 
 
-def read_time(line: Line) -> Stamp:
+def read_time(line: JsonLine) -> Stamp:
     """Convert the `time` of a line: a moment, two moments, or a vector clock. Raises BadValue."""
     time = line.data["time"]
     if type(time) is int:
@@ -78,7 +78,7 @@ def read_time(line: Line) -> Stamp:
     return Stamp(format, begin, end)
 
 
-def exact_time(line: Line, path: Path) -> Any:
+def exact_time(line: JsonLine, path: Path) -> Any:
     """Return the time at a path of a record, with each float as the string of its digits.
 
     A float would round Unix times that differ by 100 ns to one moment.

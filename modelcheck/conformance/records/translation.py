@@ -10,12 +10,12 @@ from typing import Any, TypeAlias
 
 from modelcheck.conformance.records.errors import BadValue
 from modelcheck.conformance.records.fields import Path, find, value_at
-from modelcheck.conformance.records.json_lines import JsonLines, Line, invalid_event
+from modelcheck.conformance.records.json_lines import JsonLine, JsonLines, invalid_event
 from modelcheck.conformance.records.mapping import MappingFunction, mapped, wants_path
 from modelcheck.conformance.records.times import exact_time
 from modelcheck.model.stopping import poll
 
-Translate: TypeAlias = Callable[[Line], list[dict[str, Any]]]
+Translate: TypeAlias = Callable[[JsonLine], list[dict[str, Any]]]
 """Returns the events of a record, in the format of `docs/reference/logs.md`. Raises SpecError."""
 
 IsEvent: TypeAlias = Callable[[Mapping[str, Any]], bool]
@@ -43,7 +43,7 @@ class TranslatedLines(JsonLines):
         self._spool.close()
         super().__exit__(*details)
 
-    def __iter__(self) -> Iterator[Line]:
+    def __iter__(self) -> Iterator[JsonLine]:
         """Yield the translated lines from the start of the file. Can raise OutOfTime."""
         offset = 0
         while offset < self._size or self._translate_next():
@@ -52,11 +52,11 @@ class TranslatedLines(JsonLines):
             offset = self._spool.tell()
             yield line
 
-    def line_at(self, offset: int, number: int) -> Line:
+    def line_at(self, offset: int, number: int) -> JsonLine:
         """Read a translated line again."""
         self._spool.seek(offset)
         number, text, data = pickle.load(self._spool)
-        return Line(self.path, number, offset, text, data, is_translated=True)
+        return JsonLine(self.path, number, offset, text, data, is_translated=True)
 
     def _translate_next(self) -> bool:
         record = next(self._records, None)
@@ -69,7 +69,7 @@ class TranslatedLines(JsonLines):
         return True
 
 
-def named_values(line: Line, fields: Mapping[str, str]) -> tuple[dict[str, Any], list[Path]]:
+def named_values(line: JsonLine, fields: Mapping[str, str]) -> tuple[dict[str, Any], list[Path]]:
     """Return the values of the named fields by their roles, and their paths. Raises SpecError."""
     values = {}
     paths = []
@@ -92,7 +92,7 @@ def by_function(
     """
     with_path = wants_path(function)
 
-    def translate(line: Line) -> list[dict[str, Any]]:
+    def translate(line: JsonLine) -> list[dict[str, Any]]:
         # The function may change the record that it gets.
         untouched = line._replace(data=line.record()) if fields else line
         events = mapped(function, line, with_path=with_path)
@@ -111,7 +111,7 @@ def by_function(
 def by_renaming(fields: Mapping[str, str], kinds: tuple[str, ...]) -> Translate:
     """Build the translation of lines that are events already, except for the named fields."""
 
-    def translate(line: Line) -> list[dict[str, Any]]:
+    def translate(line: JsonLine) -> list[dict[str, Any]]:
         data = dict(line.data)
         if any(each in data for each in kinds):
             values, paths = named_values(line, fields)

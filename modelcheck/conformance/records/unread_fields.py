@@ -14,7 +14,7 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from modelcheck.conformance.records.json_lines import READ_FIELDS, Line
+from modelcheck.conformance.records.json_lines import READ_FIELDS, JsonLine
 from modelcheck.conformance.records.stray_fields import LOGGER_LABELS, nested_fields
 from modelcheck.conformance.records.times import Time, is_date, read_moment
 from modelcheck.results.caveats import Gap
@@ -66,7 +66,7 @@ class UnreadFields:
 
     def watch(
         self,
-        line: Line,
+        line: JsonLine,
         fields: Mapping[str, Any],
         sequence: object,
         interval: tuple[Time, Time] = (-math.inf, math.inf),

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.records.errors import BadValue
-from modelcheck.conformance.records.json_lines import Line
+from modelcheck.conformance.records.json_lines import JsonLine
 from modelcheck.diagnostics import Diagnostic, SpecError
 from modelcheck.model.stopping import polling
 
@@ -47,12 +47,12 @@ class _Stamped(NamedTuple):
     """The clock of one line. The line is read again if a diagnostic needs it."""
 
     clock: VectorClock
-    read: Callable[[int, int], Line]
+    read: Callable[[int, int], JsonLine]
     offset: int
     number: int
 
     @property
-    def line(self) -> Line:
+    def line(self) -> JsonLine:
         return self.read(self.offset, self.number)
 
 
@@ -63,7 +63,7 @@ class Causality:
         self._of_process: dict[str, list[_Stamped]] = defaultdict(list)
 
     def add(
-        self, line: Line, process: str, clock: VectorClock, read: Callable[[int, int], Line]
+        self, line: JsonLine, process: str, clock: VectorClock, read: Callable[[int, int], JsonLine]
     ) -> None:
         """Add a line. `read` finds it by its offset and number. Raises BadValue."""
         if process not in clock:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from modelcheck.conformance.tracking.bounds import Bound, Instance
+from modelcheck.conformance.tracking.bounds import Bound, WidenedCheck
 from modelcheck.conformance.tracking.enumeration import depending_on_size
 from modelcheck.conformance.tracking.triggers import PropertyLine, property_lines
 from modelcheck.model.settings import Settings
@@ -17,7 +17,7 @@ _MOST_UNCHECKED_NAMED = 3
 
 
 def of_bounds(
-    instance: Instance, literal_limits: Sequence[str], also_raised: Collection[Bound] = ()
+    instance: WidenedCheck, literal_limits: Sequence[str], also_raised: Collection[Bound] = ()
 ) -> Iterator[str]:
     """Yield an assumption that names what was lifted or ignored, if anything was.
 
@@ -35,14 +35,14 @@ def of_bounds(
         yield f"{listed(lifted)} only {'bounds' if len(lifted) == 1 else 'bound'} the check"
 
 
-def of_members(instance: Instance, names: Mapping[str, Sequence[str]]) -> Iterator[str]:
+def of_members(instance: WidenedCheck, names: Mapping[str, Sequence[str]]) -> Iterator[str]:
     """Yield an assumption for each sort of which the keys together name more than each has."""
     for sort, size in instance.check.sizes().numbers.items():
         if (named := len(names.get(sort, ()))) > size:
             yield f"each key has {plural(size, 'member')} of `{sort}` (all keys name {named:,})"
 
 
-def gaps_of_sizes(instance: Instance, own: Settings) -> Iterator[Gap]:
+def gaps_of_sizes(instance: WidenedCheck, own: Settings) -> Iterator[Gap]:
     """Yield a gap for each sort that has grown beyond the `own` sizes, with which a key passes."""
     for sort, size in instance.request.sorts.numbers.items():
         if size != own.numbers.get(sort):
@@ -53,7 +53,7 @@ def gaps_of_sizes(instance: Instance, own: Settings) -> Iterator[Gap]:
             )
 
 
-def gaps_of_growth(instance: Instance) -> Iterator[Gap]:
+def gaps_of_growth(instance: WidenedCheck) -> Iterator[Gap]:
     """Yield a gap for each parameter whose growth may have changed a rule or a property."""
     for bound, size in instance.raised.items():
         if not isinstance(bound, str) or (influence := instance.influence_of(bound)) is None:
@@ -76,7 +76,7 @@ def gaps_of_disabled(doubts: Mapping[str, str]) -> Iterator[Gap]:
         )
 
 
-def of_unapplied(instance: Instance, unapplied: Collection[PropertyLine]) -> Iterator[str]:
+def of_unapplied(instance: WidenedCheck, unapplied: Collection[PropertyLine]) -> Iterator[str]:
     """Yield an assumption that names the properties with lines that never applied, if any."""
     checked = [each.name for each in instance.checked.properties]
     applied = {line.name for line in property_lines(instance.checked) if line not in unapplied}
@@ -89,7 +89,7 @@ def of_unapplied(instance: Instance, unapplied: Collection[PropertyLine]) -> Ite
         yield f"{_hold(vacuous)} (never applied)"
 
 
-def of_properties(instance: Instance, unapplied: Collection[PropertyLine]) -> Iterator[str]:
+def of_properties(instance: WidenedCheck, unapplied: Collection[PropertyLine]) -> Iterator[str]:
     """Yield the assumptions that name the properties for which the logs are no evidence."""
     yield from of_unapplied(instance, unapplied)
     checked = [each.name for each in instance.checked.properties]
@@ -103,11 +103,11 @@ def of_properties(instance: Instance, unapplied: Collection[PropertyLine]) -> It
         yield f"{listed(left_out)} may fail (not expected to hold)"
 
 
-def _property_names(instance: Instance) -> list[str]:
+def _property_names(instance: WidenedCheck) -> list[str]:
     return [*instance.check.skipped, *(each.name for each in instance.check.model.properties)]
 
 
-def _short_name(name: str, instance: Instance) -> str:
+def _short_name(name: str, instance: WidenedCheck) -> str:
     """Return `NoLoss` for `ExactlyOnce.NoLoss`, unless another property has the same last part."""
     last = name.rpartition(".")[2]
     endings = [each.rpartition(".")[2] for each in _property_names(instance)]

@@ -51,7 +51,7 @@ class Kind(Enum):
 _ROLES_OF_DESIGN = frozenset({Role.RULE, Role.MEMBERS, Role.PROPERTY, Role.UNLIMITED})
 
 
-class Request(NamedTuple):
+class RequestedCheck(NamedTuple):
     """The check that the user has asked for.
 
     settings  those of `-D`, `--without` and `--faults`
@@ -66,7 +66,7 @@ class Request(NamedTuple):
     require_stop: bool = False
 
 
-class Instance:
+class WidenedCheck:
     """A check with some of its bounds raised. Raises SpecError if it cannot be instantiated.
 
     raised  the bounds that do not have the check's own value
@@ -76,12 +76,12 @@ class Instance:
 
     def __init__(
         self,
-        request: Request,
+        request: RequestedCheck,
         raised: Mapping[Bound, int],
         kept_limits: Collection[str] | None = None,
     ) -> None:
         self._kept_limits = kept_limits
-        self._at_other_sizes: dict[frozenset[tuple[str, int]], Instance] = {}
+        self._at_other_sizes: dict[frozenset[tuple[str, int]], WidenedCheck] = {}
         self.influence_of = cache(self._influence_of)
         self.request = request
         self.raised = dict(raised)
@@ -91,13 +91,13 @@ class Instance:
         self.check = interpreted_instance(request.file, request.check, settings, inferred)
         self.checked = _checked_model(self.check, request.require_stop)
 
-    def with_values(self, values: Mapping[Bound, int]) -> Instance | None:
+    def with_values(self, values: Mapping[Bound, int]) -> WidenedCheck | None:
         """Return the instance with further bounds raised; None if the model does not allow it."""
         poll()
         # A bound that only grows stays in the same `limit`s.
         kept = None if UNBOUNDED in values.values() else self._kept_limits
         try:
-            return Instance(self.request, self.raised | dict(values), kept)
+            return WidenedCheck(self.request, self.raised | dict(values), kept)
         except SpecError:
             return None
 
@@ -158,7 +158,7 @@ class Instance:
             return Kind.FIXED
         return Kind.GROWING if roles & {Role.ENUMERATED, Role.MEMBERS} else Kind.REMOVABLE
 
-    def _with_same_design(self, values: Mapping[Bound, int]) -> Instance | None:
+    def _with_same_design(self, values: Mapping[Bound, int]) -> WidenedCheck | None:
         """Return the instance with these bounds raised; None if that would change the design.
 
         `influences` only shows what the next value changes, and 3 does not change `MAX div 2` if
@@ -171,7 +171,7 @@ class Instance:
         is_endless = Role.ENUMERATED in roles and UNBOUNDED in values.values()
         return None if is_endless or roles & _ROLES_OF_DESIGN else other
 
-    def with_sorts(self, sorts: Settings) -> Instance:
+    def with_sorts(self, sorts: Settings) -> WidenedCheck:
         """Return the instance for other sizes of the sorts. Raises SpecError.
 
         A parameter stays raised only if that leaves the design at the new sizes as it is:
@@ -180,14 +180,14 @@ class Instance:
         sizes = frozenset(sorts.numbers.items())
         if sizes not in self._at_other_sizes:
             request = self.request._replace(sorts=sorts)
-            self._at_other_sizes[sizes] = Instance(request, {})._raising(self.raised)
+            self._at_other_sizes[sizes] = WidenedCheck(request, {})._raising(self.raised)
         return self._at_other_sizes[sizes]
 
     def larger(self, bound: Bound, needed: int = 0) -> int:
         """Return the next value to try for a bound that has to admit the number `needed`."""
         return max(2 * self.values[bound], self.values[bound] + 1, needed)
 
-    def lifted(self, bound: Bound, needed: int = 0) -> Instance | None:
+    def lifted(self, bound: Bound, needed: int = 0) -> WidenedCheck | None:
         """Return the instance in which a bound is removed or has grown; None if impossible."""
         kind = self.kind(bound)
         if kind is Kind.FIXED:
@@ -204,7 +204,7 @@ class Instance:
             size = (size + value) // 2
         return None
 
-    def with_lifted(self, bounds: Mapping[Bound, int]) -> Instance:
+    def with_lifted(self, bounds: Mapping[Bound, int]) -> WidenedCheck:
         """Lift those of the bounds that can be lifted, each with a number that it has to admit."""
         instance = self
         for bound, needed in bounds.items():
@@ -212,12 +212,12 @@ class Instance:
                 instance = instance.lifted(bound, needed) or instance
         return instance
 
-    def without_removable_limits(self) -> Instance:
+    def without_removable_limits(self) -> WidenedCheck:
         """Return the instance in which all removable bounds are removed."""
         removable = [each for each in self.influences if self.kind(each) is Kind.REMOVABLE]
         return self._raising(dict.fromkeys(removable, UNBOUNDED))
 
-    def _raising(self, values: Mapping[Bound, int]) -> Instance:
+    def _raising(self, values: Mapping[Bound, int]) -> WidenedCheck:
         """Return the instance with those of the values that do not change the design."""
         instance = self
         # Parameters go first and alone, so that only their own effect is compared.

@@ -23,7 +23,7 @@ from modelcheck.model.visit import children, walk
 
 def depending_on_size(model: Model, grown: Collection[Type]) -> Iterator[str]:
     """Yield the actions and properties that may admit more only because these types have grown."""
-    search = _Search(model, grown)
+    search = _EnumerationSearch(model, grown)
     for action in model.actions:
         # A parameter may take the new numbers: that is why its type has grown.
         if search.depends((action.binders, action.body), None):
@@ -39,7 +39,7 @@ def depending_on_size(model: Model, grown: Collection[Type]) -> Iterator[str]:
         yield "init"
 
 
-class _Search:
+class _EnumerationSearch:
     """Looks for the quantifiers and loops to which a new number makes a difference."""
 
     def __init__(self, model: Model, grown: Collection[Type]) -> None:

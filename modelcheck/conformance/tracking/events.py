@@ -24,7 +24,7 @@ class Mode(Enum):
     IF_ENABLED = "if_enabled"
 
 
-class Event(NamedTuple):
+class LogEvent(NamedTuple):
     """A step that a line of a log names, or the state that a line without steps observes.
 
     action      None for a gap, which any action may fill, and for an observation
@@ -75,4 +75,4 @@ class RunStep(NamedTuple):
 
     action: Action
     arguments: tuple[Value, ...]
-    event: Event | None
+    event: LogEvent | None

@@ -72,7 +72,7 @@ class Persistence:
         return bool(self._restricted[index](Frame(state, {_CHANGED: tuple(values)})))
 
 
-class _Use(NamedTuple):
+class _BinderUse(NamedTuple):
     """A binder of a `forall` through which a variable is read.
 
     is_member  true if it picks the member of a group; false if it ranges over the variable
@@ -89,9 +89,9 @@ def _as_forall(condition: Term) -> Term:
     return condition
 
 
-def _binders_by_variable(condition: Term) -> dict[int, set[_Use] | None]:
+def _binders_by_variable(condition: Term) -> dict[int, set[_BinderUse] | None]:
     """Map the position of each variable that is read to its uses; None if it has another use."""
-    uses: dict[int, set[_Use]] = defaultdict(set)
+    uses: dict[int, set[_BinderUse]] = defaultdict(set)
     members: dict[str, int] = {}
     rest: list[object] = [condition]
     if isinstance(condition, terms.Forall):
@@ -100,7 +100,7 @@ def _binders_by_variable(condition: Term) -> dict[int, set[_Use] | None]:
             rest += [binder.where, binder.lets]
             match binder.domain:
                 case terms.Values(terms.Read(variable, None, type=Set() | Bag() | Seq())):
-                    uses[variable.position].add(_Use(index, is_member=False))
+                    uses[variable.position].add(_BinderUse(index, is_member=False))
                 case terms.Values(terms.Universe(Sort())):
                     members[binder.name] = index
                 case domain:
@@ -113,7 +113,7 @@ def _binders_by_variable(condition: Term) -> dict[int, set[_Use] | None]:
     for node in nodes:
         match node:
             case terms.Read(variable, terms.Name(name)) if name in members:
-                uses[variable.position].add(_Use(members[name], is_member=True))
+                uses[variable.position].add(_BinderUse(members[name], is_member=True))
             case terms.Read():
                 others.append(node)
             case terms.Call(function):  # its names are not those of the `forall`

@@ -64,7 +64,7 @@ class Influence(NamedTuple):
     conjuncts: frozenset[tuple[str, int]] = frozenset()
 
 
-class _Use(NamedTuple):
+class _ConstantUse(NamedTuple):
     """A constant at some place. `where` tells places apart: a source offset, or a limit's text.
 
     role  None for a type that merely follows from other constants
@@ -93,10 +93,10 @@ class Constants:
         self._model = model
         self.in_limits = defaultdict[tuple[str, int], list[int]](list)
         self._measured: set[tuple[str | None, Type]] = set()
-        self._uses = Counter[_Use]()
+        self._uses = Counter[_ConstantUse]()
         self._seen: set[tuple[int, Role, str | None]] = set()
         for owner in model.owners:
-            self._uses[_Use(Role.MEMBERS, owner.name, owner.key)] += 1
+            self._uses[_ConstantUse(Role.MEMBERS, owner.name, owner.key)] += 1
         for variable, initial in zip(model.variables, model.initial, strict=True):
             self._visit_type(variable.type, variable.full_name)
             self._visit(initial.value, Role.RULE)
@@ -139,7 +139,7 @@ class Constants:
             if holder not in bounded
         )
 
-    def _has_unlimited_capacity(self, old: Iterable[_Use], limits: frozenset[str]) -> bool:
+    def _has_unlimited_capacity(self, old: Iterable[_ConstantUse], limits: frozenset[str]) -> bool:
         """Return true if an `up to` differs, and no limit reads the size of such a collection."""
         measured = {type_ for limit, type_ in self._measured if limit in limits}
         capacities = (use.value for use in old if isinstance(use.value, _Capacity))
@@ -150,7 +150,7 @@ class Constants:
             case terms.Values(terms.Universe(types.Range() as numbers)):
                 self._visit_type(numbers, action)
             case terms.Interval(low, high):
-                self._uses[_Use(None, action, binder.type)] += 1
+                self._uses[_ConstantUse(None, action, binder.type)] += 1
                 self._visit(low, Role.RULE)
                 self._visit(high, Role.CHOICE)
             case domain:
@@ -160,18 +160,18 @@ class Constants:
     def _visit_type(self, type_: Type, where: object) -> None:
         for part in types_in(type_):
             if isinstance(part, _Bounded):
-                self._uses[_Use(Role.TYPE, where, part)] += 1
+                self._uses[_ConstantUse(Role.TYPE, where, part)] += 1
                 if not isinstance(part, types.Range):
                     self._add_capacity(part, where)
             elif isinstance(part, types.Map):
-                self._uses[_Use(Role.ENUMERATED, where, part.key)] += 1
+                self._uses[_ConstantUse(Role.ENUMERATED, where, part.key)] += 1
             if isinstance(part, types.Range) and part.low > 0:
                 # Raising the start of a range takes values away, so it does not lift a bound.
-                self._uses[_Use(Role.RULE, where, part.low)] += 1
+                self._uses[_ConstantUse(Role.RULE, where, part.low)] += 1
 
     def _add_capacity(self, collection: _Collection, where: object) -> None:
         if collection.bound is not None and collection.inferred is None:
-            self._uses[_Use(None, where, _Capacity(collection.bound, collection))] += 1
+            self._uses[_ConstantUse(None, where, _Capacity(collection.bound, collection))] += 1
 
     def _visit(self, node: Any, role: Role, limit: str | None = None) -> None:
         """Record the constants in a part of the model. `limit` is the enclosing `limit` guard."""
@@ -191,22 +191,24 @@ class Constants:
             case terms.Number(value) | terms.Truth(value):
                 # A constant without a place is the index of an unrolled sequence comprehension.
                 if role is Role.LIMIT:
-                    self._uses[_Use(role, limit, value)] += 1
+                    self._uses[_ConstantUse(role, limit, value)] += 1
                 else:
-                    self._uses[_Use(Role.ENUMERATED if span is None else role, where, value)] += 1
+                    self._uses[
+                        _ConstantUse(Role.ENUMERATED if span is None else role, where, value)
+                    ] += 1
             case terms.Values(terms.Universe(of)):
-                self._uses[_Use(Role.ENUMERATED, where, of)] += 1
+                self._uses[_ConstantUse(Role.ENUMERATED, where, of)] += 1
                 return
             case terms.Universe(of):
                 # As a value, as in `x in Slot` or `size(Slot)`, a type is like its bounds.
-                self._uses[_Use(Role.ENUMERATED, where, of)] += 1
-                self._uses[_Use(role, limit or where, of)] += 1
+                self._uses[_ConstantUse(Role.ENUMERATED, where, of)] += 1
+                self._uses[_ConstantUse(role, limit or where, of)] += 1
             case terms.Size(collection) if role is Role.LIMIT:
                 self._measured.add((limit, collection.type))
             case terms.MapOf(type=types.Map(key)):
-                self._uses[_Use(Role.ENUMERATED, where, key)] += 1
+                self._uses[_ConstantUse(Role.ENUMERATED, where, key)] += 1
             case terms.Majority(_, of):
-                self._uses[_Use(Role.MEMBERS, where, of)] += 1
+                self._uses[_ConstantUse(Role.MEMBERS, where, of)] += 1
             case terms.Interval(_, high):
                 # The end also counts in its own role: `exists i in 1..MAX: x < i` is `x < MAX`.
                 self._visit(high, Role.ENUMERATED)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TypeAlias
 
-from modelcheck.conformance.tracking.bounds import Bound, Instance, Kind
+from modelcheck.conformance.tracking.bounds import Bound, Kind, WidenedCheck
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.failure import Failure
 from modelcheck.model.limits import Stop
@@ -73,7 +73,7 @@ Obstacle: TypeAlias = (
 )
 
 
-def bounds_behind(instance: Instance, obstacles: Iterable[Obstacle]) -> dict[Bound, int]:
+def bounds_behind(instance: WidenedCheck, obstacles: Iterable[Obstacle]) -> dict[Bound, int]:
     """Return the bounds that may cause the obstacles, each with a number it has to admit."""
     found: dict[Bound, int] = {}
     for obstacle in obstacles:
@@ -119,7 +119,7 @@ class LargestNumbers:
             if each.number > self._largest.get(key, _end(each.type)):
                 self._largest[key] = each.number
 
-    def needs(self, instance: Instance) -> dict[Bound, int]:
+    def needs(self, instance: WidenedCheck) -> dict[Bound, int]:
         """Estimate a value for each bound, with which the types that end at it admit the logs."""
         needs: dict[Bound, int] = {}
         for (exceeded, name), number in self._largest.items():

@@ -11,7 +11,7 @@ from modelcheck.conformance.tracking.steps import Move, Stepper
 from modelcheck.diagnose.message import message_in
 from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.lazy_attrs import frozen
-from modelcheck.model.message import Message
+from modelcheck.model.message import ViolationMessage
 from modelcheck.model.model import (
     Check,
     Invariant,
@@ -22,13 +22,13 @@ from modelcheck.model.model import (
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
 from modelcheck.reference.replay import selector
-from modelcheck.reference.semantics import Instance
+from modelcheck.reference.semantics import ActionInstance
 from modelcheck.results.expectations import matters, should_hold
 from modelcheck.source import Span
 
 
 @frozen
-class Violation:
+class PropertyViolation:
     """The line `condition` of the property `name` is false in `frame`.
 
     step  the step that violates it; None in an initial state
@@ -39,7 +39,7 @@ class Violation:
     condition: Term
     frame: Frame = field(eq=False, repr=False)
     step: RunStep | None = None
-    messages: tuple[Message, ...] = field(default=(), eq=False, repr=False)
+    messages: tuple[ViolationMessage, ...] = field(default=(), eq=False, repr=False)
     use: Span | None = field(default=None, eq=False, repr=False)
 
     @property
@@ -63,7 +63,9 @@ def _claims(check: Check) -> list[Property]:
     return [p for p in check.model.properties if not (isinstance(p, Invariant) and p.lemma)]
 
 
-def step_frames(checked: StepProperty, before: State, step: Instance | Move) -> Iterator[Frame]:
+def step_frames(
+    checked: StepProperty, before: State, step: ActionInstance | Move
+) -> Iterator[Frame]:
     """Yield a frame for each way in which a step property selects a step."""
     result = () if isinstance(step, Move) else step.result
     if checked.reads_result and not result:
@@ -104,7 +106,7 @@ class PropertyChecker:
         return self.violated_in(move.after)
 
     def _frames(self, each: StepProperty, before: State, move: Move) -> Iterator[Frame]:
-        steps: Iterable[Instance | Move] = [move]
+        steps: Iterable[ActionInstance | Move] = [move]
         if each.reads_result:  # a move does not have it
             select = selector(move.action, move.arguments)
             steps = self._semantics.steps_of(move.action.name, before, select)

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 
 from modelcheck.analysis.members import types_in
-from modelcheck.conformance.tracking.bounds import Instance, Kind
+from modelcheck.conformance.tracking.bounds import Kind, WidenedCheck
 from modelcheck.conformance.tracking.enumeration import depending_on_size
-from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.events import LogEvent, Mode
 from modelcheck.conformance.tracking.incremental import Persistence
 from modelcheck.conformance.tracking.obstacles import (
     BeyondType,
@@ -30,7 +30,7 @@ from modelcheck.conformance.tracking.patterns import (
     is_value,
     numbers_in,
 )
-from modelcheck.conformance.tracking.properties import Violation, step_frames
+from modelcheck.conformance.tracking.properties import PropertyViolation, step_frames
 from modelcheck.interpreter.choices import Selector
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.failure import Failure
@@ -57,7 +57,7 @@ class Transitions:
                that can grow limits their arguments or guards; each with that parameter
     """
 
-    def __init__(self, instance: Instance) -> None:
+    def __init__(self, instance: WidenedCheck) -> None:
         self._instance = instance
         self.model = model = instance.model
         self.semantics = semantics.Semantics(model)
@@ -90,7 +90,7 @@ class Transitions:
             else:
                 self.note(failure)
 
-    def _steps_for(self, event: Event, state: State) -> list[semantics.Instance]:
+    def _steps_for(self, event: LogEvent, state: State) -> list[semantics.ActionInstance]:
         """List the steps from a state that have the event's action and arguments."""
         if event.is_observation:
             return []
@@ -102,7 +102,9 @@ class Transitions:
             return []
         return self.steps(event.action, state, event)
 
-    def choices_for(self, event: Event, state: State) -> tuple[list[semantics.Instance], bool]:
+    def choices_for(
+        self, event: LogEvent, state: State
+    ) -> tuple[list[semantics.ActionInstance], bool]:
         """Return the steps for an event, and whether its mode lets it happen without a step."""
         if event.mode is Mode.MUST:
             return self._steps_for(event, state), event.is_observation
@@ -123,7 +125,7 @@ class Transitions:
             self._note_disabled(event)
         return steps, event.mode is Mode.MAY or is_disabled
 
-    def _note_disabled(self, event: Event) -> None:
+    def _note_disabled(self, event: LogEvent) -> None:
         instance = self._instance
         (action,) = (each for each in instance.checked.actions if each.name == event.action)
         unknown = [b for b in action.binders if not is_value(event.arguments.get(b.name, UNKNOWN))]
@@ -144,7 +146,9 @@ class Transitions:
             return bool(bounds_behind(self._instance, [obstacle]))
         return True
 
-    def steps(self, action: str, state: State, event: Event | None) -> list[semantics.Instance]:
+    def steps(
+        self, action: str, state: State, event: LogEvent | None
+    ) -> list[semantics.ActionInstance]:
         """List the steps of an action that can be taken. Without an event, any arguments do."""
         select = self.selector(action, state, event)
         taken = []
@@ -158,7 +162,7 @@ class Transitions:
                 self.obstacles[LimitReached(text)] = LimitReached(text)
         return taken
 
-    def selector(self, action: str, state: State, event: Event | None) -> Selector:
+    def selector(self, action: str, state: State, event: LogEvent | None) -> Selector:
         """Build the selector of the arguments that match an event."""
         given: Mapping[str, Pattern] = {} if event is None else event.arguments
 
@@ -183,11 +187,11 @@ class Transitions:
     def violation(
         self,
         before: State | None,
-        step: semantics.Instance | None,
+        step: semantics.ActionInstance | None,
         state: State,
         *,
         was_safe: bool = True,
-    ) -> Violation | None:
+    ) -> PropertyViolation | None:
         """Return the first property that a step or the state after it violates. Raises Failed.
 
         was_safe  true if `before` violates no invariant. Only what differs from it is evaluated
@@ -206,16 +210,18 @@ class Transitions:
                 return self._violation(each, part, frame)
         return None
 
-    def _violation(self, prop: Invariant | StepProperty, part: Term, frame: Frame) -> Violation:
+    def _violation(
+        self, prop: Invariant | StepProperty, part: Term, frame: Frame
+    ) -> PropertyViolation:
         use = self.model.use_of(prop.name)
-        return Violation(prop.name, part, frame, messages=prop.messages, use=use)
+        return PropertyViolation(prop.name, part, frame, messages=prop.messages, use=use)
 
-    def unmet_stop(self, state: State) -> Violation | None:
+    def unmet_stop(self, state: State) -> PropertyViolation | None:
         """Return the model's `stops when` if it is false in a state. Raises Failed."""
         stops = self.model.stops
         if stops is None or self.semantics.evaluate(stops, state):
             return None
-        return Violation("stops when", stops, Frame(state, {}))
+        return PropertyViolation("stops when", stops, Frame(state, {}))
 
     def note(self, failure: Failure) -> None:
         """Record the runtime error of a step or a property as an obstacle."""
@@ -237,7 +243,7 @@ def _matching(wanted: Pattern, binder: Binder, values: Iterable[Value]) -> Itera
     return (each for each in values if wanted == each)
 
 
-def beyond_types(event: Event, actions: Mapping[str, Action]) -> Iterator[BeyondType]:
+def beyond_types(event: LogEvent, actions: Mapping[str, Action]) -> Iterator[BeyondType]:
     """Yield the numbers and sizes in an event that exceed the types of their places."""
     if event.action is not None:
         for binder in actions[event.action].binders:
@@ -270,7 +276,7 @@ def beyond_type(type_: Type, pattern: Pattern) -> Iterator[BeyondType]:
                 yield from beyond_type(inner, part)
 
 
-def _guesses(values: range, state: State, event: Event | None) -> list[int]:
+def _guesses(values: range, state: State, event: LogEvent | None) -> list[int]:
     """Pick likely values from a huge range: those near the numbers of the event and the state."""
     facts = () if event is None else tuple(fact.pattern for fact in event.facts)
     replies = () if event is None else tuple(pattern for _, pattern in event.returned)

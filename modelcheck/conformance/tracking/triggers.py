@@ -20,7 +20,7 @@ from modelcheck.model import terms
 from modelcheck.model.model import Invariant, Model, StepProperty
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
-from modelcheck.reference.semantics import Instance
+from modelcheck.reference.semantics import ActionInstance
 
 _ALWAYS = terms.Truth(True)
 
@@ -65,7 +65,7 @@ class Triggers:
         self,
         lines: frozenset[PropertyLine],
         before: State | None,
-        step: Instance | None,
+        step: ActionInstance | None,
         state: State,
     ) -> frozenset[PropertyLine]:
         """Return the `lines` that apply neither to a state nor to the step that led to it.
@@ -76,7 +76,7 @@ class Triggers:
         return lines.difference(applying) if applying else lines
 
     def _applies(
-        self, line: PropertyLine, before: State | None, step: Instance | None, state: State
+        self, line: PropertyLine, before: State | None, step: ActionInstance | None, state: State
     ) -> bool:
         checked, condition = self._conditions[line]
         frames = []

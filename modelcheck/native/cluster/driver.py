@@ -32,12 +32,12 @@ from modelcheck.model.stopping import current_condition, stopping_when
 from modelcheck.native.budget import OutOfMemory, OutOfTime
 from modelcheck.native.cluster.exchange import Exchange, Lost, NoCluster
 from modelcheck.native.cluster.owners import ALL_BITS, by_all_bits, learned
-from modelcheck.native.cluster.part import Code, Part, Report
+from modelcheck.native.cluster.part import ClusterPartition, Code, Report
 from modelcheck.native.histories import histories_of
 from modelcheck.native.memory import SHARE, available_memory
 from modelcheck.native.passes.refinement import Seen
-from modelcheck.native.search.breadth_first import NEVER, Explored, Search
-from modelcheck.native.search.checkpoint import Extent, NoCheckpoint, Record, damage
+from modelcheck.native.search.breadth_first import NEVER, BreadthFirstSearch, Explored
+from modelcheck.native.search.checkpoint import Extent, LevelRecord, NoCheckpoint, damage
 from modelcheck.native.search.marks import Goal, Marked, StatesLost, joined
 from modelcheck.native.search.prepare import Prepared
 from modelcheck.native.search.searcher import Counts, Ended
@@ -70,7 +70,7 @@ class _Uneven(Exception):
     """The parts are so unbalanced that the states must be repartitioned."""
 
 
-class ClusterSearch(Search):
+class ClusterSearch(BreadthFirstSearch):
     """A breadth-first search that starts on this machine and continues on a cluster.
 
     The `Explored` that it returns may need the cluster to build traces, so close the search only
@@ -79,7 +79,7 @@ class ClusterSearch(Search):
     cluster    an exchange, or the address of a Ray cluster
     hand_over  the level size, in states, at which the cluster takes over; it also takes over if
                local memory runs out
-    how        the remaining arguments of `Search`
+    how        the remaining arguments of `BreadthFirstSearch`
     """
 
     def __init__(self, prepared: Prepared, cluster: Exchange | str, hand_over: int, *how: Any):
@@ -90,7 +90,7 @@ class ClusterSearch(Search):
         self.first = 0
         self.reason: Reason | None = None
         """See `Elsewhere`. `first` is 0 as long as all levels are on this machine."""
-        self.records: list[Record] = []
+        self.records: list[LevelRecord] = []
         """One record for each level that the parts have finished."""
         self._handed: Counts | None = None
         self._outgrown = False  # the search no longer fitted into this machine's memory
@@ -193,7 +193,7 @@ class ClusterSearch(Search):
         """Start new parts, and load all finished levels into them."""
         assert self._handed is not None
         folder = None if self.checkpoint is None else self.checkpoint.folder
-        make = partial(Part, self.code, self.limits.memory, folder)
+        make = partial(ClusterPartition, self.code, self.limits.memory, folder)
         self._reports = self._before = ()
         began = time.monotonic()
         self._names = self.exchange.start(make, self._answer, self._waiting)
@@ -234,7 +234,7 @@ class ClusterSearch(Search):
         memories = [max(1, memory) for _, memory in self._sizes]
         return [each / sum(memories) for each in memories]
 
-    def _level(self, depth: int, before: Counts) -> Record:
+    def _level(self, depth: int, before: Counts) -> LevelRecord:
         """Have the parts search the level at `depth`, or read it from the checkpoint."""
         if self._is_uneven(UNEVEN):
             raise _Uneven
@@ -252,14 +252,14 @@ class ClusterSearch(Search):
         hits = [each for each in self._seen() if self.first_hit[each] in (NEVER, depth - 1)]
         saved = [each.saved for each in self._reports]
         extents = [each for each in saved if isinstance(each, Extent)]
-        record = Record(depth, [size], new.stored, counts, hits, extents)
+        record = LevelRecord(depth, [size], new.stored, counts, hits, extents)
         if checkpoint is not None and saves and len(extents) == parts:
             checkpoint.add(record)
         elif checkpoint is not None and saves:
             checkpoint.give_up(next(each for each in saved if isinstance(each, str)))
         return record
 
-    def _read(self, depth: int) -> Record | None:
+    def _read(self, depth: int) -> LevelRecord | None:
         """Have the parts load a level from the checkpoint; return None if it must be searched.
 
         A record that holds several small levels is never loaded.

@@ -28,7 +28,7 @@ class NoCluster(Exception):
 
 
 @frozen
-class Place:
+class WorkerContext:
     """A cluster worker's number, its resources, and its channel to the driver.
 
     number   the worker's index, below `workers`
@@ -53,7 +53,7 @@ class Exchange(Protocol):
     """
 
     def start(
-        self, make: Callable[[Place], object], answer: Callable[[Any], Any], tick: Tick
+        self, make: Callable[[WorkerContext], object], answer: Callable[[Any], Any], tick: Tick
     ) -> Sequence[str]:
         """Replace all workers by new ones built with `make`; return their machines' names.
 

@@ -24,7 +24,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.linearizability.numbering import with_new_history
 from modelcheck.model.model import Refinement
 from modelcheck.model.stopping import poll
-from modelcheck.native.cluster.exchange import NoCluster, Place
+from modelcheck.native.cluster.exchange import NoCluster, WorkerContext
 from modelcheck.native.cluster.owners import Owners
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import Struct
@@ -130,7 +130,7 @@ class Report:
     saved: Extent | str | None = None
 
 
-class Part(Searcher):
+class ClusterPartition(Searcher):
     """A cluster worker, which stores and expands the states that one machine owns.
 
     Each method that takes `mail` runs one turn. Raises OutOfMemory, NoCluster, NoCheckpoint.
@@ -139,7 +139,9 @@ class Part(Searcher):
     folder  the checkpoint's folder, if there is one
     """
 
-    def __init__(self, code: Code, memory: int | None, folder: Path | None, place: Place) -> None:
+    def __init__(
+        self, code: Code, memory: int | None, folder: Path | None, place: WorkerContext
+    ) -> None:
         if folder is not None and not (folder / INDEX).exists():
             raise NoCluster(
                 f"not every machine has the directory `{folder.parent}`",

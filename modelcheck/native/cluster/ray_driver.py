@@ -62,10 +62,10 @@ class ModelcheckActor:
 
     def make(self, place: tuple[int, int, int, int], make: bytes) -> bytes:
         """Create the worker from a pickled factory, and return the pickled outcome."""
-        from modelcheck.native.cluster.exchange import Place
+        from modelcheck.native.cluster.exchange import WorkerContext
 
         def work() -> None:
-            self._worker = pickle.loads(make)(Place(*place, self._ask))
+            self._worker = pickle.loads(make)(WorkerContext(*place, self._ask))
 
         return _outcome(work)
 

@@ -21,7 +21,7 @@ from multiprocessing import Pipe
 from typing import Any
 
 from modelcheck.cache import code_digest
-from modelcheck.native.cluster.exchange import Lost, NoCluster, Place, Tick
+from modelcheck.native.cluster.exchange import Lost, NoCluster, Tick, WorkerContext
 
 if find_spec("ray") is None:
     raise ModuleNotFoundError("No module named 'ray'", name="ray")
@@ -49,7 +49,7 @@ class RayExchange:
         self._driver: _Driver | None = None
 
     def start(
-        self, make: Callable[[Place], object], answer: Callable[[Any], Any], tick: Tick
+        self, make: Callable[[WorkerContext], object], answer: Callable[[Any], Any], tick: Tick
     ) -> Sequence[str]:
         """Connect to Ray if needed, start new workers, and return their machines' names."""
         self.close()

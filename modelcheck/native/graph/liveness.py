@@ -28,7 +28,7 @@ from attrs import evolve
 from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Liveness, Model
-from modelcheck.native.engine import MOST_STEPS, Run
+from modelcheck.native.engine import MOST_STEPS, NativeRun
 from modelcheck.native.graph.claims import BoundObligation, Family, families
 from modelcheck.native.graph.loop_search import LoopBuilder, TooFar
 from modelcheck.native.graph.pending import Stem, search_again, shortest_pending
@@ -53,7 +53,7 @@ from modelcheck.native.search.marks import Goal, Test
 from modelcheck.results.expectations import matters
 from modelcheck.results.obligations import order
 from modelcheck.results.outcome import Coverage, PropertyResult, Verdict
-from modelcheck.results.reasons import TraceTooLong, Undecided
+from modelcheck.results.reasons import TraceTooLong, UndecidedReason
 from modelcheck.results.trace import Trace
 
 _STACK_WORDS = 1 << 15
@@ -63,7 +63,7 @@ _STACK_WORDS = 1 << 15
 class FairRuns:
     """A finished search, together with the compiled code for checking liveness on its states."""
 
-    run: Run
+    run: NativeRun
     code: PassCode
     backwards: Callable[[], PassCode]
     loops: LoopBuilder
@@ -71,7 +71,11 @@ class FairRuns:
 
     @classmethod
     def of(
-        cls, run: Run, names: tuple[str, ...], predicates: Sequence[Predicate], monitor: PassMonitor
+        cls,
+        run: NativeRun,
+        names: tuple[str, ...],
+        predicates: Sequence[Predicate],
+        monitor: PassMonitor,
     ) -> FairRuns:
         """Compile the liveness predicates and the fair-component search. Raises Unsupported.
 
@@ -154,7 +158,7 @@ class Obligations:
         """
         result = partial(PropertyResult, each.name, "liveness")
         if any({claim.goal, claim.premise} & self.truths.unclear for claim in claims):
-            return result(Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+            return result(Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE)
         best: PropertyResult | None = None
         settled = set[Family]()
         for claim in claims:

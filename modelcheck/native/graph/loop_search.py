@@ -8,10 +8,10 @@ from typing import NamedTuple
 from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.engine import MOST_STEPS, Run
+from modelcheck.native.engine import MOST_STEPS, NativeRun
 from modelcheck.native.graph.labels import Labels
 from modelcheck.native.jit import NativeFunction
-from modelcheck.native.kernel.abi import C, Status, Struct, struct
+from modelcheck.native.kernel.abi import C, KernelStatus, Struct, struct
 from modelcheck.native.link import kernel_alone
 from modelcheck.native.memory import Region, Words, as_bytes, available_memory, state_words
 from modelcheck.native.passes.monitor import PassMonitor
@@ -52,7 +52,7 @@ class LoopBuilder:
         self._graph: UnreducedGraph | None = None
 
     def loop(
-        self, run: Run, fair: Bitmap, marks: Region, must: Bitmap, entry: State
+        self, run: NativeRun, fair: Bitmap, marks: Region, must: Bitmap, entry: State
     ) -> list[tuple[Step, State]]:
         """Return the steps of a fair loop through `entry`, each with the state after it.
 
@@ -89,7 +89,7 @@ class UnreducedGraph:
     Memory: 44 bytes for each state beside the state itself, 8 for each edge, and spare capacity.
     """
 
-    def __init__(self, run: Run, monitor: PassMonitor) -> None:
+    def __init__(self, run: NativeRun, monitor: PassMonitor) -> None:
         self._monitor = monitor
         self._stepper = stepper = run.stepper
         self._memory = run.store.budget
@@ -128,7 +128,7 @@ class UnreducedGraph:
 
     # --- states and steps ---
 
-    def enter(self, run: Run, fair: Bitmap, marks: Region, must: Bitmap, code: int) -> int:
+    def enter(self, run: NativeRun, fair: Bitmap, marks: Region, must: Bitmap, code: int) -> int:
         """Confine the searches to the component of a packed state, and return that state's number.
 
         The other arguments are those of `LoopBuilder.loop`.
@@ -210,9 +210,9 @@ class UnreducedGraph:
             status = function(c.address, *arguments)
             self._stepper.raise_if_broken()
             tier_up.tick()
-            if status == Status.DONE:
+            if status == KernelStatus.DONE:
                 break
-            if status == Status.NEED_CAPACITY:
+            if status == KernelStatus.NEED_CAPACITY:
                 self._ensure_capacity(c.wanted)
             for label in range(c.described, self._labels.count):
                 self.labels.add(self._key(self._labels, label))

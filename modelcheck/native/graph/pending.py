@@ -12,11 +12,11 @@ from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import Limits
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.lower.pending import SearchAddresses, lower_pending
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.passes.passes import Bitmap
-from modelcheck.native.search.breadth_first import NEVER, Explored, Search
+from modelcheck.native.search.breadth_first import NEVER, BreadthFirstSearch, Explored
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.marks import Goal
 from modelcheck.native.search.prepare import (
@@ -38,7 +38,7 @@ class Stem:
 
 
 def search_again(
-    run: Run,
+    run: NativeRun,
     program: TieredCode,
     initial: Combinations,
     pinned: Collection[Member],
@@ -57,7 +57,9 @@ def search_again(
         return until is not None and first_hit[until] != NEVER
 
     limits = Limits(seconds=monitor.deadline.remaining(), memory=run.store.lend())
-    with closing(Search(program, limits, decided, run.options.threads, monitor.report)) as search:
+    with closing(
+        BreadthFirstSearch(program, limits, decided, run.options.threads, monitor.report)
+    ) as search:
         explored = search.run(initial, pinned)
     if not (explored.complete or decided(explored.first_hit)):
         monitor.check()
@@ -68,7 +70,7 @@ def search_again(
 
 
 def shortest_pending(
-    run: Run,
+    run: NativeRun,
     premise: Bitmap | None,
     open_: Bitmap,
     targets: Bitmap,

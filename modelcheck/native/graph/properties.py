@@ -22,7 +22,7 @@ from modelcheck.model.model import (
 from modelcheck.model.stopping import stopping_when
 from modelcheck.native import record
 from modelcheck.native.budget import Budget, OutOfMemory, OutOfTime
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.graph.claims import BoundObligation, Choices, claims_of
 from modelcheck.native.graph.liveness import FairRuns, Obligations
 from modelcheck.native.lower.claims import Predicate, lower_claims
@@ -47,7 +47,7 @@ from modelcheck.results.reasons import (
     NotInitial,
     Reason,
     TraceLost,
-    Undecided,
+    UndecidedReason,
     Where,
     in_property,
 )
@@ -70,7 +70,7 @@ class GraphChecker:
     Raises Unsupported.
     """
 
-    def __init__(self, run: Run, choices: Choices) -> None:
+    def __init__(self, run: NativeRun, choices: Choices) -> None:
         self.run = run
         self.model = run.model
         self._choices = choices
@@ -133,7 +133,7 @@ class GraphChecker:
         """Do as `_lacks_graph`, but also if the constraint has cut off runs."""
         if not self.run.explored.counts.outside:
             return self._lacks_graph(*properties)
-        self._undecided(Undecided.CONSTRAINED, *properties)
+        self._undecided(UndecidedReason.CONSTRAINED, *properties)
         return True
 
     def _is_enough(self) -> bool:
@@ -201,13 +201,13 @@ class GraphChecker:
             for number, each in enumerate(properties):
                 result = partial(PropertyResult, each.name, "always possible")
                 if number in truths.unclear:
-                    self._undecided(Undecided.NO_VALUE, each)
+                    self._undecided(UndecidedReason.NO_VALUE, each)
                 elif goal := nearest_dead_end(run.explored.levels, truths.maps[number], passes):
                     is_unseen = run.is_unseen(each.name, goal.steps, Verdict.FAILS)
                     trace = None if is_unseen else run.path_to(goal).trace
                     self.results[each.name] = result(Verdict.FAILS, goal.steps, trace)
                 elif run.explored.counts.outside:
-                    self._undecided(Undecided.CONSTRAINED, each)
+                    self._undecided(UndecidedReason.CONSTRAINED, each)
                 else:
                     self.results[each.name] = result(Verdict.HOLDS)
 
@@ -215,9 +215,9 @@ class GraphChecker:
 
     def _check_refinement(self, each: Refinement) -> None:
         if self._is_enough():
-            self._undecided(Undecided.ENDED_EARLY, each)
+            self._undecided(UndecidedReason.ENDED_EARLY, each)
             self._unseen[each.name] = frozenset(ERROR_KINDS)
-            self.cut = Undecided.ENDED_EARLY
+            self.cut = UndecidedReason.ENDED_EARLY
             return
         self._within_limits([each], partial(self._mapped_steps, each))
         has_valid_steps = self.results[each.name].verdict is Verdict.HOLDS
@@ -248,7 +248,7 @@ class GraphChecker:
         wrong_state = NotInitial(each.abstract.name)
         wrong_step = NotAStep(each.abstract.name)
         if refined.errors:
-            self._undecided(Undecided.NO_VALUE, each)
+            self._undecided(UndecidedReason.NO_VALUE, each)
         elif refined.initial is not None:
             state = run.unpack(run.explored.initial_state(refined.initial))
             self.results[each.name] = failed(0, Trace((state,), ()), reason=wrong_state)
@@ -270,7 +270,7 @@ class GraphChecker:
         with self._obligations(properties) as answer:
             for each in properties:
                 if self._is_enough():
-                    self._undecided(Undecided.ENDED_EARLY, each)
+                    self._undecided(UndecidedReason.ENDED_EARLY, each)
                 else:
                     self.results[each.name] = as_reported(each, answer(each))
 
@@ -279,7 +279,7 @@ class GraphChecker:
         with self._obligations(properties, each) as answer:
             results = list(map(answer, properties))
         if any(result.verdict is Verdict.UNDECIDED for result in results):
-            self._undecided(Undecided.NO_VALUE, each)
+            self._undecided(UndecidedReason.NO_VALUE, each)
         else:
             violations = [result for result in results if result.verdict in VIOLATED]
             self.results[each.name] = refined_liveness_result(each, violations)

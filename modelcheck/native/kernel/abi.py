@@ -32,7 +32,7 @@ C = SimpleNamespace(
 """The constants of all C enums, as in `C.LINE_SLOTS`. An enum must give all its values or none."""
 
 
-class Status(IntEnum):
+class KernelStatus(IntEnum):
     """The status code with which a kernel function returns."""
 
     DONE = C.DONE

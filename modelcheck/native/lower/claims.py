@@ -17,9 +17,9 @@ from modelcheck.model import values as core
 from modelcheck.model.model import Invariant, Model, Reachable, Refinement
 from modelcheck.model.terms import And
 from modelcheck.model.types import Bag, Int, Map, Option, Range, Seq, Set, Type
-from modelcheck.native.ir import Function
+from modelcheck.native.ir import FunctionBuilder
 from modelcheck.native.kernel.abi import C
-from modelcheck.native.layout import WORD, Layout, layout_of, width
+from modelcheck.native.layout import WORD, StateLayout, layout_of, width
 from modelcheck.native.lower.bits import constant_value
 from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.mapping import abstract_of, map_function
@@ -97,7 +97,7 @@ def lower_claims(
     known = len(c.model.properties) - len(predicates)
     if c.fair:
         rename_instance_function(c)
-    maps: dict[Refinement, tuple[Layout, str]] = {}
+    maps: dict[Refinement, tuple[StateLayout, str]] = {}
     for through in dict.fromkeys(each.through for each in predicates if each.through):
         maps[through] = layout_of(abstract_of(through)), f"@map.{len(maps)}"
         map_function(c, through, *maps[through])
@@ -127,7 +127,9 @@ def lower_walks(model: Model, predicates: Sequence[Predicate], level: int) -> Pr
     c.walks = True
     c.fair = bool(predicates)
     program = write_program(c)
-    f = c.f = Function(c.module, "void @evaluate_predicates(ptr noalias readonly %s, ptr %truths)")
+    f = c.f = FunctionBuilder(
+        c.module, "void @evaluate_predicates(ptr noalias readonly %s, ptr %truths)"
+    )
     for number, predicate in enumerate(predicates):
         _write_truth(c, predicate, f.byte("%truths", number))
     f.ret()
@@ -151,7 +153,7 @@ def _write_truth(c: Context, predicate: Predicate, place: str) -> None:
 
 
 @contextmanager
-def _mapped(c: Context, layout: Layout, function: str) -> Iterator[str]:
+def _mapped(c: Context, layout: StateLayout, function: str) -> Iterator[str]:
     """Emit the mapping to the abstract state, and yield a pointer to that state.
 
     If the mapping fails, the block's code is skipped. The refinement check reports the failure.

@@ -14,11 +14,11 @@ from modelcheck.model.model import ErrorKind, Model
 from modelcheck.model.terms import Term
 from modelcheck.model.types import Type
 from modelcheck.native.histories import Histories
-from modelcheck.native.ir import Function, Module
-from modelcheck.native.layout import Layout
+from modelcheck.native.ir import FunctionBuilder, Module
+from modelcheck.native.layout import StateLayout
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.events import Events
-from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.lower.scope import ErrorSite, Scope, Value
 from modelcheck.native.lower.stored import StoredFragments
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry
 
@@ -33,7 +33,7 @@ class Compiled:
 
     name: str
     result: Type
-    sites: dict[int, Site]
+    sites: dict[int, ErrorSite]
     outcome_words: int
 
 
@@ -48,7 +48,7 @@ class Shared:
     """
 
     compiled: dict[tuple[object, ...], Compiled] = Factory(dict)
-    statuses: dict[Site, int] = Factory(dict)
+    statuses: dict[ErrorSite, int] = Factory(dict)
     depth: int = 0
     memo_words: int = 1
 
@@ -99,7 +99,7 @@ class Context:
 
     model: Model
     outline: Model
-    layout: Layout
+    layout: StateLayout
     events: Events
     fragments: StoredFragments
     level: int
@@ -107,7 +107,7 @@ class Context:
     evaluate: Callable[[Context, Term, Scope], Value]
     branch_on: Callable[[Context, Term, Scope, str, str], None]
     module: Module = Factory(Module)
-    f: Function = Factory(lambda self: Function(self.module, ""), takes_self=True)
+    f: FunctionBuilder = Factory(lambda self: FunctionBuilder(self.module, ""), takes_self=True)
     weights: Weights = Factory(Weights)
     sizes: CollectionSizes = Factory(CollectionSizes)
     fair: bool = False
@@ -121,7 +121,7 @@ class Context:
     shared: Shared = Factory(Shared)
     has_markers: bool = False
     first_site: int = 0
-    sites: list[Site] = Factory(list)
+    sites: list[ErrorSite] = Factory(list)
     may_meet: set[ErrorKind] = Factory(set)
     at_limits: tuple[str, ...] = ()
     """Stack cells of `@step`, set to 1 when a limit is reached: see `Stats.at_limits`."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from itertools import accumulate
 
-from modelcheck.analysis.antecedent import Line, lines_of
+from modelcheck.analysis.antecedent import VacuityTest, lines_of
 from modelcheck.model.capacities import Inferred
 from modelcheck.model.model import Liveness, Property, StepProperty
 from modelcheck.results.outcome import Coverage
@@ -61,7 +61,7 @@ class Events:
         return tuple(self._line_coverage(number, index, line, was_hit) for index, line in lines)
 
     def _line_coverage(
-        self, number: int, index: int, line: Line, was_hit: Callable[[int], bool]
+        self, number: int, index: int, line: VacuityTest, was_hit: Callable[[int], bool]
     ) -> Coverage:
         event = self.of_line(number, index)
         chosen = line.chosen is None or was_hit(event)

@@ -24,7 +24,15 @@ from modelcheck.native.ir import Flag, Operand
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.parts import length_of
-from modelcheck.native.lower.scope import Describe, Scope, Site, Value, Word, most_in, with_most
+from modelcheck.native.lower.scope import (
+    Describe,
+    ErrorSite,
+    Scope,
+    Value,
+    Word,
+    most_in,
+    with_most,
+)
 from modelcheck.native.lower.values import Exceeded, bail_out_if, coerce, set_type
 from modelcheck.source import Span
 
@@ -43,7 +51,7 @@ def fail_here(
     """Emit an unconditional runtime error, which ends the evaluation and the current block."""
     if c.f.reachable:
         types = tuple(value.type for value in shown)
-        scope.fail(Site(kind, describe, span, None, types, exceeded), shown)
+        scope.fail(ErrorSite(kind, describe, span, None, types, exceeded), shown)
 
 
 def undefined_if(

@@ -17,7 +17,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.model.statements import Guard
 from modelcheck.model.terms import Truth
 from modelcheck.native.cancellation import poll_address
-from modelcheck.native.ir import Function
+from modelcheck.native.ir import FunctionBuilder
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.stored import Fragment, first_site
 
@@ -97,7 +97,7 @@ def _fragment(
     def lower() -> Fragment:
         inner = Context(outline, outline, layout, events, store, **options)
         inner.first_site = first_site(key)
-        f = inner.f = Function(inner.module, name, prefix)
+        f = inner.f = FunctionBuilder(inner.module, name, prefix)
         f.begin(f.label("fragment"))
         result = write(inner, *inputs)
         made = Fragment(

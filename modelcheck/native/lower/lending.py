@@ -21,7 +21,7 @@ from __future__ import annotations
 from ctypes import addressof
 from typing import Literal
 
-from modelcheck.native.ir import Flag, Function
+from modelcheck.native.ir import Flag, FunctionBuilder
 from modelcheck.native.lower.context import Context
 
 NAME = "lent_step"
@@ -48,7 +48,7 @@ def _switches(c: Context) -> dict[str, bool]:
 
 def forwarding_step(c: Context, heading: str) -> None:
     """Generate a `@step` that calls the lent function: the module's own, or else `c.lender`."""
-    f = c.f = Function(c.module, heading)
+    f = c.f = FunctionBuilder(c.module, heading)
     function = f"@{NAME}"
     hits = "%hits"
     if c.lender is not None:

@@ -15,14 +15,14 @@ from attrs import evolve
 
 from modelcheck.model.model import ERROR_KINDS, Invariant, Model, Refinement
 from modelcheck.model.terms import Binder, Forall, Let, Term, Truth, Universe, Values
-from modelcheck.native.ir import Function
-from modelcheck.native.layout import Entry, Layout, layout_of
+from modelcheck.native.ir import FunctionBuilder
+from modelcheck.native.layout import Entry, StateLayout, layout_of
 from modelcheck.native.lower.bits import offset_of, write_value, zero_words
 from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.domains import each_value
 from modelcheck.native.lower.enumeration import rank_of
 from modelcheck.native.lower.program import Program, context_of, write_program
-from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.lower.scope import ErrorSite, Scope, Value
 from modelcheck.native.lower.terms import evaluate
 from modelcheck.native.lower.values import coerce
 
@@ -64,15 +64,17 @@ def lower_mapped(
     return write_program(c)
 
 
-def map_function(c: Context, each: Refinement, abstract: Layout, function: str = "@map") -> None:
+def map_function(
+    c: Context, each: Refinement, abstract: StateLayout, function: str = "@map"
+) -> None:
     """Generate the LLVM function that maps a state to the refinement's abstract state."""
     heading = f"i64 {function}(ptr noalias readonly %s, ptr noalias %out)"
-    f = c.f = Function(c.module, heading)
+    f = c.f = FunctionBuilder(c.module, heading)
 
     # Go on after a value that does not fit, because a later runtime error takes priority.
     misfits = f.cell(0, "misfits")
 
-    def fail(site: Site, shown: Sequence[Value]) -> None:
+    def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
         c.may_meet.add(site.kind)
         f.ret(f"i64 {FIRST_KIND + ERROR_KINDS.index(site.kind)}")
 

@@ -24,14 +24,14 @@ from modelcheck.native.lower.bits import read_bits, write_bits
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.failures import checked_value
 from modelcheck.native.lower.reporting import put_all, report_return
-from modelcheck.native.lower.scope import Scope, Site, Value, Word
+from modelcheck.native.lower.scope import ErrorSite, Scope, Value, Word
 from modelcheck.native.lower.terms import evaluate
 from modelcheck.native.lower.values import retype
-from modelcheck.native.lower.writes.places import Step
+from modelcheck.native.lower.writes.places import StepWrites
 from modelcheck.source import Span
 
 
-def call_operation(c: Context, statement: CallOperation, scope: Scope, step: Step) -> None:
+def call_operation(c: Context, statement: CallOperation, scope: Scope, step: StepWrites) -> None:
     """Emit a statement such as `call reg.write(v) by c`, which adds a call to the history."""
     histories = c.histories
     if histories is None:
@@ -50,7 +50,9 @@ def call_operation(c: Context, statement: CallOperation, scope: Scope, step: Ste
     _follow(c, histories, marker, [caller, *arguments], statement.span, scope, step)
 
 
-def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step: Step) -> None:
+def return_operation(
+    c: Context, statement: ReturnOperation, scope: Scope, step: StepWrites
+) -> None:
     """Emit `return v by c`, which saves the step's result and adds a return to the history."""
     f = c.f
     histories = c.histories
@@ -75,7 +77,9 @@ def return_operation(c: Context, statement: ReturnOperation, scope: Scope, step:
         f.when(f.icmp("eq", holder, claim), lambda claim=claim: report_return(c, claim))  # type: ignore[misc]
 
 
-def abandon_operation(c: Context, statement: AbandonOperation, scope: Scope, step: Step) -> None:
+def abandon_operation(
+    c: Context, statement: AbandonOperation, scope: Scope, step: StepWrites
+) -> None:
     """Emit `abandon c`, which records in the history that a caller gives up its operation."""
     if c.histories is not None:
         caller = _caller(c, statement.caller, scope)
@@ -93,7 +97,7 @@ def _caller(c: Context, term: Term, scope: Scope) -> Value:
 
 
 def _keep_result(
-    c: Context, value: Value | None, statement: ReturnOperation, scope: Scope, step: Step
+    c: Context, value: Value | None, statement: ReturnOperation, scope: Scope, step: StepWrites
 ) -> None:
     f = c.f
     assert step.result is not None
@@ -105,7 +109,7 @@ def _keep_result(
     if statement.one_of_many:
         f.jump(end)
     elif f.reachable:
-        scope.fail(Site("two-writes", lambda _: RETURNS_TWICE, None, statement.span, ()), ())
+        scope.fail(ErrorSite("two-writes", lambda _: RETURNS_TWICE, None, statement.span, ()), ())
     f.begin(first)
     f.store(1 if value is None else 2, times)
     if value is not None:
@@ -138,7 +142,7 @@ def _follow(
     values: Sequence[Value],
     span: Span | None,
     scope: Scope,
-    step: Step,
+    step: StepWrites,
 ) -> Operand:
     """Emit code that advances the successor's history by an event; return `@history`'s result."""
     f = c.f
@@ -165,5 +169,5 @@ def _fail(
         next_ = f.label("other")
         last = position == len(ERROR_KINDS) - 1
         f.leave_unless(last or f.icmp("eq", number, position), next_)
-        scope.fail(Site(kind, describe, span, None, (INT,)), [Word(INT, answer)])
+        scope.fail(ErrorSite(kind, describe, span, None, (INT,)), [Word(INT, answer)])
         f.begin(next_)

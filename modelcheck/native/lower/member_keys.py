@@ -14,7 +14,7 @@ from typing import NamedTuple
 from modelcheck.analysis.members import renamed
 from modelcheck.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type, Union
 from modelcheck.model.values import cardinality, values_of
-from modelcheck.native.ir import Function, Operand, signed
+from modelcheck.native.ir import FunctionBuilder, Operand, signed
 from modelcheck.native.layout import (
     WORD,
     Entry,
@@ -211,7 +211,7 @@ def _names_at_most_one(symmetry: Symmetry, type_: Type) -> bool:
 
 def _own_function(c: Context, name: str, symmetry: Symmetry, coverage: _Coverage) -> None:
     """Generate a function that writes the exact keys of the members of `symmetry`'s sorts."""
-    f = c.f = Function(c.module, f"void @{name}(ptr noalias readonly %s, ptr noalias %keys)")
+    f = c.f = FunctionBuilder(c.module, f"void @{name}(ptr noalias readonly %s, ptr noalias %keys)")
 
     def gather(sort: Sort, member: Operand) -> None:
         key: Operand = 0
@@ -247,7 +247,7 @@ def _add_to(c: Context, cell: str, number: Operand) -> None:
 
 def _links_function(c: Context, linked: list[tuple[Entry, Type | None]]) -> None:
     operands = "ptr noalias readonly %s, ptr noalias readonly %colours, ptr noalias %keys"
-    f = c.f = Function(c.module, f"void @links({operands})")
+    f = c.f = FunctionBuilder(c.module, f"void @links({operands})")
 
     def of_member(entry: Entry, key: Type, index: Operand) -> None:
         _credit(c, entry.offset, 0, at_rank(c, key, index), copy_of(c, entry, index))

@@ -18,13 +18,13 @@ from attrs import evolve
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model import terms
 from modelcheck.model.types import Nothing
-from modelcheck.native.ir import Function
+from modelcheck.native.ir import FunctionBuilder
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.lower.bits import from_operand, to_operand
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.failures import passed_value
 from modelcheck.native.lower.fragments import define
-from modelcheck.native.lower.scope import Scope, Site, Value, Word
+from modelcheck.native.lower.scope import ErrorSite, Scope, Value, Word
 
 LEAST_WEIGHT = 10
 """A `let` with a smaller body is about as short as a call of it."""
@@ -89,7 +89,7 @@ def _compile(
     """Generate the LLVM function for such arguments; None if the `let` cannot be outlined."""
     operands = {name: each for name, each in arguments if not _is_constant(each)}
     heading = ", ".join(["ptr %s", *(f"i64 {each.code}" for each in operands.values())])
-    f = c.f = Function(c.module, f"internal i64 @outlined({heading})")
+    f = c.f = FunctionBuilder(c.module, f"internal i64 @outlined({heading})")
     received = {name: _from_operand(c, each, str(each.code)) for name, each in operands.items()}
     try:
         result = inlined(c, function, Scope("%s", dict(arguments) | received, _give_up))
@@ -103,7 +103,7 @@ def _compile(
     return _Outlined(c.module.add_helper(f, "outlined"), result)
 
 
-def _give_up(site: Site, shown: Sequence[Value]) -> None:
+def _give_up(site: ErrorSite, shown: Sequence[Value]) -> None:
     raise _MayFail
 
 

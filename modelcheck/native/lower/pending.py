@@ -15,8 +15,8 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant, Model, Reachable
 from modelcheck.model.terms import Truth
 from modelcheck.model.types import Range
-from modelcheck.native.ir import Function, Operand
-from modelcheck.native.layout import WORD, Entry, Layout
+from modelcheck.native.ir import FunctionBuilder, Operand
+from modelcheck.native.layout import WORD, Entry, StateLayout
 from modelcheck.native.lower.bits import read_bits, write_bits
 from modelcheck.native.lower.context import Context, Lender
 from modelcheck.native.lower.program import Program, context_of, write_program
@@ -45,11 +45,11 @@ class SearchAddresses:
     targets: int
 
 
-def pending_layout(layout: Layout) -> Layout:
+def pending_layout(layout: StateLayout) -> StateLayout:
     """Return the state layout extended with the pending bit, placed after all other bits."""
     end = max((entry.offset + entry.bits for entry in layout.entries), default=0)
     pending = Entry("pending", Range(0, 1), end, 1, None)
-    return Layout((*layout.entries, pending), end + 1, max(layout.words, end // WORD + 1))
+    return StateLayout((*layout.entries, pending), end + 1, max(layout.words, end // WORD + 1))
 
 
 def lower_pending(
@@ -91,7 +91,7 @@ def lower_pending(
         is_target = c.f.choose(pending, lambda: has("targets", index_of_state()), lambda: 0)
         c.f.when(c.f.truth(is_target), lambda: report_event(c, number))
 
-    f = c.f = Function(c.module, "void @arrive(ptr %s)")
+    f = c.f = FunctionBuilder(c.module, "void @arrive(ptr %s)")
     index = index_of_state()
     begun = f.or_(read_bits(c, "%s", offset, 1), has("premise", index))
     write_bits(c, "%s", offset, 1, f.and_(begun, has("open", index)))

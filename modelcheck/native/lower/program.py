@@ -43,8 +43,8 @@ from modelcheck.model.types import Type
 from modelcheck.model.values import cardinality
 from modelcheck.native import record
 from modelcheck.native.histories import histories_of
-from modelcheck.native.ir import Function, Module, Operand
-from modelcheck.native.layout import Layout, Unsupported, layout_of, placed
+from modelcheck.native.ir import FunctionBuilder, Module, Operand
+from modelcheck.native.layout import StateLayout, Unsupported, layout_of, placed
 from modelcheck.native.lower.bits import constant_value, offset_of, read_bits, write_value
 from modelcheck.native.lower.code_size import Weights
 from modelcheck.native.lower.context import Context, Lender
@@ -62,7 +62,7 @@ from modelcheck.native.lower.reporting import (
     report_event,
     report_failure,
 )
-from modelcheck.native.lower.scope import Scope, Site, Value
+from modelcheck.native.lower.scope import ErrorSite, Scope, Value
 from modelcheck.native.lower.steps import result_type, step_function
 from modelcheck.native.lower.stored import StoredFragments
 from modelcheck.native.lower.terms import branch_on, evaluate
@@ -90,9 +90,9 @@ class Program:
 
     model: Model
     module: Module
-    layout: Layout
+    layout: StateLayout
     events: Events
-    site: Callable[[int], Site]
+    site: Callable[[int], ErrorSite]
     result_types: dict[int, Type]
     argument_words: int
     result_words: int
@@ -220,10 +220,10 @@ def _reject_oversized_code(c: Context) -> None:
 # --- states ---
 
 
-def _begin_reporting(c: Context, name: str, state: str) -> Function:
+def _begin_reporting(c: Context, name: str, state: str) -> FunctionBuilder:
     """Begin a function of a state that reports events, and in detailed mode also records."""
     extra = ", ptr noalias %rec, ptr %ctx" if c.detailed else ""
-    f = c.f = Function(c.module, f"{name}({state}, {hits_operand(c)}{extra})")
+    f = c.f = FunctionBuilder(c.module, f"{name}({state}, {hits_operand(c)}{extra})")
     if c.detailed:
         f.line("%at = alloca ptr, align 8")
         f.store_pointer("null", "%at")
@@ -252,8 +252,8 @@ def _check_properties_function(c: Context, write_check: CheckWriter) -> None:
 
 def _check_failure_handler(
     c: Context, what: int, number: int, end: str, *, unclear: bool
-) -> Callable[[Site, Sequence[Value]], None]:
-    def fail(site: Site, shown: Sequence[Value]) -> None:
+) -> Callable[[ErrorSite, Sequence[Value]], None]:
+    def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
         c.may_meet.add(site.kind)
         kind = report_failure(c, site, shown, c.events.checking)
         if unclear:
@@ -307,7 +307,7 @@ def _check_claim(c: Context, number: int, each: Claim) -> None:
 
 
 def _inside_function(c: Context) -> None:
-    f = c.f = Function(c.module, "zeroext i1 @inside(ptr noalias readonly %s)")
+    f = c.f = FunctionBuilder(c.module, "zeroext i1 @inside(ptr noalias readonly %s)")
     yes = f.label("yes")
     no = f.label("no")
     if c.model.constraint is None:
@@ -325,7 +325,7 @@ def _inside_function(c: Context) -> None:
 def _accept_function(c: Context) -> None:
     f = _begin_reporting(c, "zeroext i1 @accept", "ptr noalias %s")
 
-    def fail(site: Site, shown: Sequence[Value]) -> None:
+    def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
         emit_record(c, record.INIT, 0, report_failure(c, site, shown, c.events.initial))
         f.ret("i1 false")
 
@@ -362,7 +362,7 @@ def _solve(c: Context, equation: Equation, copy: Operand) -> None:
 
 
 def _first(c: Context) -> tuple[int, ...]:
-    f = c.f = Function(c.module, "void @first(ptr noalias %out)")
+    f = c.f = FunctionBuilder(c.module, "void @first(ptr noalias %out)")
     choices: list[int] = []
     for variable, first in zip(c.model.variables, c.model.initial, strict=True):
         if first.value is not None:
@@ -379,7 +379,7 @@ def _first(c: Context) -> tuple[int, ...]:
 
 
 def _choice_function(c: Context, position: int) -> None:
-    f = c.f = Function(c.module, f"i64 @choice.{position}(ptr noalias %out)")
+    f = c.f = FunctionBuilder(c.module, f"i64 @choice.{position}(ptr noalias %out)")
     type_ = c.layout.entries[position].type
     domain = c.model.initial[position].choice
     assert domain is not None

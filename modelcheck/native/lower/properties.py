@@ -13,12 +13,12 @@ from modelcheck.model.terms import (
     Term,
 )
 from modelcheck.model.types import Type
-from modelcheck.native.ir import Function
+from modelcheck.native.ir import FunctionBuilder
 from modelcheck.native.lower.bits import from_operand, placeholder
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.fragments import define
 from modelcheck.native.lower.reporting import report_event, report_failure
-from modelcheck.native.lower.scope import Memory, Scope, Site, Value, Word
+from modelcheck.native.lower.scope import ErrorSite, Memory, Scope, Value, Word
 from modelcheck.native.lower.terms import branch_on
 
 _MOST_LINES = 255
@@ -71,7 +71,7 @@ def _write_property(
             operands += [f"ptr %v{index}", f"i64 %o{index}"]
     if c.detailed:
         operands.append("ptr %rec")
-    f = c.f = Function(c.module, f"internal i64 @property({', '.join(operands)})")
+    f = c.f = FunctionBuilder(c.module, f"internal i64 @property({', '.join(operands)})")
     bound: dict[str, Value] = {}
     for index, (bound_name, type_) in enumerate(zip(names, types, strict=True)):
         if not isinstance(placeholder(c, type_), Word):
@@ -80,7 +80,7 @@ def _write_property(
             bound[bound_name] = from_operand(c, type_, f"%v{index}")
     result = bound["result"] if each.reads_result else None
 
-    def fail(site: Site, shown: Sequence[Value]) -> None:
+    def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
         kind = report_failure(c, site, shown, c.events.stepping)
         report_event(c, c.events.unclear + number)
         f.ret(f"i64 {kind}")

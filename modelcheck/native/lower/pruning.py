@@ -31,7 +31,7 @@ from modelcheck.model.terms import (
 )
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import bound_names, conjuncts, walk
-from modelcheck.native.ir import Function, Operand
+from modelcheck.native.ir import FunctionBuilder, Operand
 from modelcheck.native.lower.code_size import most_iterations
 from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.domains import each_choice, require
@@ -50,7 +50,7 @@ def rejected_prefix_function(c: Context, choices: Sequence[int]) -> None:
 
     choices  the positions of the variables that have a choice of initial values
     """
-    c.f = Function(c.module, "i64 @rejected_prefix(ptr noalias readonly %s)")
+    c.f = FunctionBuilder(c.module, "i64 @rejected_prefix(ptr noalias readonly %s)")
     _Writer(c, choices).write()
     c.module.add(c.f)
 

@@ -12,7 +12,7 @@ from modelcheck.model.types import BOOL, Bag, Map, Option, Seq, Set, Sort, Type,
 from modelcheck.model.values import cardinality
 from modelcheck.native import record
 from modelcheck.native.histories import Histories, Marker
-from modelcheck.native.ir import Function, Operand
+from modelcheck.native.ir import FunctionBuilder, Operand
 from modelcheck.native.layout import (
     WORD,
     Entry,
@@ -60,7 +60,7 @@ from modelcheck.native.lower.values import each_element, map_of
 def rename_state_function(c: Context) -> None:
     """Generate `@rename_state`, which permutes the members in a state for `kernel/symmetry.c`."""
     operands = "ptr noalias readonly %s, ptr noalias %out, ptr noalias readonly %names"
-    f = c.f = Function(c.module, f"void @rename_state({operands})")
+    f = c.f = FunctionBuilder(c.module, f"void @rename_state({operands})")
     copy_state(c, "%out")
     for entry, key in changed_entries(c):
         if key is None:
@@ -93,7 +93,7 @@ def rename_process_function(c: Context) -> None:
 
     A process number is a position in `record.processes`.
     """
-    f = c.f = Function(c.module, "i64 @rename_process(i64 %process, ptr %names)")
+    f = c.f = FunctionBuilder(c.module, "i64 @rename_process(i64 %process, ptr %names)")
 
     def among(key: Type, first: int) -> None:
         index = f.sub("%process", first)
@@ -112,7 +112,7 @@ def rename_instance_function(c: Context) -> None:
 
     `kernel/components.c` calls it.
     """
-    f = c.f = Function(c.module, "i64 @rename_instance(i64 %action, ptr %key, ptr %names)")
+    f = c.f = FunctionBuilder(c.module, "i64 @rename_instance(i64 %action, ptr %key, ptr %names)")
 
     def rename_arguments(types: list[Type]) -> None:
         at = 0

@@ -14,7 +14,7 @@ from modelcheck.native.ir import Operand
 from modelcheck.native.layout import width
 from modelcheck.native.lower.bits import code_of, copy_bits
 from modelcheck.native.lower.context import Context
-from modelcheck.native.lower.scope import Memory, OneOf, Site, Value, Word
+from modelcheck.native.lower.scope import ErrorSite, Memory, OneOf, Value, Word
 
 _TRIGGERED = 1
 """The offset of "its premise was true" among the three coverage events of a line."""
@@ -55,7 +55,7 @@ def set_record(c: Context, index: int, value: Operand) -> None:
         c.f.store(value, c.f.word("%rec", index))
 
 
-def record_failure(c: Context, site: Site, shown: Sequence[Value]) -> None:
+def record_failure(c: Context, site: ErrorSite, shown: Sequence[Value]) -> None:
     """Emit code that saves a failure's site and values in the record.
 
     Only detailed code has a record. Other code reports just the inferred bound that was exceeded.
@@ -77,7 +77,7 @@ def record_failure(c: Context, site: Site, shown: Sequence[Value]) -> None:
     c.payload_words = max(c.payload_words, put_all(c, "%rec", at, shown) - at)
 
 
-def report_failure(c: Context, site: Site, shown: Sequence[Value], events: int) -> int:
+def report_failure(c: Context, site: ErrorSite, shown: Sequence[Value], events: int) -> int:
     """Emit the record and the event of a runtime error; return the number of its kind.
 
     events  the first of the four events for errors in this part of the model: see `Events`

@@ -89,7 +89,7 @@ class OneOf:
 
 
 @frozen(eq=False)
-class Site:
+class ErrorSite:
     """A place in the generated code where a runtime error can occur.
 
     describe  builds the message from the recorded values
@@ -114,7 +114,7 @@ class Site:
         return evolve(described, kind=self.kind, span=self.span, other=self.other)
 
 
-Fail: TypeAlias = Callable[[Site, "Sequence[Value]"], None]
+Fail: TypeAlias = Callable[[ErrorSite, "Sequence[Value]"], None]
 """A callback that emits the handling of a runtime error at a site. It must terminate the block."""
 
 

@@ -21,12 +21,12 @@ from collections.abc import Callable, Mapping, Sequence
 
 from modelcheck.model import terms
 from modelcheck.model.types import Int, Range, Type
-from modelcheck.native.ir import Function, Operand
+from modelcheck.native.ir import FunctionBuilder, Operand
 from modelcheck.native.lower.bits import each_word, over_words, read_value, zero_words
 from modelcheck.native.lower.context import Compiled, Context
 from modelcheck.native.lower.polls import is_long, write_poll
 from modelcheck.native.lower.reporting import put_all
-from modelcheck.native.lower.scope import Scope, Site, Value, Word
+from modelcheck.native.lower.scope import ErrorSite, Scope, Value, Word
 from modelcheck.native.lower.values import bail_out_if
 from modelcheck.native.record import words_of
 
@@ -45,10 +45,10 @@ class _Failures:
 
     def __init__(self, c: Context) -> None:
         self._c = c
-        self.sites: dict[int, Site] = {}
+        self.sites: dict[int, ErrorSite] = {}
         self.words = _STATUS_WORDS
 
-    def __call__(self, site: Site, shown: Sequence[Value]) -> None:
+    def __call__(self, site: ErrorSite, shown: Sequence[Value]) -> None:
         statuses = self._c.shared.statuses
         status = statuses.setdefault(site, len(statuses) + 1)
         self.sites[status] = site
@@ -128,7 +128,9 @@ def _compile(
 ) -> Compiled:
     """Generate both LLVM functions of a shared function, for arguments of the given types."""
     caller = c.f
-    c.f = Function(c.module, "internal void @body(ptr %s, ptr %arguments, ptr %outcome, ptr %memo)")
+    c.f = FunctionBuilder(
+        c.module, "internal void @body(ptr %s, ptr %arguments, ptr %outcome, ptr %memo)"
+    )
     failures = _Failures(c)
     arguments = _get_all(c, "%arguments", 0, list(types.values()))
     c.shared.depth += 1
@@ -148,7 +150,7 @@ def _lookup_function(
 ) -> str:
     """Generate the function that finds an outcome in the memo, or else computes it there."""
     heading = "internal ptr @let(ptr %s, ptr %arguments, ptr %memo) noinline"
-    f = c.f = Function(c.module, heading)
+    f = c.f = FunctionBuilder(c.module, heading)
     entry_words = argument_words + outcome_words
     section = f.word("%memo", c.shared.memo_words)
     c.shared.memo_words += 1 + _ENTRIES * entry_words

@@ -17,7 +17,7 @@ from itertools import groupby, takewhile
 
 from attrs import evolve
 
-from modelcheck.model.model import ERROR_KINDS, Action, Event, StepProperty, fair_number
+from modelcheck.model.model import ERROR_KINDS, Action, EventPattern, StepProperty, fair_number
 from modelcheck.model.statements import (
     Bind,
     Guard,
@@ -26,7 +26,7 @@ from modelcheck.model.statements import (
 from modelcheck.model.types import NOTHING, Sort, Type
 from modelcheck.model.visit import walk
 from modelcheck.native import record
-from modelcheck.native.ir import Flag, Function, Operand, signed
+from modelcheck.native.ir import Flag, FunctionBuilder, Operand, signed
 from modelcheck.native.layout import WORD, Entry, placed
 from modelcheck.native.lower import lending
 from modelcheck.native.lower.bits import (
@@ -53,11 +53,11 @@ from modelcheck.native.lower.reporting import (
     report_failure,
     set_record,
 )
-from modelcheck.native.lower.scope import Fail, Memory, Scope, Site, Value, Word
+from modelcheck.native.lower.scope import ErrorSite, Fail, Memory, Scope, Value, Word
 from modelcheck.native.lower.terms import branch_on, evaluate
 from modelcheck.native.lower.updates import apply_deferred, lose_all, lower_block
 from modelcheck.native.lower.values import equal_bits, if_fits, join_all, retype
-from modelcheck.native.lower.writes.places import NOTHING_NOTED, Step
+from modelcheck.native.lower.writes.places import NOTHING_NOTED, StepWrites
 from modelcheck.native.lower.writes.plan import plan_of
 from modelcheck.native.lower.writes.tables import prepare_tables
 from modelcheck.native.stuttering import GhostBits, ghost_bits
@@ -85,7 +85,7 @@ def step_function(c: Context) -> None:
 
 
 def _steps(c: Context, heading: str) -> None:
-    f = c.f = Function(c.module, heading)
+    f = c.f = FunctionBuilder(c.module, heading)
     f.line("%at = alloca ptr, align 8")
     f.store_pointer("%cur", "%at")
     rests = f.cell(1, "rests")
@@ -108,7 +108,7 @@ def _rest(c: Context, rests: str) -> None:
     f.leave_unless(f.both(f.icmp("ne", f.load(rests), 0), lending.is_on(c, "checks")), end)
     if c.model.stops is not None:
 
-        def fail(site: Site, shown: Sequence[Value]) -> None:
+        def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
             emit_record(c, record.STOPS, 0, report_failure(c, site, shown, c.events.expanding))
             f.jump(end)
 
@@ -323,7 +323,7 @@ class _Writer:
     def _guard_fails(self, arguments: Sequence[Value], then: str) -> Fail:
         """Return the handler for runtime errors that occur before all guards have passed."""
 
-        def fail(site: Site, shown: Sequence[Value]) -> None:
+        def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
             c = self.c
             kind = ERROR_KINDS.index(site.kind)
             record_failure(c, site, shown)
@@ -386,7 +386,7 @@ class _Writer:
         failed = f.label("failed")
         done = f.label("done")
 
-        def fail(site: Site, shown: Sequence[Value]) -> None:
+        def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
             record_failure(c, site, shown)
             f.store(ERROR_KINDS.index(site.kind), failed_kind)
             f.jump(failed)
@@ -417,7 +417,7 @@ class _Writer:
             self._not_taken(f.load(failed_kind), arguments, step)
         f.begin(done)
 
-    def _step(self, out: str) -> Step:
+    def _step(self, out: str) -> StepWrites:
         c = self.c
         f = self.c.f
         noted = f.cell(NOTHING_NOTED, "noted")
@@ -428,13 +428,13 @@ class _Writer:
             channel = f.cell(-1, "channel")
         against = f.alloca(hint="against")
         clock = f.alloca(hint="clock")
-        step = Step(out, self.plan, noted, kind, against, process, channel, clock)
+        step = StepWrites(out, self.plan, noted, kind, against, process, channel, clock)
         if (type_ := self.returns) is not None:
             times = f.cell(0, "returned")
             step.result = (Cells(c, type_), times)
         return step
 
-    def _not_taken(self, kind: Operand, arguments: Sequence[Value], step: Step) -> None:
+    def _not_taken(self, kind: Operand, arguments: Sequence[Value], step: StepWrites) -> None:
         c = self.c
         f = self.c.f
         report_event(c, f.add(kind, c.events.stepping))
@@ -444,7 +444,7 @@ class _Writer:
         set_record(c, record.RESULT, 0)
         emit_record(c, record.NOT_TAKEN, self.number, kind)
 
-    def _put_process(self, arguments: Sequence[Value], step: Step | None) -> None:
+    def _put_process(self, arguments: Sequence[Value], step: StepWrites | None) -> None:
         """Record the acting process: an argument that indexes a group, else the first written."""
         c = self.c
         f = self.c.f
@@ -471,7 +471,7 @@ class _Writer:
         key = next((o.key for o in c.model.owners if o.name == lane), None)
         return 0 if key is None else if_fits(c, value, key, lambda x: f.add(rank_of(c, x), 1))
 
-    def _taken(self, arguments: list[Value], out: str, step: Step) -> None:
+    def _taken(self, arguments: list[Value], out: str, step: StepWrites) -> None:
         c = self.c
         f = self.c.f
         if (entry := self.counter) is not None:
@@ -498,7 +498,7 @@ class _Writer:
             emit = lending.kernel_function(c, "emit")
             f.store_pointer(f.value(f"call ptr {emit}(ptr %ctx, ptr {out})", "cur"), "%at")
 
-    def _put_result(self, step: Step) -> None:
+    def _put_result(self, step: StepWrites) -> None:
         c = self.c
         f = self.c.f
         if not c.detailed:
@@ -529,7 +529,7 @@ class _Writer:
         self,
         number: int,
         each: StepProperty,
-        event: Event | None,
+        event: EventPattern | None,
         arguments: list[Value],
         out: str,
         result: tuple[Value, Flag] | None,

@@ -16,7 +16,7 @@ from modelcheck.cache import code_digest, is_code_current, read_entry, write_ent
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import ErrorKind
 from modelcheck.native.ir import Blocks, Definitions
-from modelcheck.native.lower.scope import Site
+from modelcheck.native.lower.scope import ErrorSite
 
 _MOST_UNUSED = 200
 """The fragments that an entry keeps for other checks and for earlier versions of the file."""
@@ -55,7 +55,7 @@ class StoredFragments:
         content = None if self._key is None else read_entry(self._key)
         self._stored: dict[str, bytes] = {} if content is None else pickle.loads(content)
         self._used: dict[str, Fragment] = {}
-        self._sites: dict[int, Sequence[Site]] = {}
+        self._sites: dict[int, Sequence[ErrorSite]] = {}
         self._skipped: list[Callable[[], object]] = []
 
     def find(self, key: str, lower: Callable[[], object]) -> Fragment | None:
@@ -70,11 +70,11 @@ class StoredFragments:
         kept = self._used.setdefault(key, fragment)
         assert kept.blocks == fragment.blocks, "a key stands for the same code in every process"
 
-    def add_sites(self, first: int, sites: Sequence[Site]) -> None:
+    def add_sites(self, first: int, sites: Sequence[ErrorSite]) -> None:
         """Keep the sites that are numbered from `first`."""
         self._sites[first] = sites
 
-    def site(self, number: int) -> Site:
+    def site(self, number: int) -> ErrorSite:
         """Return the place of a runtime error. May lower code, and then raise OutOfTime.
 
         Sites hold closures and source positions, so they are not stored. Few searches need them.

@@ -44,10 +44,10 @@ from modelcheck.model.terms import (
     Next,
     Not,
     Number,
+    OperationResult,
     Or,
     Parameter,
     Read,
-    Result,
     Subset,
     Sum,
     Term,
@@ -101,7 +101,7 @@ from modelcheck.native.lower.parts import (
     tag_of,
     zero_of,
 )
-from modelcheck.native.lower.scope import Scope, Site, Value, Word, with_most
+from modelcheck.native.lower.scope import ErrorSite, Scope, Value, Word, with_most
 from modelcheck.native.lower.shared_calls import call_shared
 from modelcheck.native.lower.union_terms import UnionTerm, union_term
 from modelcheck.native.lower.values import are_equal, merge_arms
@@ -147,7 +147,7 @@ def _evaluate(c: Context, term: Term, scope: Scope) -> Value:
             assert scope.after is not None, "only a step has a state after"
             later = Scope(scope.after, scope.names, scope.fail, None, scope.result)
             return evaluate(c, inner, later)
-        case Result():
+        case OperationResult():
             assert scope.result is not None, "only steps that return a value are checked"
             return scope.result
         case Let(name, bound, body):
@@ -286,7 +286,7 @@ def _quantify(
         skip = f.label("skip")
         inner = scope.bind(binder.name, value)
 
-        def fail(site: Site, shown: Sequence[Value]) -> None:
+        def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
             f.when(f.truth(f.load(second)), lambda: scope.fail(site, shown))
             f.store(1, skipped)
             f.jump(skip)

@@ -53,7 +53,13 @@ from modelcheck.native.lower.values import retype
 from modelcheck.native.lower.writes.apply import apply_group, apply_update
 from modelcheck.native.lower.writes.conflicts import check_conflict, overlap
 from modelcheck.native.lower.writes.deferred import Deferred, Field, Operator, Update
-from modelcheck.native.lower.writes.places import MISFITS, PASSES, Step, Target, resolve_place
+from modelcheck.native.lower.writes.places import (
+    MISFITS,
+    PASSES,
+    StepWrites,
+    WriteTarget,
+    resolve_place,
+)
 from modelcheck.native.lower.writes.plan import Chain, contains_lose
 from modelcheck.native.lower.writes.tables import enter_in_table, write_tables
 from modelcheck.native.record import first_processes
@@ -62,7 +68,7 @@ from modelcheck.native.record import first_processes
 
 
 def lower_block(
-    c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
+    c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: StepWrites
 ) -> Scope:
     """Emit a block of statements in order, and return the scope with the names that they bind."""
     for index, statement in enumerate(statements):
@@ -71,7 +77,9 @@ def lower_block(
     return scope
 
 
-def _statement(c: Context, statement: Statement, here: Chain, scope: Scope, step: Step) -> Scope:
+def _statement(
+    c: Context, statement: Statement, here: Chain, scope: Scope, step: StepWrites
+) -> Scope:
     match statement:
         case Bind(name, value):
             scope = scope.bind(name, evaluate(c, value, scope))
@@ -102,7 +110,7 @@ def _choice(
     statement: Choice,
     chain: Chain,
     scope: Scope,
-    step: Step,
+    step: StepWrites,
     block: Callable[..., Scope],
 ) -> None:
     f = c.f
@@ -118,7 +126,7 @@ def _choice(
     f.begin(end)
 
 
-def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: Step) -> None:
+def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: StepWrites) -> None:
     passes = step.passes
     looping = step.looping
     step.passes *= c.sizes.most_choices(statement.binders, scope.most_of)
@@ -138,7 +146,7 @@ def _repeat(c: Context, statement: Repeat, chain: Chain, scope: Scope, step: Ste
 
 
 def lose_all(
-    c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: Step
+    c: Context, statements: Sequence[Statement], chain: Chain, scope: Scope, step: StepWrites
 ) -> Scope:
     """Emit only the `lose` statements of a block, so that they take effect before any update.
 
@@ -181,14 +189,14 @@ def _lost_slot(c: Context, statement: Lose, scope: Scope) -> Operand | None:
     return slot_of(c, statement.owner.key, index, scope, statement.span)
 
 
-def _lose(c: Context, statement: Lose, scope: Scope, step: Step) -> None:
+def _lose(c: Context, statement: Lose, scope: Scope, step: StepWrites) -> None:
     slot = _lost_slot(c, statement, scope)
     if not step.loses_done:
         _forget(c, statement, slot, step)
     _touch(c, statement.owner, slot, step)
 
 
-def _forget(c: Context, lose: Lose, slot: Operand | None, step: Step) -> None:
+def _forget(c: Context, lose: Lose, slot: Operand | None, step: StepWrites) -> None:
     """Emit a reset of an owner's volatile variables, or one member's, to their initial values."""
     for variable, first in zip(c.model.variables, c.model.initial, strict=True):
         if lose.resets(variable):
@@ -210,7 +218,7 @@ def write_initial(
         write_value(c, out, offset_of(c, entry.offset, entry.stride, each), value)
 
 
-def _touch(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
+def _touch(c: Context, owner: Owner, slot: Operand | None, step: StepWrites) -> None:
     """Record the first owner written, which is the process of a step that names none."""
     f = c.f
     if step.process is None or step.channel is None:
@@ -225,7 +233,9 @@ def _touch(c: Context, owner: Owner, slot: Operand | None, step: Step) -> None:
 # --- writes ---
 
 
-def _write(c: Context, statement: Assign | Change, chain: Chain, scope: Scope, step: Step) -> None:
+def _write(
+    c: Context, statement: Assign | Change, chain: Chain, scope: Scope, step: StepWrites
+) -> None:
     operator: Operator = statement.operator if isinstance(statement, Change) else ":="
     place = statement.place
     span = statement.span
@@ -266,7 +276,7 @@ def _write(c: Context, statement: Assign | Change, chain: Chain, scope: Scope, s
             step.waiting.append(waiting)
 
 
-def _next_order(c: Context, step: Step) -> Operand:
+def _next_order(c: Context, step: StepWrites) -> Operand:
     f = c.f
     step.orders += 1
     if not step.looping:
@@ -276,7 +286,7 @@ def _next_order(c: Context, step: Step) -> Operand:
     return order
 
 
-def apply_deferred(c: Context, step: Step) -> None:
+def apply_deferred(c: Context, step: StepWrites) -> None:
     """Emit code that checks the step's deferred updates for conflicts, and then applies them.
 
     None is applied if a target was missing or written twice: then there is no successor, and the
@@ -286,7 +296,7 @@ def apply_deferred(c: Context, step: Step) -> None:
     if not step.tables and not step.waiting:
         return
     writes = [waiting.taken_up(c) for waiting in step.waiting]
-    targets: list[Target | None] = []
+    targets: list[WriteTarget | None] = []
     for index, write in enumerate(writes):
         writes[index], target = _placed(c, write, step)
         targets.append(target)
@@ -304,7 +314,7 @@ def apply_deferred(c: Context, step: Step) -> None:
     f.begin(end)
 
 
-def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | None]:
+def _placed(c: Context, write: Update, step: StepWrites) -> tuple[Update, WriteTarget | None]:
     """Resolve an update's target; return the update (disabled if it is missing) and the target."""
     f = c.f
     skipped = f.label("skipped")
@@ -329,7 +339,7 @@ def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | Non
     if target is None or not is_found:
         return evolve(write, executed=executed), None
     positions = tuple(met(p) for p in target.positions)
-    moved = Target(met(target.offset), target.type, positions)
+    moved = WriteTarget(met(target.offset), target.type, positions)
     return evolve(write, executed=executed), moved
 
 
@@ -337,7 +347,11 @@ def _placed(c: Context, write: Update, step: Step) -> tuple[Update, Target | Non
 
 
 def _do_together(
-    c: Context, index: int, writes: list[Update], targets: list[Target | None], step: Step
+    c: Context,
+    index: int,
+    writes: list[Update],
+    targets: list[WriteTarget | None],
+    step: StepWrites,
 ) -> None:
     """Emit all `+=` and `-=` to the target of update `index`, if it is the first to change it."""
     f = c.f

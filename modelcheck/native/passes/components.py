@@ -7,7 +7,7 @@ from contextlib import ExitStack, closing
 from functools import partial
 
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.kernel.abi import C, Status
+from modelcheck.native.kernel.abi import C, KernelStatus
 from modelcheck.native.lower.claims import key_words
 from modelcheck.native.lower.program import Program
 from modelcheck.native.memory import Region
@@ -171,8 +171,8 @@ class ComponentFinder:
                 native = self.code.native
                 walk = stoppable(native.function("components", 1))
                 (status,) = pool.run([partial(walk, c.address)])
-                if status is Status.DONE:
+                if status is KernelStatus.DONE:
                     return
                 monitor.check()
-                if status is Status.NEED_CAPACITY:
+                if status is KernelStatus.NEED_CAPACITY:
                     self._make_instances(2 * c.instance_capacity)

@@ -8,12 +8,12 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 
 from modelcheck.native.budget import OutOfTime
-from modelcheck.native.kernel.abi import C, Status, struct
+from modelcheck.native.kernel.abi import C, KernelStatus, struct
 from modelcheck.native.memory import Region
 from modelcheck.native.passes.monitor import PassMonitor
 from modelcheck.native.search.levels import Range, chunks, length
 from modelcheck.native.search.store import Store
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 from modelcheck.native.threads import ThreadPool, stoppable
 from modelcheck.native.tier_up import TieredCode
 
@@ -25,7 +25,7 @@ _WORD_BYTES = 8
 class Pass:
     """One thread's buffers for a pass over the stored states: a kernel `Pass` or `Components`."""
 
-    def __init__(self, shape: Shape, kind: str = "Pass") -> None:
+    def __init__(self, shape: KernelShape, kind: str = "Pass") -> None:
         self.c = struct(kind)
         self.c.allocate("out", C.TOGETHER * shape.words + 1)
         self.c.allocate("buffer", shape.words + 1)
@@ -88,12 +88,12 @@ class Passes:
                 try:
                     first, stop = left.popleft()
                 except IndexError:
-                    return Status.DONE
+                    return KernelStatus.DONE
                 if stoppable(self.code.native.function(name, 3))(place.c.address, first, stop):
-                    return Status.STOPPED
+                    return KernelStatus.STOPPED
                 self.monitor.done += stop - first
 
-        if Status.STOPPED in self.pool.run([partial(work, place) for place in places]):
+        if KernelStatus.STOPPED in self.pool.run([partial(work, place) for place in places]):
             raise OutOfTime
         self._tier_up.tick()
         self.monitor.check()

@@ -19,7 +19,7 @@ from modelcheck.native.passes.passes import Bitmap, Passes
 from modelcheck.native.passes.predicates import PassCode
 from modelcheck.native.search.levels import Levels
 from modelcheck.native.search.marks import Goal, Test
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 
 SWEEPS = 4
 """The number of sweeps before the depth-first search. Sweeps use all threads and no memory."""
@@ -33,7 +33,7 @@ def as_invariant(each: AlwaysPossible) -> Invariant:
 def compile_possible(
     model: Model,
     properties: Sequence[AlwaysPossible],
-    shape: Shape,
+    shape: KernelShape,
     threads: int,
     lender: Lender | None,
 ) -> PassCode:

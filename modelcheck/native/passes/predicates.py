@@ -13,7 +13,7 @@ from modelcheck.native.passes.passes import Bitmap, Pass, Passes
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.prepare import AT_ONCE, shape_of
 from modelcheck.native.search.store import Store
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 from modelcheck.native.tier_up import TieredCode
 
 
@@ -41,7 +41,7 @@ class PassCode:
         self,
         part: str,
         write: Callable[[int], Program],
-        shape: Shape,
+        shape: KernelShape,
         threads: int,
         **constants: int,
     ) -> None:

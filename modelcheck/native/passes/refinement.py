@@ -25,7 +25,7 @@ from modelcheck.native.search.levels import Range
 from modelcheck.native.search.marks import Goal, Test
 from modelcheck.native.search.prepare import AT_ONCE, combinations, shape_of
 from modelcheck.native.search.store import Store
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 from modelcheck.native.threads import stoppable
 from modelcheck.native.tier_up import TieredCode
 
@@ -73,7 +73,7 @@ class RefinementChecker:
         self,
         model: Model,
         each: Refinement,
-        shape: Shape,
+        shape: KernelShape,
         threads: int,
         lender: Lender | None = None,
     ) -> None:
@@ -180,7 +180,7 @@ class RefinementChecker:
         return None
 
 
-def _abstract_context(shape: Shape) -> Struct:
+def _abstract_context(shape: KernelShape) -> Struct:
     entry = 1 + 2 * shape.words
     context = struct("Abstract", entries=max(16, _CACHE_WORDS // entry))
     context.allocate("cache", context.entries * entry)

@@ -26,7 +26,13 @@ from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.kernel.abi import struct
 from modelcheck.native.memory import SHARE, Words, as_bytes, available_memory, state_words
 from modelcheck.native.record import joined
-from modelcheck.native.search.checkpoint import Checkpoint, Record, Writer, damage, read_packets
+from modelcheck.native.search.checkpoint import (
+    Checkpoint,
+    LevelRecord,
+    Writer,
+    damage,
+    read_packets,
+)
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.levels import Levels, Range
 from modelcheck.native.search.marks import Elsewhere
@@ -152,7 +158,7 @@ def memory_allowed(limits: Limits) -> int:
     return int(SHARE * available_memory()) if limits.memory is None else limits.memory
 
 
-class Search(Searcher):
+class BreadthFirstSearch(Searcher):
     """A native breadth-first search that runs until it is complete, decided or at a limit.
 
     decided     called after the initial states, and after every level that saw a new event
@@ -303,7 +309,9 @@ class Search(Searcher):
             self._written()
             # Not only the events of this call: the level may have been begun before.
             hits = [event for event, at in enumerate(self.first_hit) if finished and at == expanded]
-            self._save(Record(first, self.levels.sizes(first), self.level_inside, self.exact, hits))
+            self._save(
+                LevelRecord(first, self.levels.sizes(first), self.level_inside, self.exact, hits)
+            )
         return finished
 
     def _expand(self) -> bool:
@@ -381,7 +389,7 @@ class Search(Searcher):
 
     # --- the checkpoint ---
 
-    def _save(self, record: Record) -> None:
+    def _save(self, record: LevelRecord) -> None:
         """Start writing levels that have just ended to the checkpoint."""
         assert self.writer is not None
         self.writer.write(record, self._store, [self.levels.spanning(record.first, record.end)])
@@ -396,7 +404,7 @@ class Search(Searcher):
             self._written()
         super()._grow()
 
-    def _readable(self, depth: int) -> Record | None:
+    def _readable(self, depth: int) -> LevelRecord | None:
         """Return the checkpoint's record at `depth`, unless it is damaged or spans a limit."""
         checkpoint = self.checkpoint
         limits = self.limits
@@ -411,14 +419,14 @@ class Search(Searcher):
             return None
         return record
 
-    def _read_levels(self, record: Record) -> bool:
+    def _read_levels(self, record: LevelRecord) -> bool:
         assert self.checkpoint is not None
         packets = read_packets(self.checkpoint.folder, record.first, record.extents)
         if finished := self._restore(record, packets):
             self._take(record)
         return finished
 
-    def _restore(self, record: Record, packets: Iterable[bytes]) -> bool:
+    def _restore(self, record: LevelRecord, packets: Iterable[bytes]) -> bool:
         """Load previously found levels into the store; return false if a limit was reached.
 
         In that case none of the levels counts.
@@ -439,7 +447,7 @@ class Search(Searcher):
             self._place_level()
         return finished
 
-    def _take(self, record: Record) -> None:
+    def _take(self, record: LevelRecord) -> None:
         self.exact = record.counts
         self.level_inside = record.inside
         self.between_levels = True

@@ -69,7 +69,7 @@ class Extent(NamedTuple):
 
 
 @frozen
-class Record:
+class LevelRecord:
     """A checkpoint's entry for one finished level, or for several consecutive small levels.
 
     first    the depth of the first level
@@ -188,7 +188,7 @@ class Checkpoint:
         self.folder = folder.absolute()
         self._histories = histories
         self.states = StatesFile(self.folder)
-        self._records: dict[int, Record] = {}
+        self._records: dict[int, LevelRecord] = {}
         self._before = {1: _Position(0, 0, 0)}
         """For each depth, the position in the index just before its record."""
         self._failed = False
@@ -219,7 +219,7 @@ class Checkpoint:
         """The depth of the first level missing from the checkpoint. Level 0 is never saved."""
         return next(reversed(self._before))
 
-    def at(self, depth: int) -> Record | None:
+    def at(self, depth: int) -> LevelRecord | None:
         """Return the checkpoint record that starts at `depth`, or None."""
         return self._records.get(depth)
 
@@ -229,7 +229,7 @@ class Checkpoint:
             self._histories.raise_if_broken()  # a level that has just ended would lack states
         return depth == self.end and not self._failed
 
-    def add(self, record: Record) -> None:
+    def add(self, record: LevelRecord) -> None:
         """Append a record to the checkpoint's index, after its states have been written."""
         before = self._before[record.first]
         histories = self._histories
@@ -262,7 +262,7 @@ class Checkpoint:
         self._failed = True
         self._keep(self.end)
 
-    def drop(self, record: Record, why: str) -> None:
+    def drop(self, record: LevelRecord, why: str) -> None:
         """Remove an unreadable record from the checkpoint, together with all later ones."""
         _log.warning(f"{why}; searching again from depth {record.first - 1}")
         self._keep(record.first)
@@ -284,12 +284,12 @@ class Checkpoint:
                 return
             (first, sizes, inside, counts, hits, extents), origins = json.loads(text)
             counts = evolve(Counts(*counts), enabled=tuple(counts[3]))
-            record = Record(first, sizes, inside, counts, hits, [Extent(*e) for e in extents])
+            record = LevelRecord(first, sizes, inside, counts, hits, [Extent(*e) for e in extents])
             if self._histories is not None:
                 self._histories.tracker.repeat(origins)
             self._note(record, line, len(origins))
 
-    def _note(self, record: Record, line: bytes, histories: int) -> None:
+    def _note(self, record: LevelRecord, line: bytes, histories: int) -> None:
         before = self._before[record.first]
         self._records[record.first] = record
         self._before[record.end] = _Position(
@@ -325,7 +325,7 @@ class Writer:
         self._writing: Future[None] | None = None
         self._closing = False
 
-    def write(self, record: Record, store: Store, batches: Iterable[Sequence[Range]]) -> None:
+    def write(self, record: LevelRecord, store: Store, batches: Iterable[Sequence[Range]]) -> None:
         """Start writing a record and its states, if the checkpoint lacks it. Call `wait` first.
 
         batches  the arena ranges of the states; one batch is packed before the next is asked for
@@ -348,7 +348,7 @@ class Writer:
         self._thread.shutdown()
         self._pool.close()
 
-    def _write(self, record: Record, store: Store, batches: Iterable[Sequence[Range]]) -> None:
+    def _write(self, record: LevelRecord, store: Store, batches: Iterable[Sequence[Range]]) -> None:
         checkpoint = self._checkpoint
         in_order = len(record.sizes) > 1
         packets = (

@@ -13,7 +13,7 @@ from modelcheck.analysis.members import Member
 from modelcheck.lazy_attrs import frozen
 from modelcheck.native.kernel.abi import Struct, struct
 from modelcheck.native.memory import Words, allocate, state_words
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 
 _WORD = 64
 
@@ -94,7 +94,7 @@ class InitialTables:
     Raises OutOfMemory.
     """
 
-    def __init__(self, combinations: Combinations, shape: Shape, most_inside: int) -> None:
+    def __init__(self, combinations: Combinations, shape: KernelShape, most_inside: int) -> None:
         self._choices = choices = [_choice(each) for each in combinations.choices]
         self.c = struct("Initial", count=len(choices), most_inside=most_inside)
         self.c.done = any(not each.count for each in choices)

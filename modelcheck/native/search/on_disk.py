@@ -30,10 +30,10 @@ from attrs import evolve
 
 from modelcheck.model.limits import Stop, StopReason
 from modelcheck.native.budget import OutOfMemory, OutOfTime
-from modelcheck.native.kernel.abi import Status
+from modelcheck.native.kernel.abi import KernelStatus
 from modelcheck.native.memory import available_memory
-from modelcheck.native.search.breadth_first import Decided, Explored, Search
-from modelcheck.native.search.checkpoint import Record
+from modelcheck.native.search.breadth_first import BreadthFirstSearch, Decided, Explored
+from modelcheck.native.search.checkpoint import LevelRecord
 from modelcheck.native.search.levels import Range, length
 from modelcheck.native.search.marks import StatesLost
 from modelcheck.native.search.searcher import Counts, Ended
@@ -74,7 +74,7 @@ class Undecidable(NamedTuple):
         return f"{shown} and {others:,} more" if others > 0 else shown
 
 
-class DiskSearch(Search):
+class DiskSearch(BreadthFirstSearch):
     """A breadth-first search that starts in memory and continues on disk if it must.
 
     The `Explored` that it returns may need the file to build traces, so close the search only
@@ -82,7 +82,7 @@ class DiskSearch(Search):
 
     folder       where the file goes; None for `default_folder`
     undecidable  the search does not use the disk for the sake of these properties alone
-    how          the arguments of `Search`
+    how          the arguments of `BreadthFirstSearch`
     """
 
     def __init__(self, folder: Path | None, undecidable: Undecidable, *how: Any) -> None:
@@ -126,7 +126,7 @@ class DiskSearch(Search):
             return True
         return self._may_move() and self._attempt(self._move) and super()._search_levels()
 
-    def _read_levels(self, record: Record) -> bool:
+    def _read_levels(self, record: LevelRecord) -> bool:
         if super()._read_levels(record):
             return True
         if not self._may_move():
@@ -232,7 +232,7 @@ class DiskSearch(Search):
 
         return self._attempt(absorb)
 
-    def _save(self, record: Record) -> None:
+    def _save(self, record: LevelRecord) -> None:
         if self.file is None:
             super()._save(record)
             return
@@ -299,13 +299,13 @@ class DiskSearch(Search):
                 with lock:
                     item = next(left, None)
                 if item is None:
-                    return Status.DONE
+                    return KernelStatus.DONE
                 try:
                     work(thread, item)
                 except StatesLost:
                     self._stop()
                     raise
-            return Status.STOPPED
+            return KernelStatus.STOPPED
 
         calls = [partial(take, thread) for thread in range(threads or self.pool.size)]
         store.c.alone = int(len(calls) == 1)
@@ -313,7 +313,7 @@ class DiskSearch(Search):
             store.use_latest_code()
             store.c.stop = 0
             try:
-                if Status.STOPPED not in self.pool.run(calls):
+                if KernelStatus.STOPPED not in self.pool.run(calls):
                     return
             except OutOfTime:
                 if not self._must_end():  # it was a `tick` that raised it

@@ -10,7 +10,7 @@ import threading
 from collections.abc import Iterable, Iterator
 
 from modelcheck.native.jit import NativeFunction
-from modelcheck.native.kernel.abi import Status, struct
+from modelcheck.native.kernel.abi import KernelStatus, struct
 from modelcheck.native.link import kernel_alone
 from modelcheck.native.memory import allocate
 from modelcheck.native.search.levels import Range, chunks
@@ -103,7 +103,7 @@ class Absorbing:
         words = self._store.shape.words
         unpack = self._native.function("unpack", 3)
         absorb = stoppable(self._store.program.native.function("absorb", 2))
-        while (status := absorb(worker.c.address, inbox.address)) == Status.DONE:
+        while (status := absorb(worker.c.address, inbox.address)) == KernelStatus.DONE:
             with self._lock:
                 packet = next(self._packets, None)
             if packet is None:

@@ -26,7 +26,7 @@ from modelcheck.native.lower.program import Program as Lowered
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.initial_order import transpositions
-from modelcheck.native.shape import Shape, Tuning
+from modelcheck.native.shape import KernelShape, Tuning
 from modelcheck.native.symmetry import NO_SYMMETRY, Symmetry, symmetry_of
 from modelcheck.native.threads import stoppable
 from modelcheck.native.tier_up import FOR_LONG_SEARCHES, TieredCode
@@ -70,11 +70,13 @@ def text_of(model: Model) -> str:
     return linked_text(text, ("search", *lowered.module.parts))
 
 
-def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False) -> Shape:
+def shape_of(
+    lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = False
+) -> KernelShape:
     """Return the sizes and options for which the kernel is specialised for a lowered model."""
     layout = lowered.layout
     model = lowered.model
-    return Shape(
+    return KernelShape(
         layout.words,
         layout.bits if layout.words == 1 else layout.words * WORD,
         lowered.events.count,
@@ -87,7 +89,7 @@ def shape_of(lowered: Lowered, tuning: Tuning | None = None, *, arrives: bool = 
     )
 
 
-def _compressing(lowered: Lowered, shape: Shape) -> Shape:
+def _compressing(lowered: Lowered, shape: KernelShape) -> KernelShape:
     """If states are wide, add compression code to the module; return the updated shape."""
     stored = stored_state(lowered.model, lowered.layout, shape.tuning.wide)
     if stored is None:

@@ -15,7 +15,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.native.budget import OutOfMemory
-from modelcheck.native.kernel.abi import Status
+from modelcheck.native.kernel.abi import KernelStatus
 from modelcheck.native.memory import Words
 from modelcheck.native.record import joined
 from modelcheck.native.search.levels import Levels, Range, length, without
@@ -209,8 +209,10 @@ class Searcher:
                     raise
                 self._forget_unchecked()
                 return False
-            left = [c for c, status in zip(left, statuses, strict=True) if status != Status.DONE]
-            if Status.NEED_CAPACITY in statuses:
+            left = [
+                c for c, status in zip(left, statuses, strict=True) if status != KernelStatus.DONE
+            ]
+            if KernelStatus.NEED_CAPACITY in statuses:
                 store.c.stop = 0
                 self.growing = True
                 try:

@@ -22,12 +22,12 @@ from modelcheck.model.values import State, Value
 from modelcheck.native import record
 from modelcheck.native.histories import histories_of
 from modelcheck.native.kernel.abi import Struct, struct
-from modelcheck.native.layout import Layout
+from modelcheck.native.layout import StateLayout
 from modelcheck.native.lower.program import Program, lower
 from modelcheck.native.memory import as_bytes
 from modelcheck.native.record import joined, value_at
 from modelcheck.native.search.prepare import shape_of
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 from modelcheck.native.threads import stoppable
 from modelcheck.native.tier_up import TieredCode
 from modelcheck.results.reasons import (
@@ -46,7 +46,7 @@ _PLACES = {record.CONSTRAINT: IN_CONSTRAINT, record.STOPS: IN_STOPS, record.INIT
 
 
 @frozen(eq=False)
-class Record:
+class StepRecord:
     """A decoded report from native code about one step, or one runtime error, in a state.
 
     what      the kind of record, one of the constants in `native/record.py`
@@ -66,7 +66,7 @@ class Record:
     failure: Failure | None
     property: int | None
     lines: Mapping[int, int] = field(factory=dict)
-    _layout: Layout | None = None
+    _layout: StateLayout | None = None
 
     @builtins.property
     def after(self) -> State | None:
@@ -90,7 +90,7 @@ class Stepper:
     def __init__(
         self,
         model: Model,
-        shape: Shape | None = None,
+        shape: KernelShape | None = None,
         write: Callable[[int], Program] | None = None,
         level: int = 0,
     ) -> None:
@@ -147,14 +147,14 @@ class Stepper:
         function = self.native.function(name, 1 + len(arguments))
         return stoppable(function, polls=self.program.module.polls)(self.c.address, *arguments)
 
-    def steps(self, state: State | int) -> list[Record]:
+    def steps(self, state: State | int) -> list[StepRecord]:
         """Return the records of all steps from a state, in the order of the model's actions.
 
         Afterwards `hits` holds the events seen, and `counts` the numbers of enabled instances.
         """
         return self._collect("list_steps", state)[1]
 
-    def taken(self, state: State | int, action: int, arguments: tuple[Value, ...]) -> Record:
+    def taken(self, state: State | int, action: int, arguments: tuple[Value, ...]) -> StepRecord:
         """Return the record of one step, which must be possible. No other record is decoded."""
         self._list("list_steps", state)
         for start in range(0, self.c.count * self.entry_words, self.entry_words):
@@ -196,7 +196,7 @@ class Stepper:
             after.discard(before)
             yield after
 
-    def check(self, state: State | int) -> list[Record]:
+    def check(self, state: State | int) -> list[StepRecord]:
         """Evaluate the state properties in a state, and return the records of runtime errors.
 
         Afterwards `hits` shows which properties hold.
@@ -208,7 +208,7 @@ class Stepper:
         """The packed state of the last call; after `accept`, with its `init` equations solved."""
         return int.from_bytes(self._state, "little")
 
-    def accept(self, state: State | int) -> tuple[bool, list[Record]]:
+    def accept(self, state: State | int) -> tuple[bool, list[StepRecord]]:
         """Return true if a state satisfies `init`, and the record of any runtime error."""
         return self._collect("list_init", state)
 
@@ -224,7 +224,7 @@ class Stepper:
         if self._histories is not None:
             self._histories.raise_if_broken()
 
-    def _collect(self, name: str, state: State | int) -> tuple[bool, list[Record]]:
+    def _collect(self, name: str, state: State | int) -> tuple[bool, list[StepRecord]]:
         """Run a kernel function; return its result and records."""
         answer = self._list(name, state)
         return answer, list(self._read(self.c.count))
@@ -238,7 +238,7 @@ class Stepper:
                 return bool(answer)
             self.ensure_capacity(2 * self.c.count)
 
-    def _read(self, count: int) -> Iterator[Record]:
+    def _read(self, count: int) -> Iterator[StepRecord]:
         before: Mapping[int, int] = {}
         for number in polling(range(count)):
             start = number * self.entry_words
@@ -254,7 +254,7 @@ class Stepper:
 
     # --- decoding ---
 
-    def decode(self, words: Sequence[int]) -> Record:
+    def decode(self, words: Sequence[int]) -> StepRecord:
         """Decode an entry of the kernel's step list: a record, the next state, and violations."""
         program = self.program
         what = words[record.WHAT]
@@ -270,12 +270,12 @@ class Stepper:
             lines = {i: byte for i, byte in bytes_ if byte}
         if what in (record.STATE_PROPERTY, record.STOPS, record.CONSTRAINT, record.INIT):
             nobody = Process("")
-            return Record(what, number, (), nobody, None, (), failure, None, lines)
+            return StepRecord(what, number, (), nobody, None, (), failure, None, lines)
         arguments = self._arguments(number, words)
         code = None
         if what in (record.TAKEN, record.STEP_PROPERTY):
             code = joined(words[state])
-        return Record(
+        return StepRecord(
             what,
             number,
             arguments,
@@ -288,11 +288,11 @@ class Stepper:
             program.layout,
         )
 
-    def step_of(self, seen: Record) -> Step:
+    def step_of(self, seen: StepRecord) -> Step:
         """Convert the record of a step to a step of a trace."""
         return Step(self.model.actions[seen.number], seen.arguments, seen.process, seen.result)
 
-    def where(self, seen: Record) -> Where | None:
+    def where(self, seen: StepRecord) -> Where | None:
         """Return the place of a record's runtime error; None for the updates of a step."""
         model = self.model
         if seen.what == record.GUARD:

@@ -20,10 +20,10 @@ from modelcheck.analysis.members import Member
 from modelcheck.callbacks import do_nothing
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.compression import GROUPS, NUMBER_BITS
-from modelcheck.native.kernel.abi import C, Status, Struct, struct
+from modelcheck.native.kernel.abi import C, KernelStatus, Struct, struct
 from modelcheck.native.memory import Region, Words, address_space_is_limited, allocate, state_words
 from modelcheck.native.search.levels import Range, without
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 from modelcheck.native.symmetry import Group
 from modelcheck.native.threads import ThreadPool
 from modelcheck.native.tier_up import TieredCode, TierUp
@@ -61,7 +61,7 @@ class Stopped(Exception):
 class Worker:
     """One search thread's kernel `Thread` struct, with its buffers and counters."""
 
-    def __init__(self, store: Struct, shape: Shape) -> None:
+    def __init__(self, store: Struct, shape: KernelShape) -> None:
         self.c = c = struct("Thread", store=store.address)
         self.hits, _ = shape.allocate_reports(c)
         self.counts = c.allocate("counts", shape.counts_length)
@@ -373,9 +373,9 @@ class Store:
             self._run(pool, "clear", [(old, lines)])  # all threads fetch the new pages
             spread = self.program.native.function("spread", 2)
             (status,) = pool.run([partial(spread, self.workers[0].c.address, old)])
-            if status is Status.CROWDED:
+            if status is KernelStatus.CROWDED:
                 self._refill(pool, clear=lines)
-            elif status is not Status.DONE:
+            elif status is not KernelStatus.DONE:
                 raise Stopped
         self.sound = True
 
@@ -398,7 +398,7 @@ class Store:
         job = job_of(ranges, 1 << 14)
         threads = [struct("Thread", store=self.c.address) for _ in self.workers]
         statuses = pool.run([partial(function, t.address, job.address, *more) for t in threads])
-        if any(status is not Status.DONE for status in statuses):
+        if any(status is not KernelStatus.DONE for status in statuses):
             raise Stopped
 
     # --- candidates, for a search on disk ---

@@ -32,7 +32,7 @@ from modelcheck.native.kernel.abi import C
 from modelcheck.native.memory import state_words
 from modelcheck.native.search.breadth_first import Explored
 from modelcheck.native.search.marks import Goal, Marked, Marker
-from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.search.stepper import Stepper, StepRecord
 from modelcheck.native.threads import stoppable
 from modelcheck.results.trace import Step, Trace
 
@@ -52,7 +52,7 @@ class ShortestPath:
     """
 
     trace: Trace
-    end: Record | None
+    end: StepRecord | None
     last: State
 
 
@@ -147,7 +147,7 @@ class Backtracker:
         wanted: int,
         acted: int | None,
         state: State,
-    ) -> tuple[Record, int]:
+    ) -> tuple[StepRecord, int]:
         """Choose the least of the cheapest steps from a state.
 
         Returns the step and the row of its target among the marked states, or -1 if the step is the
@@ -156,7 +156,7 @@ class Backtracker:
         after = marked[depth + 1] if depth + 1 < len(marked) else None
         if after is not None and after.count:
             self.marker.look_among(after)
-        candidates: list[tuple[Record, int]] = []
+        candidates: list[tuple[StepRecord, int]] = []
         events = self.stepper.steps(state)
         for number, seen in enumerate(events):
             if seen.what not in (record.TAKEN, record.NOT_TAKEN):
@@ -175,7 +175,7 @@ class Backtracker:
                 candidates.append((seen, row))
         return min(candidates, key=lambda c: (c[0].number, c[0].arguments, c[1] < 0, c[1]))
 
-    def _is_goal(self, goal: Goal, events: list[Record], number: int) -> bool:
+    def _is_goal(self, goal: Goal, events: list[StepRecord], number: int) -> bool:
         """Return true if the step of record `number` raises the goal's `stepping` event."""
         event = goal.stepping
         if event is None:
@@ -189,7 +189,7 @@ class Backtracker:
         failures = (each.failure for each in step_failures(events, number))
         return any(failure is not None and failure.kind == kind for failure in failures)
 
-    def _passes(self, goal: Goal, state: State, seen: Record) -> bool:
+    def _passes(self, goal: Goal, state: State, seen: StepRecord) -> bool:
         """Return true if the step passes the goal's step test."""
         if goal.step is None or seen.code is None:
             return False
@@ -199,7 +199,7 @@ class Backtracker:
         places = ctypes.addressof(before), ctypes.addressof(after)
         return bool(stoppable(goal.step.function, polls=True)(goal.step.data, *places))
 
-    def _actor(self, seen: Record) -> int:
+    def _actor(self, seen: StepRecord) -> int:
         return (
             self.columns - 2 if self.marker.collective[seen.number] else self._number[seen.process]
         )
@@ -216,12 +216,12 @@ class Backtracker:
         own = costs[1 + acted]
         return min(own, costs[self.columns], costs[0] + CHANGE)
 
-    def _price(self, seen: Record, acted: int | None) -> int:
+    def _price(self, seen: StepRecord, acted: int | None) -> int:
         change = CHANGE if acted is not None and self._actor(seen) != acted else 0
         return change + self.marker.faults[seen.number]
 
 
-def step_failures(events: list[Record], number: int) -> list[Record]:
+def step_failures(events: list[StepRecord], number: int) -> list[StepRecord]:
     """Return the records of the runtime errors that step properties raised on one step.
 
     They directly precede the step's own record, `events[number]`.

@@ -25,7 +25,7 @@ from modelcheck.native.kernel.abi import C
 from modelcheck.native.memory import state_words
 from modelcheck.native.simulation.bounds import Bounds
 from modelcheck.native.simulation.replay import NO_EVENT, Label, Replayer
-from modelcheck.native.simulation.shorten import Path, Shortener
+from modelcheck.native.simulation.shorten import PackedPath, Shortener
 from modelcheck.native.simulation.walks import Walks
 from modelcheck.native.stuttering import GhostBits, ghost_bits
 from modelcheck.native.threads import stoppable
@@ -46,7 +46,7 @@ class Lasso:
     since  the position from which the claim's goal is pending without a break
     """
 
-    path: Path
+    path: PackedPath
     since: int
     loop: int
 
@@ -72,7 +72,7 @@ class RunGraph:
         return ghost_bits(self.replayer.model, self.walks.program.layout)
 
     def packed(self, state: int) -> bytes:
-        """Convert a state of this graph to the bytes that a `Path` holds."""
+        """Convert a state of this graph to the bytes that a `PackedPath` holds."""
         return state.to_bytes(8 * self.walks.shape.words, "little")
 
     def steps(self, state: int) -> list[Taken]:
@@ -122,7 +122,7 @@ class RunGraph:
         return self._truths[state]
 
 
-def lasso_of(graph: RunGraph, claim: BoundObligation, path: Path) -> Lasso | None:
+def lasso_of(graph: RunGraph, claim: BoundObligation, path: PackedPath) -> Lasso | None:
     """Find the shortest fair loop at the end of a path that violates the claim; None if none does.
 
     Cost: the predicates in every state, and the steps from the states of the candidate loops.
@@ -185,7 +185,7 @@ class LassoShortener(Shortener):
     claim: BoundObligation
     lasso: Lasso
 
-    def shorten(self) -> Path:
+    def shorten(self) -> PackedPath:
         """Shorten the loop and the stem within their budgets, and return the resulting path."""
         self._tighten()
         self.leave_out()
@@ -196,7 +196,7 @@ class LassoShortener(Shortener):
             self._tighten()
         return self.path
 
-    def _accept(self, path: Path) -> bool:
+    def _accept(self, path: PackedPath) -> bool:
         """Make a path the current one if it ends in a violating loop; return true if it does."""
         lasso = lasso_of(self.graph, self.claim, path)
         if lasso is not None:
@@ -222,7 +222,7 @@ class LassoShortener(Shortener):
             return bool(graph.truths(graph.packed(state))[self.claim.goal] == C.IS_FALSE)
 
         edges = fair_loop(graph, inside.__contains__, _number(path.states[entry]), misses_goal)
-        loop = Path(
+        loop = PackedPath(
             (path.states[entry], *(graph.packed(edge.target) for edge in edges)),
             tuple((edge.action, *edge.arguments) for edge in edges),  # type: ignore[arg-type]
         )

@@ -17,7 +17,7 @@ from modelcheck.model.values import State
 from modelcheck.native import record
 from modelcheck.native.kernel.abi import struct
 from modelcheck.native.memory import allocate, as_bytes
-from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.search.stepper import Stepper, StepRecord
 from modelcheck.native.simulation.walker import read_log
 
 Label: TypeAlias = tuple[int, ...]
@@ -120,7 +120,7 @@ class Replayer:
         assert event - first < len(ERROR_KINDS)
         return groups[first], event - first
 
-    def taken(self, state: bytes, label: Label) -> Record:
+    def taken(self, state: bytes, label: Label) -> StepRecord:
         """Return the record of the step with the given label from a state."""
         self._select()
         self._label[: len(label) + 1] = [len(label), *label]
@@ -129,7 +129,7 @@ class Replayer:
 
     def culprit(
         self, state: bytes, whats: Sequence[int], *, kind: int = -1, hit: int = -1
-    ) -> Record:
+    ) -> StepRecord:
         """Return a state's first record that explains a runtime error or a violation.
 
         whats  the kinds of record to consider

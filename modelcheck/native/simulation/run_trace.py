@@ -8,27 +8,27 @@ from attrs import evolve
 
 from modelcheck.native import record
 from modelcheck.native.simulation.replay import Replayer
-from modelcheck.native.simulation.shorten import Path
+from modelcheck.native.simulation.shorten import PackedPath
 from modelcheck.results.outcome import PropertyResult
 from modelcheck.results.trace import Trace
 
 
 def path_of(
     replayer: Replayer, walk: Sequence[tuple[int, bytes]], *, without_loops: bool = False
-) -> Path:
+) -> PackedPath:
     """Convert a random walk to a path with labelled steps.
 
     walk  for each state, the position of the step that led to it, and the packed state
     """
     # Until they are labelled, which is slow, the steps are known by their positions.
-    path = Path(tuple(state for _, state in walk), tuple((at,) for at, _ in walk[1:]))
+    path = PackedPath(tuple(state for _, state in walk), tuple((at,) for at, _ in walk[1:]))
     if without_loops:
         path = path.without_loops()
     steps = zip(path.states, path.labels, strict=False)
-    return Path(path.states, tuple(replayer.label(state, at) for state, (at,) in steps))
+    return PackedPath(path.states, tuple(replayer.label(state, at) for state, (at,) in steps))
 
 
-def trace_of(replayer: Replayer, path: Path) -> Trace:
+def trace_of(replayer: Replayer, path: PackedPath) -> Trace:
     """Convert a path to a trace with the same states and steps."""
     taken = map(replayer.taken, path.states, path.labels)
     steps = tuple(map(replayer.stepper.step_of, taken))
@@ -36,7 +36,7 @@ def trace_of(replayer: Replayer, path: Path) -> Trace:
 
 
 def with_trace(
-    result: PropertyResult, replayer: Replayer, event: int, path: Path
+    result: PropertyResult, replayer: Replayer, event: int, path: PackedPath
 ) -> PropertyResult:
     """Add to a result the trace of a path, with the violating step or runtime error at its end."""
     events = replayer.program.events

@@ -20,7 +20,7 @@ _ALL_ROUND = 1 << 18
 
 
 @frozen(eq=False)
-class Path:
+class PackedPath:
     """A sequence of packed states and labelled steps that leads to a violation.
 
     The event occurs in the last state, or when that state is expanded.
@@ -32,26 +32,28 @@ class Path:
     def __len__(self) -> int:
         return len(self.labels)
 
-    def __add__(self, other: Path) -> Path:
+    def __add__(self, other: PackedPath) -> PackedPath:
         assert self.states[-1] == other.states[0]
-        return Path(self.states + other.states[1:], self.labels + other.labels)
+        return PackedPath(self.states + other.states[1:], self.labels + other.labels)
 
-    def up_to(self, position: int) -> Path:
+    def up_to(self, position: int) -> PackedPath:
         """Return the prefix of the path that ends in the state at `position`."""
-        return Path(self.states[: position + 1], self.labels[:position])
+        return PackedPath(self.states[: position + 1], self.labels[:position])
 
-    def starting_at(self, position: int) -> Path:
+    def starting_at(self, position: int) -> PackedPath:
         """Return the suffix of the path that begins in the state at `position`."""
-        return Path(self.states[position:], self.labels[position:])
+        return PackedPath(self.states[position:], self.labels[position:])
 
-    def followed_by(self, labels: Sequence[Label], taken: Sequence[tuple[int, bytes]]) -> Path:
+    def followed_by(
+        self, labels: Sequence[Label], taken: Sequence[tuple[int, bytes]]
+    ) -> PackedPath:
         """Append the steps that `Replayer.replay` has taken of the given labels."""
-        return Path(
+        return PackedPath(
             (*self.states, *(state for _, state in taken)),
             (*self.labels, *(labels[position] for position, _ in taken)),
         )
 
-    def without_loops(self) -> Path:
+    def without_loops(self) -> PackedPath:
         """Remove the path's loops, by continuing from the last occurrence of each state."""
         last = {state: index for index, state in enumerate(self.states)}
         at = last[self.states[0]]
@@ -61,7 +63,7 @@ class Path:
             labels.append(self.labels[at])
             at = last[self.states[at + 1]]
             states.append(self.states[at])
-        return Path(tuple(states), tuple(labels))
+        return PackedPath(tuple(states), tuple(labels))
 
 
 @define(eq=False)
@@ -75,10 +77,10 @@ class Shortener:
 
     replayer: Replayer
     goal: int
-    path: Path
+    path: PackedPath
     starts: Sequence[bytes] = ()
 
-    def shorten(self) -> Path:
+    def shorten(self) -> PackedPath:
         """Apply all shortening heuristics within their budgets, and return the resulting path."""
         self.leave_out()
         self.path = self.path.without_loops()
@@ -178,7 +180,7 @@ class Shortener:
         first: int,
         came: dict[bytes, tuple[bytes, int] | None],
         end: bytes,
-        rest: Path | None = None,
+        rest: PackedPath | None = None,
     ) -> bool:
         """Replace the path from position `first` on by the shortcut to `end`, then `rest`."""
         states = [end]
@@ -188,7 +190,7 @@ class Shortener:
             labels.append(self.replayer.label(before, position))
             states.append(before)
         # A shortcut from position 0 may begin in another initial state.
-        shortcut = Path(tuple(reversed(states)), tuple(reversed(labels)))
+        shortcut = PackedPath(tuple(reversed(states)), tuple(reversed(labels)))
         path = self.path.up_to(first) + shortcut if first else shortcut
         self.path = path + rest if rest else path
         return True

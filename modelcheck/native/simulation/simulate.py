@@ -23,7 +23,7 @@ from modelcheck.model.model import ERROR_KINDS, Check, Reachable
 from modelcheck.model.stopping import OutOfTime, stopping_when
 from modelcheck.native.cancellation import Cancellation
 from modelcheck.native.histories import histories_of
-from modelcheck.native.kernel.abi import C, Status
+from modelcheck.native.kernel.abi import C, KernelStatus
 from modelcheck.native.memory import available_memory
 from modelcheck.native.simulation.bounds import Bounds
 from modelcheck.native.simulation.replay import Replayer
@@ -222,7 +222,7 @@ class Simulation:
             histories_of(self.check.model.history).raise_if_broken()
 
     def _run(self, pool: ThreadPoolExecutor, seconds: float) -> None:
-        working: dict[Future[Status], Walker] = {}
+        working: dict[Future[KernelStatus], Walker] = {}
         began = time.monotonic()
         before = self.seconds
         tier_up = TierUp(available_memory(), [self.walks.code]) if seconds == inf else None
@@ -301,14 +301,14 @@ class Simulation:
 
     # --- what a walker returns ---
 
-    def _answer(self, walker: Walker, answer: Status) -> None:
+    def _answer(self, walker: Walker, answer: KernelStatus) -> None:
         """Handle the status that a walker has returned. Raises OutOfTime."""
         with stopping_when(self._time.is_over):
-            if answer is Status.EVENT:
+            if answer is KernelStatus.EVENT:
                 self._note_events(walker)
-            elif answer is Status.NEED_STARTS:
+            elif answer is KernelStatus.NEED_STARTS:
                 self._list_starts(walker)
-            elif answer is Status.DONE:
+            elif answer is KernelStatus.DONE:
                 self._finish_series(walker)
 
     def _finish_series(self, walker: Walker) -> None:

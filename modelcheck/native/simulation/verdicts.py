@@ -28,7 +28,7 @@ from modelcheck.model.stopping import (
 from modelcheck.native.simulation.lasso import LassoShortener, RunGraph, lasso_of
 from modelcheck.native.simulation.replay import NO_EVENT
 from modelcheck.native.simulation.run_trace import path_of, trace_of, with_trace
-from modelcheck.native.simulation.shorten import Path, Shortener
+from modelcheck.native.simulation.shorten import PackedPath, Shortener
 from modelcheck.native.simulation.simulate import Occurrence, Simulation
 from modelcheck.native.threads import in_cancellable_thread
 from modelcheck.results.expectations import check_expectations, is_listed, matters
@@ -42,7 +42,7 @@ from modelcheck.results.outcome import (
     Stats,
     Verdict,
 )
-from modelcheck.results.reasons import NotInRuns, Stopped, Undecided
+from modelcheck.results.reasons import NotInRuns, Stopped, UndecidedReason
 from modelcheck.results.sample import SimulationResult
 
 
@@ -153,7 +153,11 @@ class Verdicts:
         kind = KINDS[type(each)]
         is_checked = number in self._simulation.walks.claims
         if isinstance(each, AlwaysPossible | Liveness | Refinement) and not is_checked:
-            reason = Undecided.NOT_SIMULATED if kind == "liveness" else Undecided.BEYOND_SIMULATION
+            reason = (
+                UndecidedReason.NOT_SIMULATED
+                if kind == "liveness"
+                else UndecidedReason.BEYOND_SIMULATION
+            )
             return PropertyResult(each.name, kind, Verdict.UNDECIDED, reason=reason)
         met = self._met.get(number)
         if met is None:
@@ -240,11 +244,11 @@ class Verdicts:
         settings = self._simulation.settings
         return Origin(met.run, steps, settings.seed, settings.steps, self._model)
 
-    def _path(self, event: int, met: Occurrence, *, shortened: bool) -> Path:
+    def _path(self, event: int, met: Occurrence, *, shortened: bool) -> PackedPath:
         """Return the path to an event. Raises OutOfTime."""
         simulation = self._simulation
         if not met.legs:  # a runtime error in `init`
-            return Path((met.state,), ())
+            return PackedPath((met.state,), ())
         path = path_of(simulation.replayer(), simulation.path(met), without_loops=True)
         if not shortened:
             return path

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.capacities import Inferred
-from modelcheck.native.kernel.abi import C, Status, Struct, struct
+from modelcheck.native.kernel.abi import C, KernelStatus, Struct, struct
 from modelcheck.native.memory import Words, as_bytes, state_words
 from modelcheck.native.simulation.walks import Walks
 from modelcheck.native.threads import stoppable
@@ -198,7 +198,7 @@ class Walker:
         for counts in (self._counts, self._taken, self._features):
             ctypes.memset(counts, 0, ctypes.sizeof(counts))
 
-    def walk(self) -> Status:
+    def walk(self) -> KernelStatus:
         """Continue the random runs, without the GIL, until they finish or need attention.
 
         Raises OutOfTime.
@@ -206,7 +206,7 @@ class Walker:
         function = stoppable(self.walks.code.native.function("walk", 1), polls=self._polls)
         began = time.thread_time()
         try:
-            return Status(function(self.c.address))
+            return KernelStatus(function(self.c.address))
         finally:
             self.last_seconds = time.thread_time() - began
 
@@ -328,7 +328,7 @@ class Walker:
             c.continues = int(number > 0)
             c.step = step
             c.most_steps = leg.steps
-            while self.walk() is not Status.DONE:
+            while self.walk() is not KernelStatus.DONE:
                 pass
             step = c.step
         c.log = c.continues = 0

@@ -15,7 +15,7 @@ from modelcheck.native.lower.claims import Predicate, lower_walks
 from modelcheck.native.lower.program import Program
 from modelcheck.native.search.initial import Combinations, InitialTables
 from modelcheck.native.search.prepare import AT_ONCE, combinations, shape_of
-from modelcheck.native.shape import Shape
+from modelcheck.native.shape import KernelShape
 from modelcheck.native.tier_up import TieredCode
 
 
@@ -31,7 +31,7 @@ class Walks:
     """
 
     program: Program
-    shape: Shape
+    shape: KernelShape
     claims: dict[int, tuple[BoundObligation, ...]]
     predicates: tuple[Predicate, ...]
     combinations: Combinations = field(repr=False)

@@ -9,7 +9,7 @@ from typing import Final, Literal, TypeAlias
 from modelcheck.diagnostics import Diagnostic, Label, listing
 from modelcheck.lazy_attrs import frozen
 from modelcheck.parse.examples import EXAMPLES, STATEMENT_EXAMPLES
-from modelcheck.parse.lines import Line, Piece, keyword_of
+from modelcheck.parse.lines import LogicalLine, Piece, keyword_of
 from modelcheck.parse.tokens import RawToken
 from modelcheck.parse.words import INFIX_SYMBOLS, INFIX_WORDS, OPENERS, WITH_STEPS
 from modelcheck.source import Source, Span
@@ -43,7 +43,7 @@ class Situation:
 
     source: Source
     piece: Piece
-    line: Line
+    line: LogicalLine
     index: int
     where: Where
     split: bool

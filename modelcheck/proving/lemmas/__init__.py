@@ -23,13 +23,13 @@ from modelcheck.model.stopping import OutOfTime, WorkLimit
 from modelcheck.model.terms import Term
 from modelcheck.proving.lemmas.instance import Violated
 from modelcheck.proving.lemmas.partial import partial_proof
-from modelcheck.proving.lemmas.search import Search
+from modelcheck.proving.lemmas.search import LemmaSearch
 from modelcheck.proving.lemmas.sizes import Sizes
 from modelcheck.proving.lemmas.text import declaration
 from modelcheck.results.proof import GoalResult, ProofVerdict, Suggestion
 from modelcheck.solver.counterexample import Example
 from modelcheck.solver.formulas.symbols import Unsupported
-from modelcheck.solver.queries import Effort
+from modelcheck.solver.queries import SolverEffort
 from modelcheck.solver.task import Task
 
 __all__ = ["prove_by_pdr", "suggest_lemma"]
@@ -71,7 +71,7 @@ def prove_by_pdr(
     allowed = settings.within(settings.pdr_seconds)
     seconds = allowed.deadline.remaining() or 0.0
     limited = allowed.within(seconds - min(_SALVAGE_SHARE * seconds, _SALVAGE_SECONDS))
-    search = Search(evolve(task, settings=limited), argument, known)
+    search = LemmaSearch(evolve(task, settings=limited), argument, known)
     try:
         with limited.stopping():
             result = search.prove(name)
@@ -106,9 +106,9 @@ def suggest_lemma(
     def suggestion(lines: Sequence[Term], proves: bool) -> Suggestion:
         return Suggestion(declaration(Invariant(name, tuple(lines)), task.proof), proves)
 
-    settings = evolve(task.settings, effort=Effort.LITTLE)
+    settings = evolve(task.settings, effort=SolverEffort.LITTLE)
     task = evolve(task, settings=settings, certificate=None)
-    whole = Search(task, argument, known)
+    whole = LemmaSearch(task, argument, known)
     is_cut_off = False
     try:
         with WorkLimit(settings.deadline.is_over, SUGGESTION_WORK).applied():
@@ -121,8 +121,8 @@ def suggest_lemma(
     except (Violated, Unsupported):
         return None, False
 
-    def search(*lemmas: Invariant) -> Search:
-        return Search(task, Argument((), lemmas, "induction"), known, whole)
+    def search(*lemmas: Invariant) -> LemmaSearch:
+        return LemmaSearch(task, Argument((), lemmas, "induction"), known, whole)
 
     limit = WorkLimit(settings.deadline.is_over, SUGGESTION_WORK // 3)
     with suppress(Violated, OutOfTime, Unsupported), limit.applied():

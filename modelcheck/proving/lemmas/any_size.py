@@ -21,7 +21,7 @@ from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, Proof
 from modelcheck.model.stopping import OutOfTime
-from modelcheck.proving.lemmas.instance import Instance
+from modelcheck.proving.lemmas.instance import FiniteInstance
 from modelcheck.proving.lemmas.samples import Samples
 from modelcheck.proving.lemmas.solver import Solver
 from modelcheck.results.proof import GoalResult
@@ -62,7 +62,7 @@ class Failure:
 
     query: Query
     goal: Goal
-    instance: Instance | None
+    instance: FiniteInstance | None
 
 
 @define(eq=False)
@@ -73,14 +73,14 @@ class AnySize:
     _samples: Samples
     _argument: Argument
     _known: tuple[Invariant, ...]
-    _probes: dict[tuple[Instance, str], Solver | None] = Factory(dict)
-    _enlarged: dict[frozenset[tuple[str, int]], Instance] = Factory(dict)
+    _probes: dict[tuple[FiniteInstance, str], Solver | None] = Factory(dict)
+    _enlarged: dict[frozenset[tuple[str, int]], FiniteInstance] = Factory(dict)
 
     def attempt(
         self,
         name: str,
         lemmas: Sequence[Invariant],
-        solved: Sequence[Instance],
+        solved: Sequence[FiniteInstance],
         refute: Callable[[], bool],
     ) -> GoalResult | Failure:
         """Have the engine prove the goals by induction with these lemmas, as the lines of one.
@@ -102,7 +102,7 @@ class AnySize:
             own = (each for each in whole.claims if each.name == query.name)
             goal = lemmas[query.line] if query.name == name else next(own)
 
-            def is_shown_in(instances: Iterable[Instance]) -> bool:
+            def is_shown_in(instances: Iterable[FiniteInstance]) -> bool:
                 found = next((e for e in instances if self._breaks(e, query, goal, lemmas)), None)
                 failures.append(Failure(query, goal, found))
                 return found is not None
@@ -126,7 +126,7 @@ class AnySize:
             deque(induction.queries(), maxlen=0)  # raises what has ended the attempt: Unsupported
         return failures[-1]
 
-    def _larger(self, solved: Sequence[Instance]) -> Iterator[Instance]:
+    def _larger(self, solved: Sequence[FiniteInstance]) -> Iterator[FiniteInstance]:
         largest = max(reversed(solved), key=lambda each: sum(each.sizes.values()))
         instances = map(self._samples.instance, self._samples.sizes.larger(largest.sizes))
         yield from (each for each in instances if each is not None and each not in solved)
@@ -134,18 +134,18 @@ class AnySize:
         enlarged = map(self._with_larger_capacities, filter(None, (largest, longer)))
         yield from (each for each in enlarged if each not in solved)
 
-    def _with_larger_capacities(self, instance: Instance) -> Instance:
+    def _with_larger_capacities(self, instance: FiniteInstance) -> FiniteInstance:
         """Return an instance of the same sizes whose numbers and collections may be larger."""
         key = frozenset(instance.sizes.items())
         if key not in self._enlarged:
             proof = with_capacities(instance.proof, LARGER_CAPACITIES[0])
             if proof is not instance.proof or listing_for(proof.model, _MORE_SLOTS):
-                instance = Instance(instance.sizes, proof, _MORE_SLOTS)
+                instance = FiniteInstance(instance.sizes, proof, _MORE_SLOTS)
             self._enlarged[key] = instance
         return self._enlarged[key]
 
     def _breaks(
-        self, instance: Instance, query: Query, goal: Goal, lemmas: Sequence[Invariant]
+        self, instance: FiniteInstance, query: Query, goal: Goal, lemmas: Sequence[Invariant]
     ) -> bool:
         """Return true if the query's action, or an initial state, breaks the goal there."""
         action = query.about.action if isinstance(query.about, InductiveStep) else ""
@@ -156,7 +156,7 @@ class AnySize:
             return probe is not None and probe.core(goal, lemmas) is None
         return False
 
-    def _probe(self, instance: Instance, action: str) -> Solver | None:
+    def _probe(self, instance: FiniteInstance, action: str) -> Solver | None:
         """Encode one action; None if that fails, or takes long beyond the usual sizes."""
         is_usual = max(instance.sizes.values(), default=0) <= LARGEST
         encoding = self.task.settings.within(None if is_usual else _QUICK_SECONDS)
@@ -165,7 +165,7 @@ class AnySize:
             return Solver(instance, self._argument.claims, self._known, asking, action)
         return None
 
-    def _with_example(self, induction: Induction, query: Query) -> Instance | None:
+    def _with_example(self, induction: Induction, query: Query) -> FiniteInstance | None:
         """Look for a counterexample at other sizes, among them those that the solver suggests."""
 
         def instance(sizes: Mapping[str, int]) -> Proof | None:
@@ -187,7 +187,7 @@ def with_lemmas(
     """
     if instance is None:
         return None
-    properties = (*instance.model.properties, *Instance(sizes, instance).instantiated(lemmas))
+    properties = (*instance.model.properties, *FiniteInstance(sizes, instance).instantiated(lemmas))
     made = evolve(instance, model=evolve(instance.model, properties=properties))
     if (resized := instance.resized) is None:
         return made

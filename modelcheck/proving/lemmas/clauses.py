@@ -31,7 +31,7 @@ class Block(NamedTuple):
     start: int
 
 
-class Shape:
+class ClauseShape:
     """A template for clauses: the kinds of quantified elements, and all atoms up to a weight.
 
     kinds            the kinds of its elements, ascending
@@ -81,7 +81,7 @@ class Clause:
     row   the bit mask of those that are true in the forbidden combination
     """
 
-    shape: Shape
+    shape: ClauseShape
     part: int
     row: int
 

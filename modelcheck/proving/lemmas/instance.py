@@ -22,8 +22,8 @@ from modelcheck.model.types import Bool, Int, Range, Sort
 from modelcheck.model.values import State
 from modelcheck.model.variables import Variable
 from modelcheck.model.visit import rebuilt, walk
-from modelcheck.native.engine import NotCompiled, OrderMatters, Run
-from modelcheck.native.kernel.abi import Status
+from modelcheck.native.engine import NativeRun, NotCompiled, OrderMatters
+from modelcheck.native.kernel.abi import KernelStatus
 from modelcheck.native.layout import Unsupported
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.simulation.walker import Walker
@@ -70,7 +70,7 @@ class Violated(Exception):
         self.beyond_budgets = beyond_budgets
 
 
-class Instance:
+class FiniteInstance:
     """A finite instance of a proof, in which candidate lemmas are evaluated.
 
     sizes  the sizes and values of the generalised sorts and parameters
@@ -218,7 +218,7 @@ class Instance:
         if proof is None:
             return []
         proof = _with_more_faults(proof)
-        instantiated = Instance(self.sizes, proof).instantiated
+        instantiated = FiniteInstance(self.sizes, proof).instantiated
         named = tuple(evolve(instantiated(each), name=f"#{n}") for n, each in enumerate(lemmas))
         found: list[State] = []
         with suppress(Unsupported, NotCompiled, OrderMatters):
@@ -229,7 +229,7 @@ class Instance:
             walker.use_starts(array("q"))
             walker.ignore(range(len(named), walks.shape.hits))
             walker.begin(0, _RUNS)
-            while walker.walk() is not Status.DONE:
+            while walker.walk() is not KernelStatus.DONE:
                 if violated := walker.news():
                     code = int.from_bytes(walker.state, "little")
                     found.append(walks.program.layout.unpack(code))
@@ -264,7 +264,7 @@ def _searched(
     most = int(share * _MOST_SEARCHED)
     limits = Limits(states=most, seconds=settings.deadline.remaining())
     options = SearchOptions(limits=limits, symmetry=symmetry, keep_going=True)
-    with closing(Run(Check("lemmas", model, ()), options)) as run:
+    with closing(NativeRun(Check("lemmas", model, ()), options)) as run:
         if any(run.is_seen(each.name) for each in model.properties):
             raise Violated(sizes)
         levels = range(len(run.explored.levels))

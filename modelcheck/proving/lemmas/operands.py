@@ -23,10 +23,10 @@ from modelcheck.model.terms import (
     Make,
     Name,
     Next,
+    OperationResult,
     Or,
     Parameter,
     Read,
-    Result,
     Size,
     Term,
     Universe,
@@ -422,7 +422,7 @@ def _distinct(operands: Iterable[Operand]) -> list[Operand]:
 def _is_useful(body: Term) -> bool:
     """Return false for a `let` that speaks of a step, or only gives a variable another name."""
     is_alias = isinstance(body, Read) and body.index is None
-    return not is_alias and not any(isinstance(each, Next | Result) for each in walk(body))
+    return not is_alias and not any(isinstance(each, Next | OperationResult) for each in walk(body))
 
 
 # --- types -----------------------------------------------------------------------------

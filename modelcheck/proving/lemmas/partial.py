@@ -14,7 +14,7 @@ from modelcheck.model.model import Invariant
 from modelcheck.model.proof import Argument, Goal, NoRuntimeErrors
 from modelcheck.model.stopping import OutOfTime
 from modelcheck.proving.lemmas.clauses import Clause
-from modelcheck.proving.lemmas.search import Search
+from modelcheck.proving.lemmas.search import LemmaSearch
 from modelcheck.proving.lemmas.solver import Cti, Solver
 from modelcheck.proving.lemmas.text import declaration
 from modelcheck.proving.relevance import variables_of_step
@@ -36,7 +36,7 @@ _QUERY_SECONDS = 1.0
 """Seconds after which a candidate counts as not proved."""
 
 
-def partial_proof(search: Search, name: str, settings: ProofOptions) -> PartialProof | None:
+def partial_proof(search: LemmaSearch, name: str, settings: ProofOptions) -> PartialProof | None:
     """Return what a search that has ended without a proof has achieved; None if nothing.
 
     name  for the lemma that is proved
@@ -65,7 +65,7 @@ def partial_proof(search: Search, name: str, settings: ProofOptions) -> PartialP
 # --- proved lemmas ---------------------------------------------------------------------
 
 
-def _inductive(search: Search, settings: ProofOptions) -> list[Clause]:
+def _inductive(search: LemmaSearch, settings: ProofOptions) -> list[Clause]:
     """Run Houdini in the first instance, without assuming the goals, and keep what is relevant."""
     relevant = _relevant(search)
     cheap = search.candidates[:_MOST_CANDIDATES]
@@ -83,7 +83,7 @@ def _inductive(search: Search, settings: ProofOptions) -> list[Clause]:
     return [each for each in search.candidates if each in kept]
 
 
-def _relevant(search: Search) -> list[Clause]:
+def _relevant(search: LemmaSearch) -> list[Clause]:
     """List the candidates that the goals need so far, and those made for the open claims."""
     wanted = [each for each in search.wanted() if isinstance(each, Clause)]
     claims = {id(each) for each in (*search.goals, *(search.lemma_of[e] for e in wanted))}
@@ -95,7 +95,9 @@ def _relevant(search: Search) -> list[Clause]:
     return wanted
 
 
-def _for_any_size(search: Search, clauses: list[Clause], settings: ProofOptions) -> list[Clause]:
+def _for_any_size(
+    search: LemmaSearch, clauses: list[Clause], settings: ProofOptions
+) -> list[Clause]:
     """Remove candidates until the solver proves every query of the induction for the rest."""
     while clauses:
         named = {f"#{number}": each for number, each in enumerate(clauses)}
@@ -116,14 +118,14 @@ def _for_any_size(search: Search, clauses: list[Clause], settings: ProofOptions)
 # --- the open lemma --------------------------------------------------------------------
 
 
-def _excludes(search: Search, clauses: Iterable[Clause], cti: Cti) -> bool:
+def _excludes(search: LemmaSearch, clauses: Iterable[Clause], cti: Cti) -> bool:
     if cti.before is None:
         return False
     return not all(map(search.rows(cti.instance, cti.before).allows, clauses))
 
 
 def _another_cti(
-    search: Search, proved: Sequence[Clause], old: Cti, settings: ProofOptions
+    search: LemmaSearch, proved: Sequence[Clause], old: Cti, settings: ProofOptions
 ) -> Cti | None:
     """Find a counterexample that the proved lemmas allow: to the same claim, or else to a goal."""
     lemmas = [search.lemma_of[each] for each in proved]
@@ -136,7 +138,7 @@ def _another_cti(
     return None
 
 
-def _open(search: Search) -> OpenLemma | None:
+def _open(search: LemmaSearch) -> OpenLemma | None:
     match search.stuck:
         case Cti(goal, _, _, action) as cti if not isinstance(goal, NoRuntimeErrors):
             step = _sliced_step(search, cti)
@@ -148,7 +150,7 @@ def _open(search: Search) -> OpenLemma | None:
             return None
 
 
-def _sliced_step(search: Search, cti: Cti) -> Counterexample | None:
+def _sliced_step(search: LemmaSearch, cti: Cti) -> Counterexample | None:
     """Replay a counterexample; None if it is no step, or the interpreter does not confirm it."""
     before = cti.before
     model = cti.instance.proof.model
@@ -178,7 +180,7 @@ def _sliced_step(search: Search, cti: Cti) -> Counterexample | None:
     return None
 
 
-def _named(search: Search, goal: Goal) -> tuple[str | None, str | None]:
+def _named(search: LemmaSearch, goal: Goal) -> tuple[str | None, str | None]:
     """Return the name of a goal, or else the text of a candidate."""
     if goal.name or not isinstance(goal, Invariant):
         return goal.name, None

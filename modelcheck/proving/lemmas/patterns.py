@@ -42,7 +42,7 @@ _MOST_PATTERNS = 80
 """The limits on the size of one pattern, on its holes, and on the patterns of a file."""
 
 _UNPRINTABLE = (
-    core.Next | core.Result | core.The | core.Fold | core.MapOf | core.Replace | core.BagOf
+    core.Next | core.OperationResult | core.The | core.Fold | core.MapOf | core.Replace | core.BagOf
     | core.AsBag | core.Subsets
 )  # fmt: skip
 

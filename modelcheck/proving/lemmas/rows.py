@@ -22,9 +22,9 @@ from modelcheck.proving.lemmas.atoms import (
     Quantifier,
     Relation,
 )
-from modelcheck.proving.lemmas.clauses import Block, Clause, Shape, set_bits
+from modelcheck.proving.lemmas.clauses import Block, Clause, ClauseShape, set_bits
 from modelcheck.proving.lemmas.columns import Column, Columns, value_in
-from modelcheck.proving.lemmas.instance import Instance
+from modelcheck.proving.lemmas.instance import FiniteInstance
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
 
 Chosen: TypeAlias = tuple[Any, ...]
@@ -34,7 +34,7 @@ Chosen: TypeAlias = tuple[Any, ...]
 class States(ABC):
     """Some states of an instance. A set of them is a bit mask, and `every` has all."""
 
-    def __init__(self, vocabulary: Vocabulary, instance: Instance, every: int) -> None:
+    def __init__(self, vocabulary: Vocabulary, instance: FiniteInstance, every: int) -> None:
         self.instance = instance
         self.every = every
         self._vocabulary = vocabulary
@@ -56,7 +56,7 @@ class States(ABC):
         """Return the states in which an atom holds of the elements that its family mentions."""
 
     @abstractmethod
-    def nearest(self, shape: Shape, row: int, part: int) -> int | None:
+    def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
         """Find a row of these states that equals `row` on the bits in `part`; None if none does."""
 
     def allows(self, clause: Clause) -> bool:
@@ -107,7 +107,7 @@ class States(ABC):
 class Rows(States):
     """One state, with a bit vector of atom values (a row) for each choice of elements."""
 
-    def __init__(self, vocabulary: Vocabulary, instance: Instance, state: State) -> None:
+    def __init__(self, vocabulary: Vocabulary, instance: FiniteInstance, state: State) -> None:
         super().__init__(vocabulary, instance, 1)
         self.state = state
         self._values: dict[tuple[Any, ...], Any] = {}
@@ -123,14 +123,14 @@ class Rows(States):
         """Yield every choice of elements of these kinds."""
         return product(*([each for _, each in self.elements(kind)] for kind in kinds))
 
-    def row(self, shape: Shape, chosen: Chosen) -> int:
+    def row(self, shape: ClauseShape, chosen: Chosen) -> int:
         """Return the truth values of a shape's atoms, as bits, for one choice of its elements."""
         row = 0
         for family, positions, start in shape.blocks:
             row |= self._bits(family, tuple([chosen[at] for at in positions])) << start
         return row
 
-    def nearest(self, shape: Shape, row: int, part: int) -> int | None:
+    def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
         found = self._against(Clause(shape, part, row & part))
         return None if found is None else self.row(shape, found[1])
 
@@ -200,7 +200,9 @@ class Sample(States):
     partial  the operands that were found undefined in a state where their guards hold
     """
 
-    def __init__(self, vocabulary: Vocabulary, instance: Instance, states: Sequence[State]) -> None:
+    def __init__(
+        self, vocabulary: Vocabulary, instance: FiniteInstance, states: Sequence[State]
+    ) -> None:
         self.columns = Columns(states, instance.evaluators)
         super().__init__(vocabulary, instance, self.columns.all)
         self.partial: set[Operand] = set()
@@ -214,7 +216,7 @@ class Sample(States):
         for there, names in self.columns.choices(binders, {}):
             yield there, _Element(names[each.name] for each in binders)
 
-    def nearest(self, shape: Shape, row: int, part: int) -> int | None:
+    def nearest(self, shape: ClauseShape, row: int, part: int) -> int | None:
         """Prefer a row that also agrees with `row` on many other bits."""
         found = self._against(Clause(shape, part, row & part))
         if found is None:
@@ -226,7 +228,7 @@ class Sample(States):
         values = tuple(tuple(value_in(column, state) for column in each) for each in chosen)
         return self._rows[state].row(shape, values) & ~part | row & part
 
-    def _most_alike(self, shape: Shape, row: int, there: int, chosen: Chosen) -> int:
+    def _most_alike(self, shape: ClauseShape, row: int, there: int, chosen: Chosen) -> int:
         """Choose one of the states greedily, by agreement with the light atoms of the row."""
         for family, positions, start in shape.blocks:
             own = tuple([chosen[at] for at in positions])

@@ -15,7 +15,7 @@ from modelcheck.model.types import Map, Type
 from modelcheck.model.values import State
 from modelcheck.proving.lemmas.atoms import Operand, Place
 from modelcheck.proving.lemmas.equations import Point
-from modelcheck.proving.lemmas.instance import Instance
+from modelcheck.proving.lemmas.instance import FiniteInstance
 from modelcheck.proving.lemmas.rows import Rows, Sample
 from modelcheck.proving.lemmas.sizes import InstanceSizes, Sizes
 from modelcheck.proving.lemmas.slices import variables_read
@@ -40,16 +40,16 @@ class Samples:
         self.proof = proof
         self.instances = instances
         self._with_limits = with_limits
-        self._made: dict[frozenset[tuple[str, int]], Instance | None] = {}
-        self._states: dict[Instance, list[State]] = {}
+        self._made: dict[frozenset[tuple[str, int]], FiniteInstance | None] = {}
+        self._states: dict[FiniteInstance, list[State]] = {}
         self._samples: list[Sample] = []
 
-    def instance(self, sizes: Sizes) -> Instance | None:
+    def instance(self, sizes: Sizes) -> FiniteInstance | None:
         """Return the instance with these sizes; None if the file rejects them."""
         key = frozenset(sizes.items())
         if key not in self._made:
             proof = self.instances(sizes)
-            self._made[key] = None if proof is None else Instance(sizes, proof)
+            self._made[key] = None if proof is None else FiniteInstance(sizes, proof)
         return self._made[key]
 
     def add(self, sizes: Sizes, claims: Collection[str], settings: ProofOptions) -> bool:
@@ -123,7 +123,7 @@ class Samples:
                         yield first, second
 
     @cached_property
-    def _steps(self) -> list[tuple[Instance, State, State]]:
+    def _steps(self) -> list[tuple[FiniteInstance, State, State]]:
         """Some steps from sampled states: equally many of each action, if it is often enabled."""
         random = Random(0)
         starts = [
@@ -132,7 +132,7 @@ class Samples:
             for state in random.sample(states, min(len(states), _OBSERVED))
         ]
         random.shuffle(starts)
-        found: list[tuple[Instance, State, State]] = []
+        found: list[tuple[FiniteInstance, State, State]] = []
         for action in self.proof.model.actions:
             steps = (
                 (instance, state, random.choice(successors))
@@ -143,7 +143,7 @@ class Samples:
         return found
 
     def _choices(
-        self, places: tuple[Place, ...], instance: Instance, state: State
+        self, places: tuple[Place, ...], instance: FiniteInstance, state: State
     ) -> list[dict[str, Any]]:
         """List the choices of the elements in a state, each as the values of their names."""
         poll()
@@ -153,7 +153,7 @@ class Samples:
 
 
 def _point(
-    numbers: Sequence[Operand], instance: Instance, state: State, names: dict[str, Any]
+    numbers: Sequence[Operand], instance: FiniteInstance, state: State, names: dict[str, Any]
 ) -> Point | None:
     frame = Frame(state, dict(names))
     point = tuple(instance.evaluator(each)(frame) for each in numbers)

@@ -32,7 +32,7 @@ from modelcheck.model.values import State
 from modelcheck.proving.lemmas.any_size import AnySize
 from modelcheck.proving.lemmas.atoms import HEAVIEST
 from modelcheck.proving.lemmas.clauses import Clause
-from modelcheck.proving.lemmas.instance import Instance, size_of
+from modelcheck.proving.lemmas.instance import FiniteInstance, size_of
 from modelcheck.proving.lemmas.rows import Rows
 from modelcheck.proving.lemmas.samples import Samples
 from modelcheck.proving.lemmas.separate import ALL_VARIABLES, Separator
@@ -50,7 +50,7 @@ _MOST_COST = 7
 """The maximum cost of a clause: for example three quantified elements and four literals."""
 
 _HIGHEST_LEVEL = _MOST_COST + HEAVIEST + 1
-"""The highest level of a clause. See `Search._excluding`."""
+"""The highest level of a clause. See `LemmaSearch._excluding`."""
 
 _COMPARED = 24
 _TESTED = 3
@@ -85,7 +85,7 @@ Claim: TypeAlias = int | Clause
 """A goal or a given lemma, by its number, or a candidate."""
 
 
-class Search:
+class LemmaSearch:
     """The search for lemmas that make the goals of one proof argument inductive.
 
     Raises OutOfTime at the deadline of the settings, and if the solver gives no answer.
@@ -106,7 +106,7 @@ class Search:
         task: Task,
         argument: Argument,
         known: tuple[Invariant, ...],
-        earlier: Search | None = None,
+        earlier: LemmaSearch | None = None,
     ) -> None:
         self.task = task
         proof = task.proof
@@ -193,7 +193,7 @@ class Search:
         goals: list[Claim] = list(range(len(self.goals)))
         return list(reachable(goals, lambda claim: self._needs.get(claim, ())))
 
-    def rows(self, instance: Instance, state: State) -> Rows:
+    def rows(self, instance: FiniteInstance, state: State) -> Rows:
         """Prepare a state for the evaluation of candidates."""
         return Rows(self.samples.vocabulary, instance, state)
 
@@ -253,7 +253,7 @@ class Search:
                     return True
         return False
 
-    def _solve_in(self, instance: Instance | None) -> bool:
+    def _solve_in(self, instance: FiniteInstance | None) -> bool:
         """Add a solver for this instance's steps. Return false if it exists or is impossible."""
         if instance is None or any(instance is each.instance for each in self.solvers):
             return False

@@ -17,7 +17,7 @@ from itertools import combinations
 from modelcheck.model.stopping import poll
 from modelcheck.model.terms import Compare, Lookup, Read
 from modelcheck.proving.lemmas.atoms import HEAVIEST, MOST_ELEMENTS, Atom
-from modelcheck.proving.lemmas.clauses import Clause, Shape, set_bits
+from modelcheck.proving.lemmas.clauses import Clause, ClauseShape, set_bits
 from modelcheck.proving.lemmas.operands import is_number
 from modelcheck.proving.lemmas.rows import Rows, Sample
 from modelcheck.proving.lemmas.vocabulary import Vocabulary
@@ -49,8 +49,8 @@ class Separator:
         self.vocabulary = vocabulary
         self.samples = samples
         self.assumed: list[Rows] = []
-        self._shapes: dict[tuple[tuple[int, ...], int], Shape] = {}
-        self._failed_budget: dict[tuple[Shape, int, int], int] = {}
+        self._shapes: dict[tuple[tuple[int, ...], int], ClauseShape] = {}
+        self._failed_budget: dict[tuple[ClauseShape, int, int], int] = {}
         """For a shape, a row and the usable atoms, the cost up to which there is no clause."""
 
     def clauses(
@@ -99,12 +99,12 @@ class Separator:
                     both = (Clause(shape, 1 << number, truth << number) for truth in (0, 1))
                     yield from (e for e in both if all(s.allows(e) for s in self.samples))
 
-    def _shape(self, kinds: tuple[int, ...], weight: int) -> Shape:
+    def _shape(self, kinds: tuple[int, ...], weight: int) -> ClauseShape:
         if (kinds, weight) not in self._shapes:
-            self._shapes[kinds, weight] = Shape(self.vocabulary, kinds, weight)
+            self._shapes[kinds, weight] = ClauseShape(self.vocabulary, kinds, weight)
         return self._shapes[kinds, weight]
 
-    def _parts(self, shape: Shape, row: int, among: int, literals: int) -> list[int] | None:
+    def _parts(self, shape: ClauseShape, row: int, among: int, literals: int) -> list[int] | None:
         """Find subsets of the row, costing at most `literals`, that no allowed row contains.
 
         among  the atoms that may be used
@@ -158,14 +158,14 @@ class Separator:
                 found.append(part)
         return found or None
 
-    def _allowed_row(self, shape: Shape, row: int, part: int) -> int | None:
+    def _allowed_row(self, shape: ClauseShape, row: int, part: int) -> int | None:
         """Find a row of an allowed state that has this part of the bad state's row."""
         for states in (*self.samples, *self.assumed):
             if (other := states.nearest(shape, row, part)) is not None:
                 return other
         return None
 
-    def _undefined_atoms(self, shape: Shape, atoms: int) -> int:
+    def _undefined_atoms(self, shape: ClauseShape, atoms: int) -> int:
         """Return those of the atoms that are undefined in some reachable state, despite guards."""
         found = 0
         for number in set_bits(atoms):

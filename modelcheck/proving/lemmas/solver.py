@@ -9,7 +9,7 @@ from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Invariant
 from modelcheck.model.proof import NO_RUNTIME_ERRORS, Goal
 from modelcheck.model.values import State
-from modelcheck.proving.lemmas.instance import Instance
+from modelcheck.proving.lemmas.instance import FiniteInstance
 from modelcheck.solver.queries import ProofOptions
 from modelcheck.solver.steps import Steps
 
@@ -24,7 +24,7 @@ class Cti:
     """
 
     goal: Goal
-    instance: Instance
+    instance: FiniteInstance
     before: State | None
     action: str | None
     after: State
@@ -38,7 +38,7 @@ class Solver:
 
     def __init__(
         self,
-        instance: Instance,
+        instance: FiniteInstance,
         goals: Sequence[Goal],
         known: tuple[Invariant, ...],
         settings: ProofOptions,

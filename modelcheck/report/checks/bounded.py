@@ -12,7 +12,7 @@ from modelcheck.report.checks import json_output
 from modelcheck.report.checks.simulation import partial_verdict
 from modelcheck.report.reasons import reason_text
 from modelcheck.results.outcome import Outcome, Verdict
-from modelcheck.results.reasons import NotWithinSteps, Reason, Undecided
+from modelcheck.results.reasons import NotWithinSteps, Reason, UndecidedReason
 from modelcheck.text import plural
 
 
@@ -31,7 +31,7 @@ def _verdict_word(outcome: Outcome, bound: int) -> str:
 def _short_of(outcome: Outcome, bound: int) -> Reason | None:
     """Return the reason why some runs within the bound were not covered; None if all were."""
     reasons = (each.reason for each in outcome.results if each.verdict is Verdict.UNDECIDED)
-    inherent = (NotWithinSteps(bound), Undecided.BEYOND_BOUNDED)
+    inherent = (NotWithinSteps(bound), UndecidedReason.BEYOND_BOUNDED)
     return next((each for each in reasons if each not in inherent), None)
 
 

@@ -15,7 +15,7 @@ from modelcheck.report.trace.picture.svg import svg
 from modelcheck.report.trace.table import busy_lanes, footnotes, heading, left_out
 from modelcheck.report.trace.violation import by_trace, violation
 from modelcheck.results.outcome import VIOLATED, PropertyResult
-from modelcheck.results.recorded import Recorded, Run
+from modelcheck.results.recorded import Recorded, RecordedRun
 from modelcheck.text import command_line, plural, visible
 
 
@@ -116,7 +116,7 @@ def index(recorded: Iterable[Recorded]) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _run_text(run: Run) -> str:
+def _run_text(run: RecordedRun) -> str:
     if run.steps is None or run.verdict == "livelocks":
         return run.text
     return f"{run.text} after {plural(run.steps, 'step')}"

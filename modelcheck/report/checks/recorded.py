@@ -20,7 +20,7 @@ from modelcheck.report.checks.words import expectation
 from modelcheck.report.json_output import run_of
 from modelcheck.report.trace.cells import step_name
 from modelcheck.results.outcome import Outcome, PropertyResult
-from modelcheck.results.recorded import Entry, Recorded, Run, shown
+from modelcheck.results.recorded import Entry, Recorded, RecordedRun, shown
 
 SCHEMA = 1
 _WIDTH = 100
@@ -127,7 +127,7 @@ def read(text: str) -> Recorded:
         raise Unreadable(f"something is missing or misplaced in it: {error}") from None
 
 
-def _run(data: Any) -> Run:
+def _run(data: Any) -> RecordedRun:
     entries: list[Entry] = []
     state: dict[str, Any] = {}
     for each in data["trace"]:
@@ -152,7 +152,7 @@ def _run(data: Any) -> Run:
             raise TypeError(f"the trace does not return to its state {loop!r}")
     if data["verdict"] not in ("holds", "fails", "blocks", "livelocks"):
         raise TypeError(f"{data['verdict']!r} is no verdict")
-    return Run(_text(data["name"]), data["verdict"], steps, tuple(entries), loop)
+    return RecordedRun(_text(data["name"]), data["verdict"], steps, tuple(entries), loop)
 
 
 def _text(data: Any) -> str:

@@ -30,7 +30,7 @@ from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import Undecided
+from modelcheck.results.reasons import UndecidedReason
 from modelcheck.results.sample import SimulationResult
 from modelcheck.text import plural, visible, wrap_values
 
@@ -112,7 +112,7 @@ def _left_open(outcome: Outcome) -> list[str]:
 
 
 def _undecided(result: PropertyResult) -> str:
-    if result.kind in _NOT_CHECKED or result.reason is Undecided.BEYOND_BOUNDED:
+    if result.kind in _NOT_CHECKED or result.reason is UndecidedReason.BEYOND_BOUNDED:
         return f"{result.name} is not checked"
     if result.kind == "reachable":
         return f"{result.name} was not reached"

@@ -27,7 +27,7 @@ from modelcheck.report.reasons import stopped_by
 from modelcheck.report.status import INDENT, UNALIGNED, Columns, result_line
 from modelcheck.results.expectations import is_listed, wanted
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
-from modelcheck.results.reasons import Undecided
+from modelcheck.results.reasons import UndecidedReason
 from modelcheck.results.result import Status
 from modelcheck.text import plural, visible
 
@@ -193,7 +193,7 @@ def _not_examined(outcome: Outcome) -> list[str]:
     """Return what matters to a check, and is undecided because the check had already failed."""
     if outcome.as_expected is not False:
         return []
-    reasons = (Undecided.CHECK_FAILED, Undecided.DECIDED_BY_RUNS)
+    reasons = (UndecidedReason.CHECK_FAILED, UndecidedReason.DECIDED_BY_RUNS)
     left = (each for each in relevant_results(outcome) if each.reason in reasons)
     names = ("runtime errors" if each.kind in ERROR_KINDS else each.name for each in left)
     return list(dict.fromkeys(names))

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Iterator, Sequence
 from typing import Any
 
-from modelcheck.diagnose.disabled import Attempt, Elsewhere, GuardFalse, NothingToChoose
+from modelcheck.diagnose.disabled import ChoiceAttempt, Elsewhere, GuardFalse, NothingToChoose
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Action
 from modelcheck.model.terms import Function
@@ -31,12 +31,12 @@ _MOST_REASONS = 5
 _MOST_CHOICES = 3  # that are named in a headline
 
 
-def reasons(action: Action, state: State, tried: Sequence[Attempt], width: int) -> str:
+def reasons(action: Action, state: State, tried: Sequence[ChoiceAttempt], width: int) -> str:
     """Format a source excerpt for each reason why an action is disabled, with the choices it stops.
 
     The attempts that passed the most guards come first.
     """
-    groups: dict[Hashable, list[Attempt]] = {}
+    groups: dict[Hashable, list[ChoiceAttempt]] = {}
     for attempt in tried:
         groups.setdefault(_key(attempt, state), []).append(attempt)
     ordered = sorted(groups.values(), key=lambda group: -max(each.passed for each in group))
@@ -48,14 +48,14 @@ def reasons(action: Action, state: State, tried: Sequence[Attempt], width: int) 
     return "\n\n".join(shown)
 
 
-def _key(attempt: Attempt, state: State) -> Hashable:
+def _key(attempt: ChoiceAttempt, state: State) -> Hashable:
     """Return the key by which attempts with the same reason are grouped into one excerpt."""
     if isinstance(attempt.answer, GuardFalse):  # its values may differ
         return attempt.answer.blame(state).span or id(attempt.answer.guard)
     return obstacle(attempt, state), place_of_obstacle(attempt, state)
 
 
-def _reason(action: Action, state: State, group: Sequence[Attempt], width: int) -> str:
+def _reason(action: Action, state: State, group: Sequence[ChoiceAttempt], width: int) -> str:
     first = group[0]
     answer = group[0].answer
     word = "enabled" if first.enabled else "disabled"
@@ -85,7 +85,7 @@ def _about_waiting(guard: Function) -> Iterator[tuple[str, str]]:
     yield "help", "`--private` shows the guard inside the module"
 
 
-def _values(attempt: Attempt, state: State) -> Hashable:
+def _values(attempt: ChoiceAttempt, state: State) -> Hashable:
     """Return the operand values of a false guard, to detect choices for which they differ."""
     answer = attempt.answer
     assert isinstance(answer, GuardFalse)
@@ -93,7 +93,7 @@ def _values(attempt: Attempt, state: State) -> Hashable:
     return tuple(part.value for part in why.parts), why.witnesses, why.choices
 
 
-def _names(action: Action, group: Sequence[Attempt]) -> str:
+def _names(action: Action, group: Sequence[ChoiceAttempt]) -> str:
     """List the choices of a group of attempts: `acquire(n1), acquire(n2) and 4 more`."""
     names = [
         call(action.name, action.binders, each.arguments) if each.arguments else action.name
@@ -102,7 +102,7 @@ def _names(action: Action, group: Sequence[Attempt]) -> str:
     return first_of(list(dict.fromkeys(names)), _MOST_CHOICES)
 
 
-def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, Any]:
+def attempt_record(action: Action, state: State, attempt: ChoiceAttempt) -> dict[str, Any]:
     """Convert an attempt to take an action to JSON data: its arguments, result and location."""
     pairs = zip(action.binders, attempt.arguments, strict=False)
     span = place_of_obstacle(attempt, state)
@@ -114,7 +114,7 @@ def attempt_record(action: Action, state: State, attempt: Attempt) -> dict[str, 
     }
 
 
-def place_of_obstacle(attempt: Attempt, state: State) -> Span | None:
+def place_of_obstacle(attempt: ChoiceAttempt, state: State) -> Span | None:
     """Return the location of what stops an attempt to take an action; None if it has none."""
     match attempt.answer:
         case GuardFalse():

@@ -22,7 +22,7 @@ from modelcheck.diagnose.deciding_step import (
 )
 from modelcheck.diagnose.differences import Difference
 from modelcheck.diagnose.disabled import BudgetSpent
-from modelcheck.diagnose.watched_step import Condition, NotOffered
+from modelcheck.diagnose.watched_step import DecidingCondition, NotOffered
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import Check
 from modelcheck.model.settings import value_text
@@ -110,9 +110,9 @@ def _baseline(found: DecidingStep) -> str:
     return "With the rule"
 
 
-def _obstacle(why: Condition | NotOffered | BudgetSpent | Failure | None) -> str:
+def _obstacle(why: DecidingCondition | NotOffered | BudgetSpent | Failure | None) -> str:
     match why:
-        case Condition():
+        case DecidingCondition():
             return _condition(why)
         case NotOffered(binder, value):
             span = binder.domain.span
@@ -128,7 +128,7 @@ def _obstacle(why: Condition | NotOffered | BudgetSpent | Failure | None) -> str
             assert_never(why)
 
 
-def _condition(condition: Condition) -> str:
+def _condition(condition: DecidingCondition) -> str:
     parts = {part.span.text: part for part in condition.why.parts}
     why = evolve(condition.why, parts=tuple(parts.values()))
     shown = {*parts, *(name for name, _ in why.witnesses)}

@@ -10,9 +10,9 @@ from typing import assert_never
 from modelcheck.diagnose.blame import blame_message, quoted
 from modelcheck.diagnose.blocked import Goal, blocked_goal, helpful_faults
 from modelcheck.diagnose.disabled import (
-    Attempt,
     BudgetSpent,
     Changes,
+    ChoiceAttempt,
     Elsewhere,
     GuardFalse,
     NothingToChoose,
@@ -37,7 +37,7 @@ def why_disabled(semantics: Semantics, action: Action, state: State) -> str:
     return described(action, furthest(list(attempts(semantics, action, state))), state)
 
 
-def described(action: Action, attempt: Attempt, state: State) -> str:
+def described(action: Action, attempt: ChoiceAttempt, state: State) -> str:
     """Name an attempt to take an action, and say what stops it.
 
     Example: `acquire(n1)`: `service.granted < MAX` is false (`service.granted` is 2)
@@ -75,7 +75,7 @@ def blocked_notes(model: Model, result: PropertyResult) -> tuple[str, ...]:
     return notes
 
 
-def obstacle(attempt: Attempt, state: State) -> str:
+def obstacle(attempt: ChoiceAttempt, state: State) -> str:
     """Describe in a phrase why an attempt to take an action failed, or that it succeeded."""
     answer = attempt.answer
     match answer:

@@ -6,7 +6,7 @@ from typing import assert_never
 
 from modelcheck.diagnose.blame import Blame, blame, blame_message, quoted
 from modelcheck.diagnose.disabled import (
-    Attempt,
+    ChoiceAttempt,
     GuardFalse,
     furthest,
     matching_attempts,
@@ -92,7 +92,7 @@ def _chosen(end: ScenarioEnd) -> list[Value]:
     return [each for each in end.arguments if each is not None]
 
 
-def _closest_attempt(result: PropertyResult, end: ScenarioEnd) -> Attempt:
+def _closest_attempt(result: PropertyResult, end: ScenarioEnd) -> ChoiceAttempt:
     """Return the attempt at the failing line's step that passes the most guards."""
     assert result.trace is not None
     semantics = Semantics(without_budgets(end.model) if isinstance(end.line, Cannot) else end.model)

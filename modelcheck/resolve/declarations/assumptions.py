@@ -14,9 +14,9 @@ from modelcheck.resolve.declarations.parts import parts_of
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import LetEntity, Module, Placed
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 
-UNLESS = Site("the condition of an assumption", state=False)
+UNLESS = ExpressionSite("the condition of an assumption", state=False)
 
 
 def assumptions_in_force(

@@ -13,7 +13,7 @@ from typing import TypeAlias
 from modelcheck.model import terms as core
 from modelcheck.model.statements import Bind
 from modelcheck.model.types import Bool, Option, Set, Type, Union, origin_of
-from modelcheck.resolve.symbols.shapes import Connection, Known, Shape, Unknown
+from modelcheck.resolve.symbols.shapes import Known, OwnedConnection, Shape, Unknown
 from modelcheck.resolve.symbols.variables import is_member
 from modelcheck.source import Span
 
@@ -22,7 +22,7 @@ _Test: TypeAlias = Callable[[core.Term], core.Term | None]
 
 
 def of_process(
-    owned: Sequence[Connection], member: core.Term | None, keys: Sequence[Type], span: Span
+    owned: Sequence[OwnedConnection], member: core.Term | None, keys: Sequence[Type], span: Span
 ) -> Iterator[Bind | core.Binder]:
     """Yield the connections that a process owns, and the values that contain them; each once.
 

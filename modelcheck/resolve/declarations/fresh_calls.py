@@ -35,11 +35,11 @@ def validate_fresh_calls(body: Sequence[stmt.Statement], collector: Collector) -
     statements = walk(tuple(body), called=False, terms=False)
     calls = (each for each in statements if isinstance(each, stmt.Invoke))
     arguments = {id(value) for call in calls for value in _fresh_in(call.arguments)}
-    _Checker(arguments, collector).block(body, [])
+    _FreshCallChecker(arguments, collector).block(body, [])
 
 
 @frozen
-class _Checker:
+class _FreshCallChecker:
     """Follows the paths through a body.
 
     arguments  the `id` of each `fresh(T)` in the arguments of a call. The guards and the result of

@@ -8,12 +8,12 @@ from typing import TypeAlias
 from attrs import evolve
 
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.parts import Part, part_of
+from modelcheck.resolve.declarations.parts import ModuleUse, part_of
 from modelcheck.resolve.expressions.terms import Elaborator
-from modelcheck.resolve.symbols.names import Instance, Module
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.names import Module, ModuleInstance
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 
-USE_IF = Site("the condition of a `use`", state=False)
+USE_IF = ExpressionSite("the condition of a `use`", state=False)
 
 Changes: TypeAlias = tuple[tuple[str, tree.ValueBinding], ...]
 """Arguments that replace those of the file, each with the name of its `use`."""
@@ -22,7 +22,7 @@ Changes: TypeAlias = tuple[tuple[str, tree.ValueBinding], ...]
 def defer_instances(protocol: Module, terms: Elaborator, changed: Changes = ()) -> None:
     """Prepare a protocol's symbol table to instantiate each of its modules on demand."""
 
-    def instantiate(part: Part) -> Instance | None:
+    def instantiate(part: ModuleUse) -> ModuleInstance | None:
         if is_ruled_out(part.use, protocol, terms):
             return None
         return part.instantiate(protocol, terms)

@@ -9,7 +9,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model.model import (
     Claim,
     Linearizable,
-    Operation,
+    ObjectOperation,
     SequentiallyConsistent,
     SequentialObject,
 )
@@ -26,9 +26,9 @@ from modelcheck.resolve.expressions.calls import parameter_types
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import GroupEntity, LowerEntity, Module, ObjectEntity
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 
-ARGUMENT = Site("an argument of an object", state=False)
+ARGUMENT = ExpressionSite("an argument of an object", state=False)
 
 
 @define(eq=False)
@@ -125,8 +125,8 @@ class Objects:
             span=entity.span,
         )
 
-    def _operation(self, operation: tree.Operation, instance: Module) -> Operation:
-        scope = Scope(instance, Site("an operation", object=True))
+    def _operation(self, operation: tree.Operation, instance: Module) -> ObjectOperation:
+        scope = Scope(instance, ExpressionSite("an operation", object=True))
         types = parameter_types(self.terms, operation.parameters, instance)
         for parameter, type_ in zip(operation.parameters, types, strict=True):
             scope = self.terms.declare(parameter.name, type_, scope)
@@ -143,7 +143,7 @@ class Objects:
                 help=("add `returns` with a value, or remove the result type",),
             )
         names = (parameter.name.name for parameter in operation.parameters)
-        return Operation(
+        return ObjectOperation(
             operation.name.name,
             tuple(zip(names, types, strict=True)),
             result,

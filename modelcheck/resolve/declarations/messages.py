@@ -1,7 +1,7 @@
 """Type-checks the messages of a property: its `otherwise` lines.
 
 A placeholder sees the names that are bound on the way to the part of a line that is false. Each way
-that binds all the names which the message needs becomes one `Message`.
+that binds all the names which the message needs becomes one `ViolationMessage`.
 
 A message must not change the model, so it is elaborated by a copy of the type checker. Its errors
 are reported once for the file. An error that only the settings of a check cause must not reject
@@ -14,13 +14,13 @@ from collections.abc import Iterator, Sequence
 from typing import TypeAlias
 
 from modelcheck.model import terms as core
-from modelcheck.model.message import Alternative, Message, Text
+from modelcheck.model.message import Alternative, Text, ViolationMessage
 from modelcheck.parse import tree
 from modelcheck.resolve.expressions.binders import bind
 from modelcheck.resolve.expressions.context import ElaborationContext, bare
-from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, Site, wrap
+from modelcheck.resolve.symbols.scope import ExpressionSite, Lets, Scope, TypedCondition, wrap
 
-_UNREACHED = Site("the message of a `reachable` property", state=False)
+_UNREACHED = ExpressionSite("the message of a `reachable` property", state=False)
 _TRUE = core.Truth(True)
 _WITH_WITNESS = {False: "forall", True: "exists"}
 
@@ -30,13 +30,13 @@ _Way: TypeAlias = tuple[core.Term, Scope]
 
 def messages_of(
     e: ElaborationContext, declared: tree.Property, scope: Scope, user: str | None
-) -> tuple[Message, ...]:
+) -> tuple[ViolationMessage, ...]:
     """Elaborate the messages of a property, in the order in which they are to be tried.
 
     scope  the scope of the property's first line
     user   the value of `{self}`: the name of the outermost `use`; None outside a template
     """
-    made: list[Message] = []
+    made: list[ViolationMessage] = []
     start = 0
     for message in declared.messages:
         covered = declared.body[: message.after]
@@ -48,7 +48,9 @@ def messages_of(
         # Without a complete way, the last one gives the error about the missing name.
         for line, (applies, inner) in complete or ways[-1:]:
             if not (e.closed and aside.collector.errors):
-                made.append(Message(line, applies, text_of(aside, message.text, inner, user)))
+                made.append(
+                    ViolationMessage(line, applies, text_of(aside, message.text, inner, user))
+                )
         start = message.after
     return tuple(made)
 
@@ -135,7 +137,7 @@ def _whole(e: ElaborationContext, term: tree.Term, value: bool, scope: Scope) ->
     return core.Not(condition.term), scope.know(condition.when_false)
 
 
-def _binding(condition: Condition) -> core.Term:
+def _binding(condition: TypedCondition) -> core.Term:
     """Return a condition that, if it is true, leaves the names of its patterns bound."""
     return core.And((condition.term, wrap(condition.lets, _TRUE)))
 

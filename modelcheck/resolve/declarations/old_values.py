@@ -43,11 +43,11 @@ _Changes: TypeAlias = dict[_Location, Span | None]
 
 def warn_of_old_values(body: Sequence[stmt.Statement], collector: Collector) -> None:
     """Warn of each plain copy of a value that the action or effect changes further up."""
-    _Checker(collector).check(body, {})
+    _OldValueChecker(collector).check(body, {})
 
 
 @define(eq=False)
-class _Checker:
+class _OldValueChecker:
     """Checks one body. It remembers what each effect changes and stores, by the effect's `id`."""
 
     collector: Collector

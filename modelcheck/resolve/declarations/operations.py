@@ -34,7 +34,7 @@ Block = tuple[stmt.Statement, ...]
 
 
 @frozen
-class Operation:
+class ModuleOperation:
     """An operation of a module, in pieces. An effect is an operation with nothing but updates.
 
     guards  in order, each with the function that computes its condition
@@ -64,7 +64,7 @@ class Operation:
         return [*guards, stmt.Invoke(self.updates, arguments, span=span)], result
 
 
-def split_operation(whole: stmt.Effect, result: Type | None, doc: str | None) -> Operation:
+def split_operation(whole: stmt.Effect, result: Type | None, doc: str | None) -> ModuleOperation:
     """Split an operation, given as an effect whose body still has guards and `returns`.
 
     result  the declared result type; None if there is none
@@ -85,10 +85,10 @@ def split_operation(whole: stmt.Effect, result: Type | None, doc: str | None) ->
     updates = evolve(whole, body=_updates_in(whole.body))
     value = _result_in(whole.body)
     if result is None or value is None:
-        return Operation(updates, guards)
+        return ModuleOperation(updates, guards)
     type_ = value.type if isinstance(value.type, Nothing) else narrowed(result, value.type)
     computed = function(value, type_)
-    return Operation(evolve(updates, shown_result=computed), guards, computed)
+    return ModuleOperation(evolve(updates, shown_result=computed), guards, computed)
 
 
 def with_guards_first(body: Block) -> Block:

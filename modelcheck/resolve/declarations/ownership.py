@@ -26,8 +26,8 @@ from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.shapes import (
-    Connection,
     Known,
+    OwnedConnection,
     Shape,
     Unknown,
     overlap,
@@ -59,7 +59,7 @@ class Ownership:
         effects = (each for each in nodes if isinstance(each, stmt.Effect))
         return ClientUses(self.keys, {Declared(each.module, each.span): each for each in effects})
 
-    def connections(self) -> dict[Declared, list[Connection]]:
+    def connections(self) -> dict[Declared, list[OwnedConnection]]:
         """Return the connections of each `lose` that has any, and report the undecided ones."""
         found = {}
         if any(not self._has_owner(key) for key, _ in self.keys):
@@ -68,9 +68,9 @@ class Ownership:
                     found[crash.place] = owned
         return found
 
-    def _of_crash(self, crash: Crash) -> list[Connection]:
+    def _of_crash(self, crash: Crash) -> list[OwnedConnection]:
         processes = [each for each in self.protocol.processes if each.owner in crash.groups]
-        owned: list[Connection] = []
+        owned: list[OwnedConnection] = []
         undecided: list[tuple[ClientUse, ClientUse | None]] = []
         for use in (use for each in processes for use in self._of_processes[each]):
             if self._is_foreign(use) or not _may_be_own(use, crash):
@@ -89,7 +89,7 @@ class Ownership:
                 self._reject_overlap(crash, use, other)
                 return []
             else:
-                owned.append(Connection(origin, use.shape))
+                owned.append(OwnedConnection(origin, use.shape))
         if crash.member is None:
             undecided += ((use, None) for use in self._of_group(crash))
 
@@ -242,7 +242,7 @@ class Ownership:
         )
 
     def _warn_of_spared_state(
-        self, crash: Crash, owned: Sequence[Connection], named: Sequence[core.Term]
+        self, crash: Crash, owned: Sequence[OwnedConnection], named: Sequence[core.Term]
     ) -> None:
         """Warn of what a reader would take for a part of a group or module, but is not reset."""
         target = crash.statement.owner.span.text

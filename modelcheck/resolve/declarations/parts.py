@@ -3,7 +3,7 @@
 After `use Network(...) as votes` the module's state group is called `votes`, and its other names
 are qualified, as in `votes.send`. The variables of an `each` group are added to those that the
 members already have. A module can use other modules, whose names nest: `link.wire.send`. The source
-calls a module a `Part`; `Module` is a symbol table.
+calls a module a `ModuleUse`; `Module` is a symbol table.
 """
 
 from __future__ import annotations
@@ -29,8 +29,8 @@ from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.names import (
     Declarer,
     GroupEntity,
-    Instance,
     Module,
+    ModuleInstance,
     TemplateEntity,
     declare_single_forms,
 )
@@ -43,7 +43,7 @@ Named: TypeAlias = tree.Property | tree.Claim | tree.Refines
 
 
 @frozen(eq=False)
-class Part:
+class ModuleUse:
     """One `use` of a module, that is, of a template that declares more than properties.
 
     outer  the module instance that contains the `use`; None if it is at the top of a file
@@ -51,7 +51,7 @@ class Part:
 
     use: tree.Use
     template: TemplateEntity
-    outer: Part | None = None
+    outer: ModuleUse | None = None
 
     @property
     def alias(self) -> tree.Identifier:
@@ -90,18 +90,18 @@ class Part:
             outer = outer.outer
         return outer is not None
 
-    def inner(self, declared: tree.AnyDeclaration) -> Part | None:
+    def inner(self, declared: tree.AnyDeclaration) -> ModuleUse | None:
         """Return the instance that a member of the template creates, if it uses a module."""
         return part_of(declared, self.template.module, self)
 
-    def family(self) -> list[Part]:
+    def family(self) -> list[ModuleUse]:
         """Return this instance and all those inside it, outer ones first.
 
         The list is cut short if the modules are recursive or too many, which is an error.
         """
         return list(islice(self._descend(), MOST_INSTANCES + 1))
 
-    def _descend(self) -> Iterator[Part]:
+    def _descend(self) -> Iterator[ModuleUse]:
         yield self
         if not self.is_recursive:
             for each in self.members:
@@ -145,7 +145,9 @@ class Part:
             return reaction
         return evolve(reaction, type=tree.NamedType(keys[0].name, span=keys[0].span))
 
-    def instantiate(self, user: Module, terms: Elaborator, *, alone: bool = False) -> Instance:
+    def instantiate(
+        self, user: Module, terms: Elaborator, *, alone: bool = False
+    ) -> ModuleInstance:
         """Build the module's symbol table, and add the names that it offers to the table `user`.
 
         alone  leave the parameters opaque, to check the template without a use
@@ -188,10 +190,10 @@ class Part:
         for name, entity in made.lower.items():
             if name not in private:
                 user.lower[f"{self.alias.name}.{name}"] = entity
-        return Instance(made, placed)
+        return ModuleInstance(made, placed)
 
     def defer(
-        self, user: Module, instantiate: Callable[[], Instance | None], collector: Collector
+        self, user: Module, instantiate: Callable[[], ModuleInstance | None], collector: Collector
     ) -> None:
         """Arrange for one call of `instantiate`, when the table `user` first needs the instance.
 
@@ -209,7 +211,7 @@ class Part:
             )
             collector.raise_if_errors()
 
-        def first_call() -> Instance | None:
+        def first_call() -> ModuleInstance | None:
             user.instances[alias.name] = reject_cycle
             instance = None
             try:
@@ -260,22 +262,22 @@ class Part:
 
 
 def part_of(
-    declared: tree.AnyDeclaration, module: Module, outer: Part | None = None
-) -> Part | None:
+    declared: tree.AnyDeclaration, module: Module, outer: ModuleUse | None = None
+) -> ModuleUse | None:
     """Return the module instance that a `use` declaration creates; None for anything else."""
     if isinstance(declared, tree.Use):
         template = module.find_upper(declared.template.name)
         if isinstance(template, TemplateEntity) and template.declaration.members:
-            return Part(declared, template, outer)
+            return ModuleUse(declared, template, outer)
     return None
 
 
-def part_alone(template: TemplateEntity) -> Part:
+def part_alone(template: TemplateEntity) -> ModuleUse:
     """Return an instance of a module without arguments, for checking its template."""
-    return Part(tree.Use(template.declaration.name, (), None, span=template.span), template)
+    return ModuleUse(tree.Use(template.declaration.name, (), None, span=template.span), template)
 
 
-def parts_of(module: Module) -> list[Part]:
+def parts_of(module: Module) -> list[ModuleUse]:
     """Return the module instances of a file, including the nested ones; outer ones come first."""
     parts = (part_of(each, module) for each in module.declarations)
     return [each for part in parts if part for each in part.family()]
@@ -330,7 +332,7 @@ def _validate_conditional_names(module: Module, collector: Collector) -> None:
             twice("duplicate-name", name.name, name.span, earlier.span, collector)
 
 
-def _validate_nesting(part: Part, collector: Collector) -> None:
+def _validate_nesting(part: ModuleUse, collector: Collector) -> None:
     """Raise SpecError if instantiating a module would never end, or create too many instances."""
     family = part.family()
     if recursive := next((each for each in family if each.is_recursive), None):

@@ -13,7 +13,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model import terms as core
 from modelcheck.model.model import AlwaysPossible as CoreAlwaysPossible
 from modelcheck.model.model import (
-    Event,
+    EventPattern,
     Invariant,
     Liveness,
     Obligation,
@@ -43,15 +43,15 @@ from modelcheck.resolve.symbols.names import (
     ProtocolEntity,
     TemplateEntity,
 )
-from modelcheck.resolve.symbols.scope import Bound, Condition, Scope, Site
+from modelcheck.resolve.symbols.scope import Bound, ExpressionSite, Scope, TypedCondition
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
-ARGUMENT = Site("an argument", ghosts=True)
-PROPERTY = Site("a property", ghosts=True)
-STEP = Site("a `step` property", ghosts=True, next=True)
+ARGUMENT = ExpressionSite("an argument", ghosts=True)
+PROPERTY = ExpressionSite("a property", ghosts=True)
+STEP = ExpressionSite("a `step` property", ghosts=True, next=True)
 
-Lines: TypeAlias = dict[int, tuple[Scope, Condition | None]]
+Lines: TypeAlias = dict[int, tuple[Scope, TypedCondition | None]]
 
 
 @define(eq=False)
@@ -97,10 +97,10 @@ class Properties:
 
     def _step(self, declared: tree.Step, name: str, scope: Scope) -> tuple[StepProperty, Scope]:
         """Elaborate a step property; also return the scope of its messages."""
-        events: tuple[Event, ...] | None = None
+        events: tuple[EventPattern, ...] | None = None
         returned = [each for types in self.returns.values() for each in types]
         if declared.events is not None:
-            made: list[Event] = []
+            made: list[EventPattern] = []
             returned = []
             bound: dict[str, Bound] = {}
             for position, event in enumerate(declared.events):
@@ -135,7 +135,7 @@ class Properties:
         made_step = StepProperty(name, events, parts, reads.result is not None)
         return made_step, scope.at(step_site if made_step.reads_result else STEP)
 
-    def _event(self, event: tree.Event) -> tuple[Event | None, dict[str, Bound]]:
+    def _event(self, event: tree.Event) -> tuple[EventPattern | None, dict[str, Bound]]:
         """Elaborate an event after `on` (None after an error) and the names that it binds."""
         action = event.action.name
         written = event.names or ()
@@ -154,7 +154,7 @@ class Properties:
             return None, names
         arguments = self.arguments[action]
         if event.names is None:
-            return Event(action, tuple(None for _ in arguments)), {}
+            return EventPattern(action, tuple(None for _ in arguments)), {}
         if len(event.names) != len(arguments):
             self.terms.error(
                 "event-arguments",
@@ -169,7 +169,9 @@ class Properties:
         for each, (_, type_) in zip(written, arguments, strict=True):
             if each.name != "_":
                 names[each.name] = Bound(type_, each.span)
-        return Event(action, tuple(n.name if n.name != "_" else None for n in written)), names
+        return EventPattern(
+            action, tuple(n.name if n.name != "_" else None for n in written)
+        ), names
 
     def _same_names(
         self,
@@ -388,7 +390,7 @@ def bind_parameters(
     user: Module,
     at: Span,
     terms: Elaborator,
-    site: Site = ARGUMENT,
+    site: ExpressionSite = ARGUMENT,
 ) -> None:
     """Bind the parameters of a template or object to their arguments in the table `instance`.
 
@@ -443,7 +445,7 @@ def _bind_one(
     instance: Module,
     user: Module,
     terms: Elaborator,
-    site: Site,
+    site: ExpressionSite,
 ) -> None:
     name = parameter.name.name
     span = binding.span

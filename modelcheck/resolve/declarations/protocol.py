@@ -19,7 +19,7 @@ from modelcheck.lazy_attrs import define
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
 from modelcheck.model.assumption import Assumption
-from modelcheck.model.message import Message
+from modelcheck.model.message import ViolationMessage
 from modelcheck.model.model import Action, Claim, Formula, History, Invariant, Model, Property
 from modelcheck.model.proof import Axiom
 from modelcheck.model.scenario import Scenario
@@ -68,17 +68,17 @@ from modelcheck.resolve.symbols.names import (
     TemplateEntity,
     TypeEntity,
 )
-from modelcheck.resolve.symbols.scope import Scope, Site, wrap
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope, wrap
 from modelcheck.resolve.symbols.variables import is_member
 from modelcheck.source import Span
 
-GUARD = Site("a guard")
-INIT = Site("`init`", ghosts=True)
-STOPS = Site("`stops when`")
-CONSTRAINT = Site("a constraint")
-BOUND = Site("a fault bound", state=False)
-REFINES_IF = Site("the condition of a refinement", state=False)
-AXIOM = Site("an axiom", state=False)
+GUARD = ExpressionSite("a guard")
+INIT = ExpressionSite("`init`", ghosts=True)
+STOPS = ExpressionSite("`stops when`")
+CONSTRAINT = ExpressionSite("a constraint")
+BOUND = ExpressionSite("a fault bound", state=False)
+REFINES_IF = ExpressionSite("the condition of a refinement", state=False)
+AXIOM = ExpressionSite("an axiom", state=False)
 
 Refine: TypeAlias = Callable[["Protocol", tree.Refines], Property | None]
 Budgets: TypeAlias = Mapping[str, int | None]
@@ -148,7 +148,7 @@ class Protocol:
         return {name: condition for (_, name), condition in self.terms.absent.items()}
 
     @property
-    def messages(self) -> list[Message]:
+    def messages(self) -> list[ViolationMessage]:
         """The messages of the properties that a check can show."""
         formulas = (e for e in self.properties if isinstance(e, Formula) and not is_for_proofs(e))
         return [message for each in formulas for message in each.messages]

@@ -14,7 +14,7 @@ from modelcheck.resolve.declarations.properties import PROPERTY
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.context import bare
 from modelcheck.resolve.expressions.terms import Elaborator
-from modelcheck.resolve.symbols.scope import Condition, Scope, wrap
+from modelcheck.resolve.symbols.scope import Scope, TypedCondition, wrap
 from modelcheck.resolve.symbols.types import describe
 
 
@@ -38,7 +38,7 @@ def rankings(protocol: Protocol, goal: tree.Goal) -> Iterator[Ranking]:
             if goal.lasting is not None:
                 known = terms.condition(goal.lasting, scope)
                 lasting = known.term
-            known = known or Condition(core.Truth(True))
+            known = known or TypedCondition(core.Truth(True))
             scope = terms.after(known, scope, goal.span)
             parts = tuple(wrap(known.lets, _part(terms, item, scope)) for item in items)
             yield Ranking(name, line, obligation, parts, lasting, span=goal.rank.span)

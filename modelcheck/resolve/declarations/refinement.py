@@ -26,7 +26,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.abstract_fields import Sizes, field_sizes
 from modelcheck.resolve.declarations.axioms import validate_axioms
 from modelcheck.resolve.declarations.instances import defer_instances
-from modelcheck.resolve.declarations.parts import Part, part_alone
+from modelcheck.resolve.declarations.parts import ModuleUse, part_alone
 from modelcheck.resolve.declarations.properties import validate_values
 from modelcheck.resolve.declarations.protocol import Protocol
 from modelcheck.resolve.expressions.constructors import universe
@@ -43,11 +43,11 @@ from modelcheck.resolve.symbols.names import (
     TemplateEntity,
     TypeEntity,
 )
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 from modelcheck.resolve.symbols.types import describe, fits
 from modelcheck.source import Span
 
-MAPPING = Site("a mapping", ghosts=True)
+MAPPING = ExpressionSite("a mapping", ghosts=True)
 
 
 def refine(concrete: Protocol, declared: tree.Refines) -> Property | None:
@@ -195,7 +195,7 @@ def _abstract_module(
     elaborator.rules = concrete.terms.rules
     # The arguments see the concrete protocol's names, but the instance has its own variables.
     user = Module(concrete.module.source, None, concrete.module, is_in_protocol=False)
-    instance = Part(use, template).instantiate(user, elaborator)
+    instance = ModuleUse(use, template).instantiate(user, elaborator)
     user.lower.clear()
     abstract = Protocol(instance.table, elaborator, elaborator.collector)
     abstract.elaborate_placed(instance.placed)

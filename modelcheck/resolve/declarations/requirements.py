@@ -16,10 +16,10 @@ from modelcheck.resolve.declarations.messages import text_of
 from modelcheck.resolve.declarations.state import evaluate
 from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.names import Module, Placed
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 from modelcheck.source import Span
 
-REQUIREMENT = Site("a `requires` line", state=False)
+REQUIREMENT = ExpressionSite("a `requires` line", state=False)
 
 
 def validate_requirements(placed: Sequence[Placed], terms: Elaborator) -> None:

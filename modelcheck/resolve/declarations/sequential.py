@@ -66,7 +66,9 @@ def validate_order(
     if terms.closed and not terms.without:
         return
     accesses = _accesses_for(terms, tuple(module.variables))
-    checker = _Checker(accesses, module.instance, terms.collector, sequential, not terms.closed)
+    checker = _SequentialChecker(
+        accesses, module.instance, terms.collector, sequential, not terms.closed
+    )
     checker.block(body, with_binders({}, binders), [])
 
 
@@ -81,7 +83,7 @@ def _accesses_for(terms: ElaborationContext, variables: Sequence[Variable]) -> A
 
 
 @frozen
-class _Checker:
+class _SequentialChecker:
     accesses: Accesses
     module: str
     collector: Collector

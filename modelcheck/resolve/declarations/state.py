@@ -47,15 +47,15 @@ from modelcheck.resolve.symbols.builtins import number_of_values
 from modelcheck.resolve.symbols.duplicates import is_new, twice
 from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.names import Module
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 from modelcheck.resolve.symbols.types import WIDEST_BIT_SET, describe
 from modelcheck.source import Span
 
 LARGEST_KEY = 1 << 17
 """The maximum number of keys of a map or an `each` group."""
 
-INITIAL = Site("an initial value", state=False, fresh="initial")
-CHOICE = Site("a set of initial values", state=False)
+INITIAL = ExpressionSite("an initial value", state=False, fresh="initial")
+CHOICE = ExpressionSite("a set of initial values", state=False)
 
 
 @define(eq=False)
@@ -188,7 +188,9 @@ class StateBlock:
         if written is None or not any(words):
             return None
         unnamed = variable.owner.name if variable.owner.key and not member else None
-        site = Site(INITIAL.word, ghosts=variable.ghost, unnamed_member=unnamed, fresh="initial")
+        site = ExpressionSite(
+            INITIAL.word, ghosts=variable.ghost, unnamed_member=unnamed, fresh="initial"
+        )
         scope = Scope(self.module, site)
         if member and variable.owner.key:
             scope = self.terms.declare(member, variable.owner.key, scope)

@@ -17,7 +17,11 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.lose import Crash, Losing
 from modelcheck.resolve.declarations.markers import Markers
 from modelcheck.resolve.declarations.old_values import warn_of_old_values
-from modelcheck.resolve.declarations.operations import Operation, split_operation, validate_returns
+from modelcheck.resolve.declarations.operations import (
+    ModuleOperation,
+    split_operation,
+    validate_returns,
+)
 from modelcheck.resolve.declarations.privacy import validate_call, validate_write
 from modelcheck.resolve.declarations.sequential import validate_order
 from modelcheck.resolve.declarations.simultaneous import reject_double_writes
@@ -29,11 +33,11 @@ from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.facts import Declared
 from modelcheck.resolve.symbols.intervals import changed, fits_64_bits, is_number, narrowed
 from modelcheck.resolve.symbols.names import EffectEntity, LetEntity
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
-ACTION: Final = Site("an action", operations=True, fresh="step")
+ACTION: Final = ExpressionSite("an action", operations=True, fresh="step")
 
 
 @define
@@ -70,7 +74,7 @@ class Statements:
     written: BodyWrites = Factory(BodyWrites)
     reactions: list[EffectEntity] = Factory(list)
     crashes: dict[Declared, Crash] = Factory(dict)
-    _effects: dict[object, tuple[Operation, BodyWrites]] = Factory(dict)
+    _effects: dict[object, tuple[ModuleOperation, BodyWrites]] = Factory(dict)
     _open_effects: list[EffectEntity] = Factory(list)
 
     def forget_effects(self) -> None:
@@ -502,7 +506,7 @@ class Statements:
 
     def _effect(
         self, entity: EffectEntity, types: tuple[Type, ...], ghosts: tuple[bool, ...], span: Span
-    ) -> tuple[Operation, BodyWrites] | None:
+    ) -> tuple[ModuleOperation, BodyWrites] | None:
         key = (entity, types, ghosts)
         if key in self._effects:
             return self._effects[key]
@@ -517,7 +521,7 @@ class Statements:
                 help=("to repeat updates for several values, use `for x in S`",),
             )
             return None
-        site = Site(f"an {entity.kind}", operations=entity.is_operation, fresh="step")
+        site = ExpressionSite(f"an {entity.kind}", operations=entity.is_operation, fresh="step")
         scope = Scope(entity.module, site)
         names = [each.name.name for each in declared.parameters]
         for parameter, type_, ghost in zip(declared.parameters, types, ghosts, strict=True):
@@ -539,7 +543,7 @@ class Statements:
             is_on_lose=entity in self.reactions,
             span=entity.span,
         )
-        operation = Operation(effect)
+        operation = ModuleOperation(effect)
         if entity.is_operation:
             operation = split_operation(effect, written.result, declared.doc)
         self._effects[key] = operation, written
@@ -592,5 +596,5 @@ def _of_several_types(value: core.Term) -> Span | None:
     return None
 
 
-def _site(scope: Scope, word: str, ghosts: bool = False) -> Site:
+def _site(scope: Scope, word: str, ghosts: bool = False) -> ExpressionSite:
     return evolve(scope.site, word=word, ghosts=ghosts or scope.site.ghosts)

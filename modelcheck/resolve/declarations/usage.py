@@ -19,7 +19,7 @@ from attrs import Factory
 from modelcheck.lazy_attrs import define
 from modelcheck.model import statements as stmt
 from modelcheck.model import terms as core
-from modelcheck.model.model import Event, Invariant, Property, Refinement
+from modelcheck.model.model import EventPattern, Invariant, Property, Refinement
 from modelcheck.model.scenario import Cannot, Scenario, Take
 from modelcheck.model.variables import Variable, is_within
 from modelcheck.model.visit import walk
@@ -130,7 +130,7 @@ class Usage:
             elif isinstance(node, stmt.Invoke):
                 self._effect(node.effect)
                 found.add(Declared(node.effect.module, node.effect.span))
-            elif isinstance(node, Event | Take | Cannot):
+            elif isinstance(node, EventPattern | Take | Cannot):
                 found.add(self._actions.get(node.action, _OUTSIDE))
         return found
 

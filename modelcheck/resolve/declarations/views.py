@@ -18,10 +18,10 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.state import evaluate
 from modelcheck.resolve.expressions.context import ElaborationContext
 from modelcheck.resolve.symbols.names import Module
-from modelcheck.resolve.symbols.scope import Scope, Site
+from modelcheck.resolve.symbols.scope import ExpressionSite, Scope
 
-SHOWN = Site("a displayed expression", ghosts=True)
-_VALUES = Site("the values of a setting", state=False)
+SHOWN = ExpressionSite("a displayed expression", ghosts=True)
+_VALUES = ExpressionSite("the values of a setting", state=False)
 
 
 def add_view(

@@ -35,7 +35,7 @@ from modelcheck.resolve.symbols.names import (
     Module,
     OpaqueFunction,
 )
-from modelcheck.resolve.symbols.scope import Bound, Scope, Site
+from modelcheck.resolve.symbols.scope import Bound, ExpressionSite, Scope
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
@@ -332,7 +332,7 @@ def function(
         return None
     written = entity.renamed or tuple(p.name for p in entity.parameters)
     names = tuple(each.name for each in written)
-    scope = Scope(entity.module, Site("a `let`", ghosts=True))
+    scope = Scope(entity.module, ExpressionSite("a `let`", ghosts=True))
     spans = [p.span for p in entity.parameters]
     for each, type_, where in zip(written, types, spans, strict=True):
         e.reject_shadowing(each.name, where, scope)

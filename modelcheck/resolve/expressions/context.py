@@ -42,12 +42,19 @@ from modelcheck.resolve.symbols import intervals
 from modelcheck.resolve.symbols.builtins import size_interval
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import LetEntity, Module, ParameterEntity, SortEntity
-from modelcheck.resolve.symbols.scope import Bound, Condition, Lets, Scope, Site, wrap
+from modelcheck.resolve.symbols.scope import (
+    Bound,
+    ExpressionSite,
+    Lets,
+    Scope,
+    TypedCondition,
+    wrap,
+)
 from modelcheck.resolve.symbols.types import TypeTable, describe, fits
 from modelcheck.resolve.symbols.uses import Uses
 from modelcheck.source import Span
 
-CLOSED = Site("a constant expression", state=False)
+CLOSED = ExpressionSite("a constant expression", state=False)
 
 
 @define
@@ -134,7 +141,7 @@ class ElaborationContext(ABC):
         """
 
     @abstractmethod
-    def condition(self, term: tree.Term, scope: Scope) -> Condition:
+    def condition(self, term: tree.Term, scope: Scope) -> TypedCondition:
         """Type-check a Boolean expression, with the names and variant facts its patterns give."""
 
     @property
@@ -286,7 +293,7 @@ class ElaborationContext(ABC):
         self.uses.add(name.span, scope.names[name.name])
         return elaborated, scope
 
-    def after(self, condition: Condition, scope: Scope, span: Span) -> Scope:
+    def after(self, condition: TypedCondition, scope: Scope, span: Span) -> Scope:
         """Extend a scope with the names and variant facts that hold when a condition is true."""
         scope = scope.know(condition.when_true)
         for name, value in condition.lets:

@@ -18,7 +18,7 @@ from modelcheck.resolve.expressions.context import ElaborationContext, bare
 from modelcheck.resolve.expressions.folds import folded_comprehension, has_order, is_ordered_set
 from modelcheck.resolve.expressions.operators import components, is_ordered, numbers_of
 from modelcheck.resolve.symbols.builtins import size_interval
-from modelcheck.resolve.symbols.scope import Condition, Lets, Scope, wrap
+from modelcheck.resolve.symbols.scope import Lets, Scope, TypedCondition, wrap
 
 _LONGEST = 256
 """The maximum length of a sequence comprehension."""
@@ -32,7 +32,7 @@ def _apart(part: Any, names: Collection[str]) -> Any:
     return renamed(part, lambda name: f"{name}'" if name.rstrip("'") in names else name)
 
 
-def bound_by_both(left: Condition, right: Condition) -> Lets:
+def bound_by_both(left: TypedCondition, right: TypedCondition) -> Lets:
     """Return the bindings of the names that both sides of an `or` bind with the same type.
 
     A name takes its value from the left side if that is true, and otherwise from the right.

@@ -9,18 +9,18 @@ from __future__ import annotations
 from modelcheck.model import terms as core
 from modelcheck.model.subtypes import agree
 from modelcheck.model.types import Bag, Nothing, Option, Set, Type
-from modelcheck.resolve.symbols.scope import PRESENT, Condition, Scope
+from modelcheck.resolve.symbols.scope import PRESENT, Scope, TypedCondition
 
 
-def with_option_facts(test: core.Term) -> Condition:
+def with_option_facts(test: core.Term) -> TypedCondition:
     """Return a Boolean expression as a condition; a comparison with `none` gives it a fact."""
     match test:
         case core.Not(core.Equal(option, core.Absent()) | core.Equal(core.Absent(), option)):
-            return Condition(test, when_true={option: PRESENT})
+            return TypedCondition(test, when_true={option: PRESENT})
         case core.Equal(option, core.Absent()) | core.Equal(core.Absent(), option):
-            return Condition(test, when_false={option: PRESENT})
+            return TypedCondition(test, when_false={option: PRESENT})
         case _:
-            return Condition(test)
+            return TypedCondition(test)
 
 
 def unwrapped(term: core.Term, scope: Scope) -> core.Term:

@@ -24,12 +24,12 @@ from modelcheck.resolve.symbols.builtins import size_interval
 from modelcheck.resolve.symbols.duplicates import twice
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import BoundValue, ParameterEntity
-from modelcheck.resolve.symbols.scope import PRESENT, Condition, Scope
+from modelcheck.resolve.symbols.scope import PRESENT, Scope, TypedCondition
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
 
-def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> Condition:
+def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> TypedCondition:
     """Elaborate `v is P` or `v is not P`, with the names and the facts that the pattern gives."""
     subject = e.term(term.subject, scope)
     matcher = _Matcher(e, scope)
@@ -55,7 +55,7 @@ def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> Conditio
         whole = e.wrong(term.span)
     if not term.negated:
         lets = tuple(matcher.lets.items())
-        return Condition(whole, lets, matcher.facts, excluded, tuple(places.values()))
+        return TypedCondition(whole, lets, matcher.facts, excluded, tuple(places.values()))
     if first := next(iter(places), None):
         e.error(
             "binding-under-not",
@@ -63,7 +63,7 @@ def pattern_test(e: ElaborationContext, term: tree.Is, scope: Scope) -> Conditio
             places[first],
             help=("after `is not`, write `_` for the fields of a variant",),
         )
-    return Condition(core.Not(whole, span=term.span), (), excluded, matcher.facts)
+    return TypedCondition(core.Not(whole, span=term.span), (), excluded, matcher.facts)
 
 
 @define

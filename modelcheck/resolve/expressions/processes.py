@@ -12,7 +12,7 @@ from modelcheck.parse import tree
 from modelcheck.resolve.expressions.context import ElaborationContext, bare, shortened
 from modelcheck.resolve.symbols.names import GroupEntity, Module
 from modelcheck.resolve.symbols.processes import ProcessEntity
-from modelcheck.resolve.symbols.scope import Condition, Scope, Unavailable
+from modelcheck.resolve.symbols.scope import Scope, TypedCondition, Unavailable
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.resolve.symbols.variables import groups_of
 from modelcheck.source import Span
@@ -84,20 +84,20 @@ def has_value(process: ProcessEntity, member: core.Term | None, local: str, scop
     return bool(points) and all(local in process.visible[point] for point in points)
 
 
-def at(e: ElaborationContext, term: tree.At, scope: Scope) -> Condition:
+def at(e: ElaborationContext, term: tree.At, scope: Scope) -> TypedCondition:
     """Elaborate `h at charge` or `h at {charge, record}` to a test of the process's variable."""
     processes, member = _subject(e, term.subject, scope)
     process = _process_named(e, processes, term) if processes else None
     if process is None:
-        return Condition(e.wrong(term.span))
+        return TypedCondition(e.wrong(term.span))
     state = _state(e, process, member, term.subject.span, scope)
     if not isinstance(state.type, Union):
-        return Condition(core.Parameter("at", type=BOOL, span=term.span))
+        return TypedCondition(core.Parameter("at", type=BOOL, span=term.span))
     points = frozenset(point for each in term.actions for point in process.points[each.name])
     tests = tuple(core.IsForm(state, point, span=term.span) for point in sorted(points))
     test = tests[0] if len(tests) == 1 else core.Or(tests, span=term.span)
     others = frozenset(range(len(state.type.forms))) - points
-    return Condition(test, (), {state: points}, {state: others})
+    return TypedCondition(test, (), {state: points}, {state: others})
 
 
 def _subject(

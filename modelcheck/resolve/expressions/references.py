@@ -69,7 +69,7 @@ _CONSTANTS = {
 """Help on what may be written, for some of the places where the state cannot be read."""
 
 PRIMED = "an expression that is already primed"
-"""The `Site.word` of an expression inside `(...)'`."""
+"""The `ExpressionSite.word` of an expression inside `(...)'`."""
 
 
 def lower_word(
@@ -93,7 +93,7 @@ def lower_word(
                 help=("rename the declaration",),
             )
         e.note(Reads(result=term.span))
-        return core.Result(type=scope.site.result, span=term.span)
+        return core.OperationResult(type=scope.site.result, span=term.span)
     variable = scope.module.object_variables.get(name)
     if variable is not None:
         return read(e, variable, None, term.span, scope)

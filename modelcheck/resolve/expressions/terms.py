@@ -41,7 +41,7 @@ from modelcheck.resolve.expressions.patterns import pattern_test
 from modelcheck.resolve.expressions.processes import at
 from modelcheck.resolve.expressions.references import get, lower_word, next_state
 from modelcheck.resolve.symbols.intervals import narrowed
-from modelcheck.resolve.symbols.scope import Condition, Scope, both, either, outside, wrap
+from modelcheck.resolve.symbols.scope import Scope, TypedCondition, both, either, outside, wrap
 from modelcheck.resolve.symbols.types import describe
 from modelcheck.source import Span
 
@@ -50,17 +50,17 @@ from modelcheck.source import Span
 class Elaborator(ElaborationContext):
     """Type-checks the expressions of one file, with parameters unset or set by a check or proof."""
 
-    def condition(self, term: tree.Term, scope: Scope) -> Condition:
+    def condition(self, term: tree.Term, scope: Scope) -> TypedCondition:
         """Type-check a Boolean expression, with the names and variant facts its patterns give."""
         match term:
             case tree.Parenthesized(inner, rule=None):
                 return self.condition(inner, scope)
             case tree.Parenthesized() if self.leaves_out(term, scope.module):
                 self.record_removed(term, "true")
-                return Condition(core.Truth(True, span=term.span))
+                return TypedCondition(core.Truth(True, span=term.span))
             case tree.Parenthesized(inner):
                 # A check may remove a named rule, so it binds no names.
-                return Condition(self.condition(inner, scope).term)
+                return TypedCondition(self.condition(inner, scope).term)
             case tree.And():
                 return self._and(term, scope)
             case tree.Or():
@@ -69,12 +69,12 @@ class Elaborator(ElaborationContext):
                 inside = self.condition(operand, scope)
                 negation = core.Not(inside.term, span=term.span)
                 when_false = outside(inside.lets, inside.when_true)
-                return Condition(negation, (), inside.when_false, when_false)
+                return TypedCondition(negation, (), inside.when_false, when_false)
             case tree.Implies(left, right):
                 premise = self.condition(left, scope)
                 conclusion = self.condition(right, self.after(premise, scope, left.span))
                 body = wrap(premise.lets, conclusion.term)
-                return Condition(core.Implies(premise.term, body, span=term.span))
+                return TypedCondition(core.Implies(premise.term, body, span=term.span))
             case tree.Is():
                 return pattern_test(self, term, scope)
             case tree.At():
@@ -189,29 +189,29 @@ class Elaborator(ElaborationContext):
             case _:
                 assert_never(term)
 
-    def _and(self, term: tree.And, scope: Scope) -> Condition:
+    def _and(self, term: tree.And, scope: Scope) -> TypedCondition:
         left = self.condition(term.left, scope)
         right = self.condition(term.right, self.after(left, scope, term.left.span))
         first = left.term.operands if isinstance(left.term, core.And) else (left.term,)
         conjunction = core.And((*first, wrap(left.lets, right.term)), span=term.span)
         known = both(left.when_true, right.when_true)
         places = left.places + right.places
-        return Condition(conjunction, left.lets + right.lets, known, places=places)
+        return TypedCondition(conjunction, left.lets + right.lets, known, places=places)
 
-    def _alternative(self, term: tree.Term, scope: Scope) -> Condition:
+    def _alternative(self, term: tree.Term, scope: Scope) -> TypedCondition:
         if self.leaves_out(bare(term), scope.module):
             self.record_removed(bare(term), "false")
-            return Condition(core.Truth(False, span=term.span))
+            return TypedCondition(core.Truth(False, span=term.span))
         return self.condition(term, scope)
 
-    def _or(self, term: tree.Or, scope: Scope) -> Condition:
+    def _or(self, term: tree.Or, scope: Scope) -> TypedCondition:
         left = self._alternative(term.left, scope)
         right = self._alternative(term.right, scope.know(left.when_false))
         first = left.term.operands if isinstance(left.term, core.Or) else (left.term,)
         disjunction = core.Or((*first, right.term), span=term.span)
         lets = bound_by_both(left, right)
         hidden = tuple(each for each in left.lets + right.lets if each[0] not in dict(lets))
-        return Condition(
+        return TypedCondition(
             disjunction,
             lets,
             outside(hidden, either(left.when_true, right.when_true)),
@@ -219,7 +219,9 @@ class Elaborator(ElaborationContext):
             tuple(each for each in left.places + right.places if each.text in dict(lets)),
         )
 
-    def _only_branch(self, term: tree.If, condition: Condition, scope: Scope) -> tree.Term | None:
+    def _only_branch(
+        self, term: tree.If, condition: TypedCondition, scope: Scope
+    ) -> tree.Term | None:
         """Return the branch that the settings choose, if the other one reads an absent module."""
         if self.closed and scope.module.file is not None and scope.module.instances:
             # A constant may be needed before it is known which modules the check has.

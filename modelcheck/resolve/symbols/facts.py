@@ -11,7 +11,7 @@ from typing import NamedTuple
 from attrs import Factory
 
 from modelcheck.lazy_attrs import define
-from modelcheck.resolve.symbols.shapes import Connection
+from modelcheck.resolve.symbols.shapes import OwnedConnection
 from modelcheck.source import Span
 
 
@@ -61,7 +61,7 @@ class FileFacts:
     common: Observations = Factory(Observations)
     of_lines: dict[Span, Observations] = Factory(dict)
     rules: dict[Span, str] = Factory(dict)
-    connections: dict[Declared, list[Connection]] = Factory(dict)
+    connections: dict[Declared, list[OwnedConnection]] = Factory(dict)
 
     def observations(self, check: Iterable[Span]) -> Observations:
         """Return the observations of a model that has the lines of checks within these spans."""

@@ -241,7 +241,7 @@ class Module:
     lowered: list[LoweredProcess] = Factory(list)
     procedures: dict[str, tuple[tree.Procedure, tree.Process]] = Factory(dict)
     is_in_protocol: bool = True
-    instances: dict[str, Callable[[], Instance | None]] = Factory(dict)
+    instances: dict[str, Callable[[], ModuleInstance | None]] = Factory(dict)
     use: tree.Use | None = None
     unlisted: set[str] = Factory(set)
 
@@ -308,7 +308,7 @@ Placed: TypeAlias = tuple[tree.AnyDeclaration, Module]
 
 
 @frozen(eq=False)
-class Instance:
+class ModuleInstance:
     """An instantiated module: its symbol table, and its declarations with those of its modules."""
 
     table: Module

@@ -52,7 +52,7 @@ class Unavailable:
 
 
 @frozen
-class Site:
+class ExpressionSite:
     """The kind of place where an expression occurs, which determines what it may read.
 
     word    the name of the place in diagnostics, such as "an initial value"
@@ -87,7 +87,7 @@ class Scope:
     """
 
     module: Module = field(repr=False)
-    site: Site
+    site: ExpressionSite
     names: Mapping[str, Bound] = field(factory=dict)
     facts: Facts = field(factory=dict)
     unavailable: Mapping[str, Unavailable] = field(factory=dict)
@@ -100,8 +100,8 @@ class Scope:
         """Return a copy of the scope with added facts about which variants expressions have."""
         return evolve(self, facts=both(self.facts, facts)) if facts else self
 
-    def at(self, site: Site) -> Scope:
-        """Return a copy of the scope with another `Site`, which changes what may be read."""
+    def at(self, site: ExpressionSite) -> Scope:
+        """Return a copy of the scope with another site, which changes what may be read."""
         return evolve(self, site=site)
 
 
@@ -132,7 +132,7 @@ def outside(lets: Lets, facts: Facts) -> Facts:
 
 
 @frozen
-class Condition:
+class TypedCondition:
     """A type-checked Boolean expression, with the names and facts that its patterns establish.
 
     lets                   the names that it binds, with their values

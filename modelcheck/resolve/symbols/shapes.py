@@ -33,7 +33,7 @@ class Known(NamedTuple):
 Shape: TypeAlias = Unknown | Known
 
 
-class Connection(NamedTuple):
+class OwnedConnection(NamedTuple):
     """The values of a declared type that a crash of a process also applies to."""
 
     type: TypeOrigin

@@ -107,7 +107,7 @@ class _Schema:
 
 
 @frozen(eq=False)
-class _Use:
+class _SetUse:
     """An occurrence of a set under quantifiers, generalised over the variables that they bind.
 
     free     the placeholders of the arguments that contain such variables, the outermost first
@@ -118,9 +118,9 @@ class _Use:
     free: list[Any]
     general: Any
     here: Any
-    _hints: dict[_Use, Expr] = Factory(dict)
+    _hints: dict[_SetUse, Expr] = Factory(dict)
 
-    def hint_for(self, other: _Use) -> Expr:
+    def hint_for(self, other: _SetUse) -> Expr:
         """Build a hint that instantiates a similar set with this one, such as that after a step.
 
         It constrains nothing, but without it the solver would never consider the other set. The
@@ -142,7 +142,7 @@ class FiniteSets:
     """Creates Z3 terms for sizes and majorities of unbounded sets, and collects their axioms."""
 
     facts: dict[Hashable, Sequence[Any]] = Factory(dict)
-    uses: dict[int, _Use] = Factory(dict)
+    uses: dict[int, _SetUse] = Factory(dict)
 
     def size(
         self,
@@ -270,7 +270,7 @@ class FiniteSets:
             general, here = (
                 applied(schema.name, members.sort(), a) for a in (schema.places, arguments)
             )
-            self.uses[here.get_id()] = _Use(list(free.values()), general, here)
+            self.uses[here.get_id()] = _SetUse(list(free.values()), general, here)
         return members
 
     def _set(self, variables: Sequence[Any], has: Expr) -> Any:
@@ -300,7 +300,7 @@ class FiniteSets:
 def facts_of(all_: Iterable[FiniteSets]) -> list[Any]:
     """Return the axioms about all sets that these objects have encoded so far."""
     found: dict[Hashable, Sequence[Any]] = {}
-    uses: dict[int, _Use] = {}
+    uses: dict[int, _SetUse] = {}
     for each in all_:
         found |= each.facts
         uses |= each.uses

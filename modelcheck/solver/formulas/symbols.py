@@ -594,7 +594,7 @@ def _merge_slots(
 # --- shapes ------------------------------------------------------------------------
 
 
-class Shape(NamedTuple):
+class ValueShape(NamedTuple):
     """A generic symbolic value for all values of a type with one fixed choice of variants.
 
     variables  a Z3 variable for each scalar in the value
@@ -606,14 +606,14 @@ class Shape(NamedTuple):
     typed: Expr
 
 
-def shapes(type_: Type, name: str) -> list[Shape]:
+def shapes(type_: Type, name: str) -> list[ValueShape]:
     """List generic values that cover a type: one per choice of variants, with fresh variables."""
     if has_collection(type_) and dependence(type_) is None and is_finite(type_):
         raise Unsupported("nested collections with this many possible values")
     return list(_shapes(type_, name))
 
 
-def for_every(type_: Type, name: str, body: Callable[[Shape], Expr]) -> Expr:
+def for_every(type_: Type, name: str, body: Callable[[ValueShape], Expr]) -> Expr:
     """Build the formula that `body` holds of all values of the `shapes` of a type."""
     return every(for_all(shape.variables, body(shape)) for shape in shapes(type_, name))
 
@@ -641,26 +641,26 @@ def with_handle(type_: Type, name: str) -> tuple[Any, Sym, Expr]:
     raise TypeError("not a collection")
 
 
-def _shapes(type_: Type, name: str) -> Iterator[Shape]:
+def _shapes(type_: Type, name: str) -> Iterator[ValueShape]:
     match type_:
         case Bool() | Range() | Int() | Sort():
             variable = fresh(solver_sort(type_), name)
-            yield Shape((variable,), variable, in_bounds(type_, variable))
+            yield ValueShape((variable,), variable, in_bounds(type_, variable))
         case Union() | Option():
             count = len(type_.forms) if isinstance(type_, Union) else 2
             for number in range(count):
                 yield from _form_shapes(number, count, field_types(type_, number), name)
         case Set() | Bag() | Seq() | Map():
             handle, value, typed = with_handle(type_, name)
-            yield Shape((handle,), value, typed)
+            yield ValueShape((handle,), value, typed)
         case Nothing():
             return
         case _:
             assert_never(type_)
 
 
-def _form_shapes(number: int, count: int, types: list[Type], name: str) -> Iterator[Shape]:
+def _form_shapes(number: int, count: int, types: list[Type], name: str) -> Iterator[ValueShape]:
     for chosen in product(*(list(_shapes(t, name)) for t in types)):
         scalars = tuple(s for each in chosen for s in each.variables)
         value = tagged(number, count, tuple(each.value for each in chosen))
-        yield Shape(scalars, value, every(each.typed for each in chosen))
+        yield ValueShape(scalars, value, every(each.typed for each in chosen))

@@ -37,12 +37,12 @@ from modelcheck.model.terms import (
     Next,
     Not,
     Number,
+    OperationResult,
     Or,
     Parameter,
     Present,
     Read,
     Replace,
-    Result,
     Sum,
     Term,
     The,
@@ -105,7 +105,7 @@ def evaluate(term: Term, frame: Frame) -> Sym:
         case Next():
             assert frame.after is not None, "only a step has a state after"
             return frame.later().value(term.term)
-        case Result():
+        case OperationResult():
             if frame.result is None:
                 raise Unsupported("the return value of an operation")
             frame.reach.fail("undefined", negated(frame.result[0]))

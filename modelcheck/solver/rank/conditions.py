@@ -10,7 +10,7 @@ from typing import TypeAlias
 from modelcheck.lazy_attrs import frozen
 from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Proof
-from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.rank import Ranking, RankObligation, Reliable
 from modelcheck.model.stuttering import may_change_history
 from modelcheck.model.terms import Not, Read, Term
 from modelcheck.model.visit import read_in, walk
@@ -98,7 +98,7 @@ class Conditions:
         self.start += allowed_state(self.system, proof, self.state)[1:]
         self.pending = self._holds(ranking.pending, self.state)
 
-    def query(self, condition: Condition, reliable: Reliable) -> Query | None:
+    def query(self, condition: RankObligation, reliable: Reliable) -> Query | None:
         """Build the query for a violation of the condition. Raises Unsupported.
 
         Return None if the condition holds trivially.
@@ -110,7 +110,7 @@ class Conditions:
         subject = RankCondition(condition)
         return build_query(subject, self.ranking.name, self.ranking.line, assertions)
 
-    def _fails(self, condition: Condition, reliable: Reliable) -> list[Expr]:
+    def _fails(self, condition: RankObligation, reliable: Reliable) -> list[Expr]:
         ranking = self.ranking
         state = self.state
         match condition.kind:
@@ -194,7 +194,9 @@ class Conditions:
         steps = self.system.steps_of(self.actions[action], self.state)
         return [step for step in steps if step.taken is not False]
 
-    def _some_step(self, condition: Condition, fails: Callable[[Transition], Expr]) -> list[Expr]:
+    def _some_step(
+        self, condition: RankObligation, fails: Callable[[Transition], Expr]
+    ) -> list[Expr]:
         failing = ((step, fails(step)) for step in self.steps(condition.action))
         cases = (
             both(step.taken, wrong, *self._allowed(step.after)[1:])
@@ -315,7 +317,7 @@ class Conditions:
             return both(step.enabled, self._can_be_forced(step, self.state))
         return fair.helps[level]
 
-    def _disabled(self, condition: Condition) -> list[Expr]:
+    def _disabled(self, condition: RankObligation) -> list[Expr]:
         assert condition.fair is not None
         after, pending = self._other
         level = condition.level
@@ -335,7 +337,7 @@ class Conditions:
         steps = some(both(e.taken, equals(e.after, after)) for e in self.steps(condition.action))
         return [self.pending, steps, pending, self._change(self.state, after).kept[level], ends]
 
-    def _in_vain(self, condition: Condition) -> list[Expr]:
+    def _in_vain(self, condition: RankObligation) -> list[Expr]:
         assert condition.fair is not None
         other, pending = self._other
         level = condition.level

@@ -11,7 +11,7 @@ from modelcheck.analysis.members import is_unbounded
 from modelcheck.lazy_attrs import define, frozen
 from modelcheck.model.model import Action, Invariant
 from modelcheck.model.proof import Proof
-from modelcheck.model.rank import Condition, Ranking, Reliable
+from modelcheck.model.rank import Ranking, RankObligation, Reliable
 from modelcheck.model.values import State
 from modelcheck.solver.counterexample import (
     LARGER_CAPACITIES,
@@ -23,11 +23,11 @@ from modelcheck.solver.counterexample import (
 from modelcheck.solver.formulas.decode import Decoder
 from modelcheck.solver.formulas.symbols import Unsupported
 from modelcheck.solver.instances import with_capacities
-from modelcheck.solver.queries import Answer, Effort, Query, ask
+from modelcheck.solver.queries import Answer, Query, SolverEffort, ask
 from modelcheck.solver.rank.conditions import Conditions
 from modelcheck.solver.task import Task
 
-STUCK = Condition("stuck")
+STUCK = RankObligation("stuck")
 
 
 @frozen(eq=False)
@@ -59,19 +59,19 @@ class Prover:
     ranking: Ranking
     assumed: Sequence[Invariant]
     reliable: Reliable = ()
-    answers: dict[Condition, tuple[Query, Answer]] = Factory(dict)
-    needed: list[Condition] = Factory(list)
-    unreliable: dict[str, Condition | str] = Factory(dict)
+    answers: dict[RankObligation, tuple[Query, Answer]] = Factory(dict)
+    needed: list[RankObligation] = Factory(list)
+    unreliable: dict[str, RankObligation | str] = Factory(dict)
     _conditions: dict[Hashable, Conditions] = Factory(dict)
-    _examples: dict[tuple[Condition, Reliable, bool], Example | None] = Factory(dict)
+    _examples: dict[tuple[RankObligation, Reliable, bool], Example | None] = Factory(dict)
 
-    def failed_condition(self) -> Condition | None:
+    def failed_condition(self) -> RankObligation | None:
         """Run the proof and return the first unproved condition, or None. Raises Unsupported."""
         actions = self.task.proof.model.actions
         parts = len(self.ranking.parts)
         self._conditions[None] = Conditions(self.task.proof, self.ranking, self.assumed)
-        first = [Condition(each.kind, i) for i, each in enumerate(self.ranking.demands)]
-        first += [Condition("dropped", action=each.name) for each in actions]
+        first = [RankObligation(each.kind, i) for i, each in enumerate(self.ranking.demands)]
+        first += [RankObligation("dropped", action=each.name) for each in actions]
         if (unproved := self._first_unproved(first)) is not None:
             return unproved
         # Most actions lower the rank with every step, which makes the later queries few and small.
@@ -86,12 +86,12 @@ class Prover:
         if raising or self.unreliable:  # a step that helps at any level helps at the last
             for level in range(parts):
                 self._rely(level, unbounded)
-        raised = [Condition("raised", action=each) for each in raising]
+        raised = [RankObligation("raised", action=each) for each in raising]
         return self._first_unproved([*raised, STUCK])
 
     def _suspected(self, kind: Literal["kept", "raised"]) -> list[str]:
         """Return the actions but bounded faults for which a quick query leaves a condition open."""
-        conditions = {each: Condition(kind, action=each) for each in self._unbounded()}
+        conditions = {each: RankObligation(kind, action=each) for each in self._unbounded()}
         return [name for name, e in conditions.items() if self._first_unproved([e], quickly=True)]
 
     def _unbounded(self) -> list[str]:
@@ -99,22 +99,22 @@ class Prover:
         return [each.name for each in actions if each.at_most is None and not each.has_open_budget]
 
     def _first_unproved(
-        self, all_: Sequence[Condition], *, quickly: bool = False
-    ) -> Condition | None:
+        self, all_: Sequence[RankObligation], *, quickly: bool = False
+    ) -> RankObligation | None:
         """Return the first unproved condition. If there is none, record all of them as needed."""
         unproved = next((each for each in all_ if not self._is_proved(each, quickly)), None)
         if unproved is None:
             self.needed += all_
         return unproved
 
-    def _is_proved(self, condition: Condition, quickly: bool) -> bool:
+    def _is_proved(self, condition: RankObligation, quickly: bool) -> bool:
         query = self._conditions[None].query(condition, self.reliable)
         if query is None:
             self.answers.pop(condition, None)
             return True
         self.task.on_progress(f"{self.ranking.name}: {query.about}")
         # Some queries are expected to fail, which a small instance shows sooner than the solver.
-        answer = ask(query, evolve(self.task.settings, effort=Effort.BOUNDED))
+        answer = ask(query, evolve(self.task.settings, effort=SolverEffort.BOUNDED))
         if answer.status == "unknown" and not quickly and self.example(condition) is None:
             answer = ask(query, self.task.settings)
         self.answers[condition] = query, answer
@@ -138,15 +138,15 @@ class Prover:
 
     def _why_unreliable(
         self, action: Action, level: int, keeping: Sequence[str]
-    ) -> Condition | str | None:
+    ) -> RankObligation | str | None:
         assert action.fairness is not None
         fair = action.name
         sharing = [each for each in self.task.proof.model.actions if each.name in action.fair_with]
-        in_vain = Condition("in vain", fair=fair, level=level)
+        in_vain = RankObligation("in vain", fair=fair, level=level)
         is_strong = action.fairness.strong and all(map(self._has_finitely_many_instances, sharing))
         if is_strong and self._first_unproved([in_vain]) is None:
             return None
-        steps = [Condition("disabled", 0, each, fair, level) for each in keeping]
+        steps = [RankObligation("disabled", 0, each, fair, level) for each in keeping]
         return self._first_unproved(steps)
 
     def _has_finitely_many_instances(self, action: Action) -> bool:
@@ -166,7 +166,7 @@ class Prover:
         """Yield the queries on which the proof rests, with their answers."""
         return (self.answers[each] for each in self.needed if each in self.answers)
 
-    def example(self, condition: Condition) -> Example | None:
+    def example(self, condition: RankObligation) -> Example | None:
         """Find a counterexample to the condition in the smallest finite instance, or None."""
         key = condition, self.reliable, self._is_refuted(condition)
         if key not in self._examples and not self.task.settings.deadline.has_expired:
@@ -174,10 +174,10 @@ class Prover:
             self._examples[key] = next(filter(None, found), None)
         return self._examples.get(key)
 
-    def _is_refuted(self, condition: Condition) -> bool:
+    def _is_refuted(self, condition: RankObligation) -> bool:
         return condition in self.answers and self.answers[condition][1].status == "sat"
 
-    def _candidates(self, condition: Condition) -> Iterator[tuple[dict[str, int], Proof]]:
+    def _candidates(self, condition: RankObligation) -> Iterator[tuple[dict[str, int], Proof]]:
         """Yield the small instances, then instances that fit the solver's own counterexample."""
         small = list(scopes(self.task.proof, self.task.instances))
         yield from small
@@ -192,7 +192,9 @@ class Prover:
                 if instance.capacities:
                     yield sizes, with_capacities(instance, least)
 
-    def _in(self, condition: Condition, sizes: Mapping[str, int], proof: Proof) -> Example | None:
+    def _in(
+        self, condition: RankObligation, sizes: Mapping[str, int], proof: Proof
+    ) -> Example | None:
         key = (*sizes.items(), *proof.capacities)
         try:
             if key not in self._conditions:

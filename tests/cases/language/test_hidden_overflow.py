@@ -11,7 +11,7 @@ from attrs import evolve
 from modelcheck import Check, Limits, Outcome, Verdict
 from modelcheck.checking.capacities import with_enough_capacity
 from modelcheck.reference import engine as reference
-from modelcheck.results.reasons import NotWithinSteps, Undecided
+from modelcheck.results.reasons import NotWithinSteps, UndecidedReason
 from modelcheck.running.proofs import run_bounded
 from modelcheck.running.simulation import run_simulation
 from tests.differential.solver.cross_check import Agreement, cross_check
@@ -115,7 +115,7 @@ def test_a_length_is_undecided_if_a_limit_stops_the_probe(
 def test_a_bounded_search_claims_its_bound_only_after_the_probe() -> None:
     assert run_bounded(check_of("Low fails"), 4)["Fine"].reason == NotWithinSteps(4)
     huge = check_of("Low fails", jump="s.x := s.slow * 1000000000000000")
-    assert run_bounded(huge, 4)["Fine"].reason is Undecided.CAPACITY_UNKNOWN
+    assert run_bounded(huge, 4)["Fine"].reason is UndecidedReason.CAPACITY_UNKNOWN
 
 
 def test_random_runs_confirm_no_length() -> None:

@@ -17,7 +17,7 @@ from modelcheck.interpreter.frame import Evaluator, Failed, Frame
 from modelcheck.model.failure import Failure
 from modelcheck.model.model import (
     ERROR_KINDS,
-    Event,
+    EventPattern,
     Invariant,
     Linearizable,
     Liveness,
@@ -32,10 +32,10 @@ from modelcheck.native import record
 from modelcheck.native.layout import unpack
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search.prepare import AT_ONCE
-from modelcheck.native.search.stepper import Record, Stepper
+from modelcheck.native.search.stepper import Stepper, StepRecord
 from modelcheck.native.tier_up import FOR_LONG_SEARCHES
 from modelcheck.reference.safety import all_of
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from tests.fuzz.generate.stuttering import stutters
 
 from .checked import checked
@@ -227,7 +227,7 @@ class Referee:
                 hits.add("deadlock")
         return Moves(tuple(steps), tuple(counts.values()), stops, frozenset(hits))
 
-    def _step(self, state: State, instance: Instance, hits: set[str]) -> Step:
+    def _step(self, state: State, instance: ActionInstance, hits: set[str]) -> Step:
         violated, unclear = set[int](), list[tuple[int, Why | None]]()
         if instance.after is not None:
             for number, event in self._judging(instance):
@@ -255,7 +255,7 @@ class Referee:
             tuple(unclear),
         )
 
-    def _judging(self, instance: Instance) -> Iterator[tuple[int, Event | None]]:
+    def _judging(self, instance: ActionInstance) -> Iterator[tuple[int, EventPattern | None]]:
         for number, each, _ in self.of_steps:
             if each.reads_result and not instance.result:
                 continue
@@ -271,7 +271,7 @@ def _ask(holds: Evaluator, frame: Frame) -> tuple[bool | None, Failure | None]:
         return None, failed.failure
 
 
-def _step_frame(state: State, instance: Instance, event: Event | None) -> Frame:
+def _step_frame(state: State, instance: ActionInstance, event: EventPattern | None) -> Frame:
     names: dict[str, Value] = {}
     if event is not None:
         pairs = zip(event.names, instance.arguments, strict=True)
@@ -337,7 +337,10 @@ class Native:
         return Moves(tuple(steps), counts, stops, self._hits())
 
     def _step(
-        self, seen: Record, violated: frozenset[int], unclear: tuple[tuple[int, Why | None], ...]
+        self,
+        seen: StepRecord,
+        violated: frozenset[int],
+        unclear: tuple[tuple[int, Why | None], ...],
     ) -> Step:
         return Step(
             self.model.actions[seen.number].name,

@@ -16,7 +16,7 @@ from unittest import mock
 
 from attrs import frozen
 
-from modelcheck.native.ir import Function, Operand
+from modelcheck.native.ir import FunctionBuilder, Operand
 from modelcheck.native.lower import bits, program, shared_calls
 from modelcheck.native.lower.context import Compiled, Context
 from modelcheck.native.lower.program import Program
@@ -60,14 +60,14 @@ class Place:
 
 
 class Checks:
-    """What the methods of `Function` do besides."""
+    """What the methods of `FunctionBuilder` do besides."""
 
     def __init__(self, rooms: dict[str, int | str]) -> None:
         names = ("alloca", "word", "byte", "line", "load_pointer")
-        self.old = {name: getattr(Function, name) for name in names}
+        self.old = {name: getattr(FunctionBuilder, name) for name in names}
         self.rooms = rooms
 
-    def room(self, f: Function, name: str) -> int | str | None:
+    def room(self, f: FunctionBuilder, name: str) -> int | str | None:
         """The bytes behind an operand, or behind a cell of the function that `f` is pasted into."""
         if "@choice." in f.heading:
             return 1 << 62  # the caller asks first how many there are
@@ -174,7 +174,7 @@ def _program(old: Callable[..., Program], lowering: Any, *more: Any) -> Program:
         unchecked(self, base, offset, bits, code)
 
     with (
-        mock.patch.multiple(Function, **methods),
+        mock.patch.multiple(FunctionBuilder, **methods),
         mock.patch.object(shared_calls, "_compile", partial(_shared, shared_calls._compile)),
         Mutant(bits, "write_bits", lambda _: write_bits, "").applied(),
     ):

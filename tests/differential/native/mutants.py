@@ -12,7 +12,7 @@ from typing import Any
 from attrs import evolve
 
 from modelcheck.model.types import Option, Range
-from modelcheck.native.ir import Function
+from modelcheck.native.ir import FunctionBuilder
 from modelcheck.native.lower import (
     bits,
     collection_terms,
@@ -71,7 +71,7 @@ def _plus(difference: int, at: int) -> Make:
 
     def make(old: Callable[..., Any]) -> Callable[..., Any]:
         def mutated(self: Any, *a: Any) -> Any:
-            f = self if isinstance(self, Function) else self.f
+            f = self if isinstance(self, FunctionBuilder) else self.f
             changed = [f.add(x, difference) if i == at else x for i, x in enumerate(a)]
             return old(self, *changed)
 
@@ -84,7 +84,7 @@ def _more(old: Callable[..., Any]) -> Callable[..., Any]:
     """The result is one greater."""
 
     def mutated(self: Any, *a: Any) -> Any:
-        f = self if isinstance(self, Function) else self.f
+        f = self if isinstance(self, FunctionBuilder) else self.f
         return f.add(old(self, *a), 1)
 
     return mutated
@@ -151,7 +151,7 @@ def _exchanged(i: int, j: int) -> Make:
 _never_wrong = _without(values, "bail_out_if", lambda _: lambda self, wrong, happens: None)
 """Nothing that could go wrong is judged."""
 
-_second_arm = _without(Function, "select", lambda _: lambda self, c, a, b: b)
+_second_arm = _without(FunctionBuilder, "select", lambda _: lambda self, c, a, b: b)
 
 _OTHER = {"min": "max", "max": "min"}
 
@@ -276,40 +276,40 @@ def _not_cleared(old: Callable[..., Any]) -> Callable[..., Any]:
 
 MUTANTS = [
     # Arithmetic, as it is written
-    Mutant(Function, "add", _as("sub"), "large"),
-    Mutant(Function, "sub", _as("add"), "numbers"),
-    Mutant(Function, "mul", _as("add"), "around"),
-    Mutant(Function, "udiv", _more, "large"),
-    Mutant(Function, "urem", _more, "large"),
-    Mutant(Function, "and_", _as("or_"), "numbers"),
-    Mutant(Function, "or_", _as("xor"), "sets"),
-    Mutant(Function, "or_", _as("and_"), "options", "and"),
-    Mutant(Function, "xor", _as("or_"), "maps"),
-    Mutant(Function, "shl", _plus(1, 1), "options"),
-    Mutant(Function, "shl", _as("lshr"), "options", "right"),
-    Mutant(Function, "lshr", _plus(1, 1), "sets"),
-    Mutant(Function, "lshr", _as("shl"), "sets", "left"),
-    Mutant(Function, "mask", _plus(-1, 1), "numbers", "narrow"),
-    Mutant(Function, "mask", _plus(1, 1), "numbers", "wide"),
-    Mutant(Function, "widen", _of_negated, "numbers"),
-    Mutant(Function, "truth", _is_negated, "numbers"),
-    Mutant(Function, "not_", _identity(1), "numbers"),
-    Mutant(Function, "both", _as("any_of"), "numbers"),
-    Mutant(Function, "any_of", _as("both"), "numbers"),
-    Mutant(Function, "popcount", _more, "sets"),
-    Mutant(Function, "lowest_bit", _as("highest_bit"), "around"),
-    Mutant(Function, "highest_bit", _as("lowest_bit"), "around"),
-    Mutant(Function, "lowest_bit", _more, "large", "plus one"),
-    Mutant(Function, "select", _arms_swapped, "numbers"),
-    Mutant(Function, "either", _arms_swapped, "options"),
-    Mutant(Function, "choose", _arms_swapped, "large"),
-    Mutant(Function, "loop", _plus(1, 0), "sequences", "starts late"),
-    Mutant(Function, "loop", _plus(-1, 1), "sequences", "ends early"),
-    Mutant(Function, "loop", _plus(1, 1), "sequences", "ends late"),
-    Mutant(Function, "phi", _phi_first, "options"),
-    Mutant(Function, "phi_flag", _phi_flag_true, "maps"),
+    Mutant(FunctionBuilder, "add", _as("sub"), "large"),
+    Mutant(FunctionBuilder, "sub", _as("add"), "numbers"),
+    Mutant(FunctionBuilder, "mul", _as("add"), "around"),
+    Mutant(FunctionBuilder, "udiv", _more, "large"),
+    Mutant(FunctionBuilder, "urem", _more, "large"),
+    Mutant(FunctionBuilder, "and_", _as("or_"), "numbers"),
+    Mutant(FunctionBuilder, "or_", _as("xor"), "sets"),
+    Mutant(FunctionBuilder, "or_", _as("and_"), "options", "and"),
+    Mutant(FunctionBuilder, "xor", _as("or_"), "maps"),
+    Mutant(FunctionBuilder, "shl", _plus(1, 1), "options"),
+    Mutant(FunctionBuilder, "shl", _as("lshr"), "options", "right"),
+    Mutant(FunctionBuilder, "lshr", _plus(1, 1), "sets"),
+    Mutant(FunctionBuilder, "lshr", _as("shl"), "sets", "left"),
+    Mutant(FunctionBuilder, "mask", _plus(-1, 1), "numbers", "narrow"),
+    Mutant(FunctionBuilder, "mask", _plus(1, 1), "numbers", "wide"),
+    Mutant(FunctionBuilder, "widen", _of_negated, "numbers"),
+    Mutant(FunctionBuilder, "truth", _is_negated, "numbers"),
+    Mutant(FunctionBuilder, "not_", _identity(1), "numbers"),
+    Mutant(FunctionBuilder, "both", _as("any_of"), "numbers"),
+    Mutant(FunctionBuilder, "any_of", _as("both"), "numbers"),
+    Mutant(FunctionBuilder, "popcount", _more, "sets"),
+    Mutant(FunctionBuilder, "lowest_bit", _as("highest_bit"), "around"),
+    Mutant(FunctionBuilder, "highest_bit", _as("lowest_bit"), "around"),
+    Mutant(FunctionBuilder, "lowest_bit", _more, "large", "plus one"),
+    Mutant(FunctionBuilder, "select", _arms_swapped, "numbers"),
+    Mutant(FunctionBuilder, "either", _arms_swapped, "options"),
+    Mutant(FunctionBuilder, "choose", _arms_swapped, "large"),
+    Mutant(FunctionBuilder, "loop", _plus(1, 0), "sequences", "starts late"),
+    Mutant(FunctionBuilder, "loop", _plus(-1, 1), "sequences", "ends early"),
+    Mutant(FunctionBuilder, "loop", _plus(1, 1), "sequences", "ends late"),
+    Mutant(FunctionBuilder, "phi", _phi_first, "options"),
+    Mutant(FunctionBuilder, "phi_flag", _phi_flag_true, "maps"),
     *(
-        Mutant(Function, "icmp", _predicate(wrong, right), by, f"{right} as {wrong}")
+        Mutant(FunctionBuilder, "icmp", _predicate(wrong, right), by, f"{right} as {wrong}")
         for right, wrong, by in (
             ("eq", "ne", "around"), ("ne", "eq", "numbers"), ("slt", "sle", "rest"),
             ("slt", "sgt", "around"), ("sle", "slt", "numbers"), ("sgt", "sge", "numbers"),

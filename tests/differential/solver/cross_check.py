@@ -16,7 +16,7 @@ from modelcheck.model.proof import Proof
 from modelcheck.proving import bounded as bounding
 from modelcheck.results.outcome import VIOLATED, Outcome, PropertyResult, Verdict
 from modelcheck.results.proof import ProofResult, ProofVerdict
-from modelcheck.results.reasons import Evaluated, NoFormula, Stopped, Undecided, Where
+from modelcheck.results.reasons import Evaluated, NoFormula, Stopped, UndecidedReason, Where
 from modelcheck.solver import bounded
 from modelcheck.solver.bounded import Bounded
 from modelcheck.solver.formulas.symbols import Unsupported
@@ -171,7 +171,7 @@ def _looked(outcome: Outcome, each: PropertyResult) -> int:
     # The last level was not expanded; where something stopped the search within a level, the one
     # before it may not have been either.
     last = outcome.stats.depth - 1
-    by_runs = any(result.reason is Undecided.DECIDED_BY_RUNS for result in outcome.results)
+    by_runs = any(result.reason is UndecidedReason.DECIDED_BY_RUNS for result in outcome.results)
     if by_runs or any(limit.reason is not StopReason.DEPTH for limit in outcome.limits):
         last -= 2
     return last - 1 if each.kind == "deadlock" or each.kind in ERROR_KINDS else last

@@ -13,7 +13,7 @@ from modelcheck.model.constant import constant
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
 from modelcheck.model.terms import Equal, Read
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.lower import pruning
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import initial_order
@@ -42,7 +42,7 @@ DISTINCT = "forall a in Node, b in Node: a.place == b.place implies a == b"
 
 def tried(check: Check, *, symmetry: bool = True) -> int:
     """Return the number of candidates that the search has looked at."""
-    initial = Run(check, SearchOptions(symmetry=symmetry)).explored.initial
+    initial = NativeRun(check, SearchOptions(symmetry=symmetry)).explored.initial
     assert initial is not None
     return int(initial.c.tried)
 
@@ -85,7 +85,7 @@ def test_a_variable_with_too_many_values_ends_the_comparisons(
 ) -> None:
     monkeypatch.setattr(initial_order, "_MOST_RENAMINGS", most)
     body = "state\n  s\n    token: Node in Node\n  each Node\n    up: bool in bool\n"
-    run = Run(check_of(body + "action a\n  s.token := s.token", 3))
+    run = NativeRun(check_of(body + "action a\n  s.token := s.token", 3))
     assert (run.stats.distinct, run.store.workers[0].c.generated) == (24, expected)
 
 
@@ -104,7 +104,7 @@ def test_an_init_that_names_a_member_is_not_symmetric() -> None:
     check = check_of("state\n  s\n    token: Node in Node\naction a\n  s.token := s.token", 3)
     (token,) = check.model.variables
     last = Equal(Read(token, type=token.type), constant(token.type, 2))
-    assert Run(evolve(check, model=evolve(check.model, init=(last,)))).store.inserted == 1
+    assert NativeRun(evolve(check, model=evolve(check.model, init=(last,)))).store.inserted == 1
 
 
 HIDDEN = """

@@ -10,7 +10,7 @@ import pytest
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import ErrorKind
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.lower import claims
 from tests.markers import nightly_after
 from tests.outcomes import NEVER, compare
@@ -124,13 +124,13 @@ def test_errors_that_hide_each_other_are_all_found(burst: str) -> None:
 def test_a_search_that_must_be_repeated_without_symmetry_ends_at_the_error(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    depths, check_order = list[int](), Run.check_order
+    depths, check_order = list[int](), NativeRun.check_order
 
-    def noting(run: Run, kinds: Collection[ErrorKind]) -> None:
+    def noting(run: NativeRun, kinds: Collection[ErrorKind]) -> None:
         depths.append(run.stats.depth)
         check_order(run, kinds)
 
-    monkeypatch.setattr(Run, "check_order", noting)
+    monkeypatch.setattr(NativeRun, "check_order", noting)
     text = ERRORS.replace("    logs: Logs = []", "    logs: Logs = []\n    ticks: 0..20 = 0")
     burst = "for k in Node\n    k.many += 1\n    k.log += true"
     tick = "action tick\n  when s.ticks < 20\n  s.ticks += 1"

@@ -14,7 +14,7 @@ from modelcheck.interpreter.frame import Failed, Frame
 from modelcheck.model.model import Check, Invariant, Reachable, StepProperty
 from modelcheck.model.terms import Term
 from modelcheck.model.values import State
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 
 from .stuttering import stutters
 
@@ -107,7 +107,7 @@ class _Search:
             return False
         return self._ask((self.model.stops,), Frame(state, {}), "", steps) is not False
 
-    def _step(self, state: State, instance: Instance, steps: int) -> None:
+    def _step(self, state: State, instance: ActionInstance, steps: int) -> None:
         for each in self.model.properties:
             if not isinstance(each, StepProperty) or (each.reads_result and not instance.result):
                 continue

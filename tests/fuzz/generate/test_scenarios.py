@@ -8,7 +8,7 @@ from modelcheck.diagnose.scenarios import run_scenarios
 from modelcheck.model.model import Model
 from modelcheck.model.types import Bool, Range, Sort
 from modelcheck.model.values import show
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.results.scenario import Cause
 
 from .generated import MAIN
@@ -18,7 +18,7 @@ from .population import model
 SEEDS = range(1, 13)
 
 
-def written(step: Instance) -> str:
+def written(step: ActionInstance) -> str:
     """The step as a scenario writes it, with `_` for each composite argument."""
     arguments = [
         show(binder.type, value) if isinstance(binder.type, Bool | Range | Sort) else "_"

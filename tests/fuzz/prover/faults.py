@@ -22,7 +22,7 @@ def maps_compared_outside_their_keys() -> Iterator[None]:
     """The equations that define an initial state and a next state compare maps at all integers."""
     shapes = symbols.shapes
 
-    def without_bounds(*arguments: Any) -> list[symbols.Shape]:
+    def without_bounds(*arguments: Any) -> list[symbols.ValueShape]:
         return [each._replace(typed=True) for each in shapes(*arguments)]
 
     def same(left: symbols.Sym, right: symbols.Sym) -> Any:

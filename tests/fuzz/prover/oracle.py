@@ -17,7 +17,7 @@ from modelcheck.model.proof import NO_RUNTIME_ERRORS
 from modelcheck.model.settings import Settings
 from modelcheck.model.values import State
 from modelcheck.reference.search import explore
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 from modelcheck.reference.verdicts import Case, find_all
 from modelcheck.results.outcome import VIOLATED
 
@@ -39,7 +39,7 @@ class _Watched(Semantics):
         super().__init__(model)
         self.failures: list[Failure] = []
 
-    def successors(self, state: State) -> Iterator[Instance]:
+    def successors(self, state: State) -> Iterator[ActionInstance]:
         for step in super().successors(state):
             if step.failure is not None:
                 self.failures.append(step.failure)

@@ -13,7 +13,7 @@ from modelcheck import SpecError
 from modelcheck.checking import search as engines
 from modelcheck.loading import loader
 from modelcheck.model.model import Check
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.lower.program import lower
 from modelcheck.native.search import prepare
 from modelcheck.native.tier_up import FOR_LONG_SEARCHES
@@ -178,9 +178,9 @@ def tier(protocol: Protocol) -> tuple[int, int]:
 
 def by_tool(protocol: Protocol, engine: str) -> Result:
     """What the tool finds. Raises SpecError."""
-    runs: list[Run] = []
+    runs: list[NativeRun] = []
 
-    class Kept(Run):
+    class Kept(NativeRun):
         def __init__(self, *args: Any) -> None:
             super().__init__(*args)
             runs.append(self)
@@ -189,7 +189,7 @@ def by_tool(protocol: Protocol, engine: str) -> Result:
     code = patch.multiple(
         prepare, AT_ONCE=level, lower=lambda m, _, sorts: lower(m, written, sorts)
     )
-    with checked(), code, patch.object(engines, "Run", Kept):
+    with checked(), code, patch.object(engines, "NativeRun", Kept):
         outcome = plain_search(_check(protocol.model()), keep_going=True, engine=engine, threads=1)
     words = {Verdict.HOLDS: "holds", Verdict.UNDECIDED: "undecided"}
     found = {each.name: (words.get(each.verdict, "fails"), each.steps) for each in outcome.results}

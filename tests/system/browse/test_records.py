@@ -9,7 +9,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from modelcheck.browse.site import Site
+from modelcheck.browse.site import Website
 from tests.command import run
 
 from .stock import STOCK, data_of, statuses
@@ -80,7 +80,7 @@ def stock(recorded: Path, here: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def served(route: str, **keys: str):
-    site = Site([], lambda _: pytest.fail("a search"), [Path(RECORD)])
+    site = Website([], lambda _: pytest.fail("a search"), [Path(RECORD)])
     return site.answer(route, urlencode(keys))
 
 

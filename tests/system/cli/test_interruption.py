@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 import z3
 
-from modelcheck.commands.interruption import Interruption
+from modelcheck.commands.interruption import StopSignals
 from modelcheck.commands.terminal import progress
 from modelcheck.results.outcome import PropertyResult, Verdict
 from modelcheck.results.progress import Snapshot
@@ -249,7 +249,7 @@ def test_a_document_that_is_being_written_is_finished(here: Path) -> None:
 def test_a_question_is_answered_as_far_as_the_search_went(here: Path) -> None:
     # The search must get to poll, however long a busy machine takes to compile it.
     call = ("why-not", "long.model", "all", "never")
-    out = at(here, "SIGINT", "checking.nearest_enabled.Run", *call, patience=100)
+    out = at(here, "SIGINT", "checking.nearest_enabled.NativeRun", *call, patience=100)
     assert (
         "never cannot be taken in any visited state: a limit stopped the search (an interr" in out
     )
@@ -357,7 +357,7 @@ def test_an_interruption_that_meets_a_destructor_is_not_lost() -> None:
             signal.raise_signal(signal.SIGTERM)
             time.sleep(60)
 
-    with pytest.raises(KeyboardInterrupt), Interruption().listening():
+    with pytest.raises(KeyboardInterrupt), StopSignals().listening():
         Slow()
         time.sleep(60)
 
@@ -373,7 +373,7 @@ def test_an_object_whose_construction_was_interrupted_is_dropped_silently(
     monkeypatch.setattr(sys, "unraisablehook", lambda lost: reported.append(repr(lost.exc_value)))
     # The destructor of a context reads an attribute that is set after this call.
     monkeypatch.setattr(z3.z3, "Z3_mk_context_rc", interrupted)
-    with suppress(KeyboardInterrupt), Interruption().listening():
+    with suppress(KeyboardInterrupt), StopSignals().listening():
         z3.Context()
     gc.collect()
     assert reported == []
@@ -388,6 +388,6 @@ def test_without_an_interruption_an_error_in_a_destructor_is_reported(
 
     reported: list[str] = []
     monkeypatch.setattr(sys, "unraisablehook", lambda lost: reported.append(str(lost.exc_value)))
-    with Interruption().listening():
+    with StopSignals().listening():
         Broken()
     assert reported == ["missing"]

@@ -11,7 +11,7 @@ from modelcheck.conformance.drive.adapters.python_names import method_names
 from modelcheck.model.model import Model
 from modelcheck.model.plain import plain
 from modelcheck.model.values import key_positions, show
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 
 _MOST_OWN_STEPS = 20
 """The steps that the system takes by itself after one request."""
@@ -46,10 +46,10 @@ def filled_in(skeleton: type, model: Model, logs: list[list[dict[str, Any]]]) ->
         def observe(self) -> dict[str, object]:
             return dict(_public_values(model, self._state))
 
-        def _steps(self, action: str) -> Iterator[Instance]:
+        def _steps(self, action: str) -> Iterator[ActionInstance]:
             return (e for e in semantics.steps_of(action, self._state) if e.after is not None)
 
-        def _take(self, step: Instance) -> None:
+        def _take(self, step: ActionInstance) -> None:
             self._state = step.after
             after = {name: value for name, value in self.observe().items() if _fits_a_log(value)}
             event = {"step": step.action.name, "args": _arguments(step), "after": after}
@@ -85,7 +85,7 @@ def _fits_a_log(value: object) -> bool:
     return not (isinstance(value, Mapping) and any(isinstance(key, Record) for key in value))
 
 
-def _arguments(step: Instance) -> dict[str, object]:
+def _arguments(step: ActionInstance) -> dict[str, object]:
     pairs = zip(step.action.binders, step.arguments, strict=True)
     return {binder.name: plain(binder.type, value) for binder, value in pairs}
 

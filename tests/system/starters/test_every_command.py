@@ -19,7 +19,7 @@ import pytest
 from attrs import frozen
 
 import modelcheck
-from modelcheck.browse.site import Site
+from modelcheck.browse.site import Website
 from modelcheck.commands.new import STARTERS
 from modelcheck.conformance.drive import driver
 from modelcheck.loading import shipped
@@ -79,7 +79,7 @@ def test_trace_and_why_not(starter: Starter) -> None:
 
 
 def test_browse(starter: Starter) -> None:
-    site = Site([starter.path], plain_search)
+    site = Website([starter.path], plain_search)
     name = shipped.called(starter.path.as_posix())
     for keys in ({"check": starter.broken}, {"check": "correct", "then": ""}):
         page = site.answer("run", urlencode({"file": name, **keys}))

@@ -12,7 +12,7 @@ from modelcheck.auditing.mutation import searcher, targets
 from modelcheck.auditing.mutation.mutants import Mutation
 from modelcheck.auditing.mutation.result import LargerViolation, MutantResult, MutantVerdict
 from modelcheck.auditing.mutation.searcher import MutantSearcher
-from modelcheck.auditing.mutation.trials import Effort, Trial
+from modelcheck.auditing.mutation.trials import MutantEffort, Trial
 from modelcheck.auditing.report.json_output import record
 from modelcheck.auditing.result import Section
 from modelcheck.checking.allowance import Allowance
@@ -109,7 +109,8 @@ def test_a_mutant_that_may_show_a_check_too_small_is_not_clean(monkeypatch, thor
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("given_up", "verdict"), [({Effort.BOUNDED}, "findings"), (set(Effort), "undecided")]
+    ("given_up", "verdict"),
+    [({MutantEffort.BOUNDED}, "findings"), (set(MutantEffort), "undecided")],
 )
 def test_an_action_that_may_be_unspecified_is_no_pass(monkeypatch, given_up, verdict):
     trial = MutantSearcher.trial

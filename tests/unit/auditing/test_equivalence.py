@@ -10,7 +10,7 @@ from modelcheck.auditing.mutation import equivalence
 from modelcheck.auditing.mutation.mutants import mutants_of
 from modelcheck.auditing.mutation.searcher import MutantSearcher
 from modelcheck.auditing.mutation.separation import separated
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from tests.loading import load
 
 from .models import TANK
@@ -53,7 +53,7 @@ def equivalent_mutants() -> list[tuple[int, str]]:
     parts = separated(file.resolved.module.file)
     mutants = mutants_of(parts, file["only"].model)
     searcher = MutantSearcher(file, parts, mutants, 1000, lambda: False)
-    target = Target("only", frozenset(), states=100)
+    target = MutationTarget("only", frozenset(), states=100)
     return [
         (e.line, e.description) for i, e in enumerate(mutants) if searcher.is_equivalent(i, target)
     ]
@@ -83,7 +83,7 @@ def test_a_worker_lists_the_states_of_a_check_only_once(monkeypatch):
     parts = separated(file.resolved.module.file)
     mutants = mutants_of(parts, file["small"].model)
     searcher = MutantSearcher(file, parts, mutants, 1000, lambda: False)
-    target = Target("small", frozenset(), states=3)
+    target = MutationTarget("small", frozenset(), states=3)
     for index in (0, 1):
         searcher.is_equivalent(index, copy(target))  # a worker gets a copy with each task
     assert len(listed) == 1

@@ -10,7 +10,7 @@ import modelcheck
 from modelcheck.auditing.findings.weak_properties import weak_properties
 from modelcheck.auditing.mutation.mutants import Mutation, constant_mutants
 from modelcheck.auditing.mutation.separation import separated
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.model.stopping import OutOfTime
 from tests.loading import load
@@ -167,7 +167,7 @@ EVENTUALLY = "\nliveness Runs\n  forall j in Job: j in server.seen ~> server.run
 )
 def test_a_strengthening_that_follows_from_the_invariants_is_no_finding(text, weak):
     file = load(text)
-    target = Target.of(plain_search(file["small"], engine="reference"), {})
+    target = MutationTarget.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties(Searcher(file, lambda: False), [target])
     assert ([each.subject for each in found], undecided) == (weak, [])
 
@@ -178,7 +178,7 @@ def test_a_strengthening_is_undecided_if_the_time_ends_before_the_solver_answers
 
     monkeypatch.setattr("modelcheck.solver.implication.follows", out_of_time)
     file = load(JOBS)
-    target = Target.of(plain_search(file["small"], engine="reference"), {})
+    target = MutationTarget.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties(Searcher(file, lambda: False), [target])
     assert (found, [each.subject for each in undecided]) == ([], ["DoneWasRun"])
 
@@ -202,6 +202,6 @@ invariant Few
 check small
   expect holds
 """)
-    target = Target.of(plain_search(file["small"], engine="reference"), {})
+    target = MutationTarget.of(plain_search(file["small"], engine="reference"), {})
     found, _ = weak_properties(Searcher(file, lambda: False), [target])
     assert [each.primary.span.text for each in found] == ["7"]

@@ -6,7 +6,7 @@ import pytest
 from attrs import evolve
 
 from modelcheck.auditing.findings import weak_properties
-from modelcheck.auditing.mutation.trials import Target
+from modelcheck.auditing.mutation.trials import MutationTarget
 from modelcheck.auditing.searcher import Searcher
 from modelcheck.model.limits import Limits
 from tests.loading import load
@@ -85,7 +85,7 @@ def reported(text: str, id: str, *checks: str) -> list[str]:
 )
 def test_an_alternative_that_is_never_needed_is_reported(declaration, expected):
     file = load(JOB.format(property=declaration))
-    target = Target.of(plain_search(file["small"], engine="reference"), {})
+    target = MutationTarget.of(plain_search(file["small"], engine="reference"), {})
     found, undecided = weak_properties.weak_properties(Searcher(file, lambda: False), [target])
     assert ([each.primary.span.text for each in found], undecided) == (expected, [])
 

@@ -9,7 +9,7 @@ import pytest
 
 from modelcheck.browse.hints import hints
 from modelcheck.browse.outline import outline
-from modelcheck.browse.site import Site
+from modelcheck.browse.site import Website
 from modelcheck.loading import loader, shipped
 from modelcheck.loading.settings import read_line, read_options
 from modelcheck.model.model import ExpectHolds
@@ -22,7 +22,7 @@ from tests.searching import plain_search
 def test_the_list_of_files_loads_no_file(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(loader, "load_file")
     monkeypatch.delattr(loader, "load_source")
-    page = Site(shipped.protocols(), plain_search).answer("", "")
+    page = Website(shipped.protocols(), plain_search).answer("", "")
     assert "fencing/fenced_leader" in page and "read_before_fence" in page
 
 
@@ -43,7 +43,7 @@ def test_a_missing_file_is_listed_with_its_error(tmp_path: Path) -> None:
 def test_a_page_has_the_settings_of_the_command_line(definitions: list[tuple[str, str]]) -> None:
     name, settings = "fencing/fenced_leader", Settings.from_text(definitions)
     query = urlencode({"file": name, "check": "fenced", "set": str(settings), "then": ""})
-    page = Site(shipped.protocols(), plain_search).answer("run", query)
+    page = Website(shipped.protocols(), plain_search).answer("run", query)
     assert str(loader.load(name).instance("fenced", settings).model.settings) in page
 
 

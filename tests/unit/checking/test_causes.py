@@ -16,7 +16,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.native.options import SearchOptions
 from modelcheck.results.outcome import Verdict
 from modelcheck.results.progress import STATES_OF_A_FAILED_CHECK
-from modelcheck.results.reasons import Undecided
+from modelcheck.results.reasons import UndecidedReason
 from modelcheck.running.causes import cause_search
 from modelcheck.running.options import CheckOptions
 from modelcheck.running.search import ENGINES
@@ -82,7 +82,7 @@ def test_a_failed_search_ends_with_the_level_that_makes_it_large() -> None:
         assert outcome["Early"].trace is not None
         others = [each for each in outcome.results if each.name != "Early"]
         assert {(e.verdict, e.reason) for e in others} == {
-            (Verdict.UNDECIDED, Undecided.CHECK_FAILED)
+            (Verdict.UNDECIDED, UndecidedReason.CHECK_FAILED)
         }
     assert outcomes[0].stats == outcomes[1].stats
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from modelcheck.commands.interruption import Interruption, TimeUp
+from modelcheck.commands.interruption import StopSignals, TimeUp
 from modelcheck.model.deadline import Deadline
 from modelcheck.model.limits import INTERRUPTION, Stop, StopReason
 from modelcheck.model.stopping import OutOfTime
@@ -90,7 +90,7 @@ def test_the_compiler_stops_at_its_deadline(clock: FakeClock) -> None:
 
 
 def test_an_item_ends_without_ending_the_command(clock: FakeClock) -> None:
-    interruption = Interruption(clock)
+    interruption = StopSignals(clock)
     interruption.start_item(3)
     assert not interruption.item_is_over()
     clock.now += 3
@@ -100,7 +100,7 @@ def test_an_item_ends_without_ending_the_command(clock: FakeClock) -> None:
 
 
 def test_the_limit_of_the_command_ends_every_item(clock: FakeClock) -> None:
-    interruption = Interruption(clock)
+    interruption = StopSignals(clock)
     with pytest.raises(TimeUp), interruption.within(10):
         interruption.start_item(60)
         assert interruption.deadline.within(60).remaining() == 10

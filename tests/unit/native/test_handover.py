@@ -116,7 +116,9 @@ def test_only_an_interrupted_search_cancels_its_compiler(monkeypatch: pytest.Mon
     def interrupt(*_: object) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("modelcheck.native.search.breadth_first.Search._advance", interrupt)
+    monkeypatch.setattr(
+        "modelcheck.native.search.breadth_first.BreadthFirstSearch._advance", interrupt
+    )
     with pytest.raises(KeyboardInterrupt):
         plain_search(check)
     assert kept == [True, True, False]

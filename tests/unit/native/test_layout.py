@@ -28,7 +28,7 @@ from modelcheck.native.layout import (
     WIDEST_BIT_SET,
     WORD,
     Entry,
-    Layout,
+    StateLayout,
     Unsupported,
     contains_sequence,
     is_bit_set,
@@ -213,7 +213,7 @@ def test_parts_may_lie_across_words(bits):
 # --- states ------------------------------------------------------------------------
 
 
-def _of_sizes(*sizes: int) -> Layout:
+def _of_sizes(*sizes: int) -> StateLayout:
     """The layout of variables of so many bits each."""
     lines = "\n".join(f"    v{i}: {_of_bits(size)}" for i, size in enumerate(sizes))
     keys = "\n".join(f"type K{size} = 1..{size}" for size in sorted(set(sizes)))
@@ -278,7 +278,7 @@ def test_members_of_a_group_and_counters_are_in_a_state():
     _lies_apart(layout)
 
 
-def _lies_apart(layout: Layout) -> None:
+def _lies_apart(layout: StateLayout) -> None:
     """Entries do not overlap, and lie within the words."""
 
     def end(entry: Entry) -> int:

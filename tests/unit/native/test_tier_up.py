@@ -15,7 +15,7 @@ from modelcheck.loading import loader
 from modelcheck.model.model import Check
 from modelcheck.native import threads, tier_up
 from modelcheck.native.budget import current_budget
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.passes import passes
 from modelcheck.native.search.prepare import prepare
 from modelcheck.native.symmetry import symmetry_of
@@ -96,16 +96,16 @@ def test_what_is_found_does_not_depend_on_the_code(
     file: str, name: str, sizes: dict[str, int], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     check = modelcheck.load(file).instance(name, sizes)
-    first = Run(check)
+    first = NativeRun(check)
     assert not first.prepared.program.is_final
     changed = change_over_early(monkeypatch)
-    second = Run(check)
+    second = NativeRun(check)
     assert changed == ["search"]
     assert second.explored.counts == first.explored.counts
     assert second.explored.first_hit == first.explored.first_hit
     later = prepare(check.model, None, symmetry_of(check.model)).program
     assert later.native is not later.first, "the next search begins with the better code"
-    assert Run(check).explored.counts == first.explored.counts
+    assert NativeRun(check).explored.counts == first.explored.counts
 
 
 @pytest.mark.nightly

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from modelcheck.model.model import (
-    Event,
+    EventPattern,
     Invariant,
     Liveness,
     Model,
@@ -177,7 +177,9 @@ def fenced_leader(
     x, y = name("a", node), name("b", node)
     properties = (
         StepProperty(
-            "NoLostUpdate", (Event("accept", ("w",)),), (eq(sent_value, plus(read(stored), 1)),)
+            "NoLostUpdate",
+            (EventPattern("accept", ("w",)),),
+            (eq(sent_value, plus(read(stored), 1)),),
         ),
         StepProperty(
             "FenceNeverFalls", None, (Compare(">=", (Next(read(fence)),), (read(fence),)),)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from modelcheck.model.model import (
     AlwaysPossible,
-    Event,
+    EventPattern,
     ExpectHolds,
     ExpectProperty,
     Invariant,
@@ -14,7 +14,7 @@ from modelcheck.model.model import (
     StepProperty,
 )
 from modelcheck.model.statements import ReturnOperation
-from modelcheck.model.terms import Compare, Forall, Implies, Next, Result
+from modelcheck.model.terms import Compare, Forall, Implies, Next, OperationResult
 from modelcheck.model.types import INT
 from modelcheck.results.outcome import Verdict
 
@@ -34,9 +34,9 @@ def climber():
 def test_a_step_property_on_an_action_binds_its_arguments():
     b, x = climber()
     rises = StepProperty(
-        "Rises", (Event("up", ("d",)),), (eq(Next(read(x)), plus(read(x), name("d"))),)
+        "Rises", (EventPattern("up", ("d",)),), (eq(Next(read(x)), plus(read(x), name("d"))),)
     )
-    slow = StepProperty("Slow", (Event("up", ("d",)),), (less(name("d"), 2),))
+    slow = StepProperty("Slow", (EventPattern("up", ("d",)),), (less(name("d"), 2),))
     outcome = run(b.model(rises, slow, stops=lit(True)))
     assert outcome["Rises"].verdict is Verdict.HOLDS and outcome["Rises"].triggered
     assert outcome["Slow"].steps == 1
@@ -58,10 +58,12 @@ def test_a_property_of_the_result_is_for_steps_that_return():
     x = b.number("x", 0, 1)
     b.action("ask", when(eq(read(x), 0)), put(x, 1))
     b.action("answer", when(eq(read(x), 1)), put(x, 0), ReturnOperation(lit(7), lit(0)))
-    every = (Event("ask", ()), Event("answer", ()))
-    seven = StepProperty("Seven", every, (eq(Result(type=INT), 7),), reads_result=True)
-    eight = StepProperty("Eight", None, (eq(Result(type=INT), 8),), reads_result=True)
-    never = StepProperty("Never", (Event("ask", ()),), (eq(Result(type=INT), 8),), True)
+    every = (EventPattern("ask", ()), EventPattern("answer", ()))
+    seven = StepProperty("Seven", every, (eq(OperationResult(type=INT), 7),), reads_result=True)
+    eight = StepProperty("Eight", None, (eq(OperationResult(type=INT), 8),), reads_result=True)
+    never = StepProperty(
+        "Never", (EventPattern("ask", ()),), (eq(OperationResult(type=INT), 8),), True
+    )
     outcome = run(b.model(seven, eight, never))
     assert outcome["Seven"].verdict is Verdict.HOLDS
     assert outcome["Eight"].steps == 2
@@ -113,7 +115,9 @@ def test_one_line_that_says_something_is_enough():
 def test_an_event_that_never_happens_is_vacuous():
     b, _ = climber()
     b.action("fly", when(lit(False)))
-    outcome = run(b.model(StepProperty("P", (Event("fly", ()),), (lit(True),)), stops=lit(True)))
+    outcome = run(
+        b.model(StepProperty("P", (EventPattern("fly", ()),), (lit(True),)), stops=lit(True))
+    )
     assert outcome["P"].verdict is Verdict.HOLDS and not outcome["P"].triggered
 
 

@@ -8,8 +8,8 @@ from itertools import pairwise
 import pytest
 
 from modelcheck.reference.shortest import shortest_path
-from modelcheck.reference.targets import Target, Targets
-from modelcheck.results.graph import NOT_TAKEN, Edge, Graph
+from modelcheck.reference.targets import Targets, TraceTarget
+from modelcheck.results.graph import NOT_TAKEN, Edge, StateGraph
 from modelcheck.results.trace import Process
 
 PROCESSES = [Process("a"), Process("b"), Process("b", 1)]
@@ -22,12 +22,12 @@ def edge(chance: random.Random, target: int) -> Edge:
     return Edge(action, (chance.randrange(2),), FAULTS[action], process, target)
 
 
-def random_graph(chance: random.Random) -> Graph:
+def random_graph(chance: random.Random) -> StateGraph:
     """A graph with all states reachable, numbered breadth first; steps are told apart by name."""
     width = chance.randint(1, 4)
     names = list(range(100))
     chance.shuffle(names)  # so that the order of discovery is not that of the values
-    graph = Graph()
+    graph = StateGraph()
     for depth in range(chance.randint(2, 6)):
         below = [s for s, d in enumerate(graph.depths) if d == depth - 1]
         for _ in range(chance.randint(1, width)):
@@ -48,7 +48,9 @@ def random_graph(chance: random.Random) -> Graph:
     return graph
 
 
-def all_shortest(graph: Graph, targets: Targets) -> list[tuple[tuple[int, ...], tuple[Edge, ...]]]:
+def all_shortest(
+    graph: StateGraph, targets: Targets
+) -> list[tuple[tuple[int, ...], tuple[Edge, ...]]]:
     """Every shortest path to a target, by walking everything."""
     found = []
 
@@ -69,7 +71,7 @@ def all_shortest(graph: Graph, targets: Targets) -> list[tuple[tuple[int, ...], 
     return found
 
 
-def rank(graph: Graph, path: tuple[tuple[int, ...], tuple[Edge, ...]]) -> tuple:
+def rank(graph: StateGraph, path: tuple[tuple[int, ...], tuple[Edge, ...]]) -> tuple:
     states, edges = path
     changes = sum(a.process != b.process for a, b in pairwise(edges))
     faults = sum(each.fault for each in edges)
@@ -90,7 +92,7 @@ def test_the_trace_is_the_least_of_all_shortest_ones(seed):
             step = chance.choice(graph.edges[state])
         elif kind == "not taken":
             step = edge(chance, NOT_TAKEN)._replace(arguments=(7,))
-        targets.add(graph.depths[state], Target(state, step))
+        targets.add(graph.depths[state], TraceTarget(state, step))
     path = shortest_path(graph, targets)
     best = min(all_shortest(graph, targets), key=lambda each: rank(graph, each))
     assert len(path.edges) == targets.steps

@@ -45,12 +45,12 @@ from modelcheck.model.terms import (
     Multiplicity,
     Next,
     Not,
+    OperationResult,
     Or,
     Present,
     Read,
     Replace,
     Rest,
-    Result,
     SeqOf,
     SetOf,
     Size,
@@ -228,7 +228,7 @@ UNDEFINED = {
     "key 4 is outside 1..3": Lookup(squares(), lit(4), type=INT),
     "`div` by 0": div(1, 0),
     "`mod` by -2": mod(1, -2),
-    "`result` of a step that returns nothing": Result(type=INT),
+    "`result` of a step that returns nothing": OperationResult(type=INT),
 }
 
 
@@ -275,7 +275,7 @@ def test_next_reads_the_state_after_and_keeps_the_names():
 
 
 def test_result_is_what_the_step_returned():
-    assert value_of(Result(type=INT), result=(7,)) == 7
+    assert value_of(OperationResult(type=INT), result=(7,)) == 7
 
 
 def test_an_index_that_is_no_member_is_undefined():

@@ -8,7 +8,7 @@ from modelcheck.model.model import Model
 from modelcheck.model.statements import Choice, Effect, Invoke, Lose, Repeat, ReturnOperation
 from modelcheck.model.terms import BagOf, Make, MapOf, Number, SeqOf, SetOf
 from modelcheck.model.types import Bag, Field, Form, Map, Range, Seq, Set, Union
-from modelcheck.reference.semantics import Instance, Semantics
+from modelcheck.reference.semantics import ActionInstance, Semantics
 
 from .build import (
     NODE,
@@ -55,7 +55,7 @@ class Places:
         self.b.action("act", *body)
         return self.b.model()
 
-    def step(self, *body) -> Instance:
+    def step(self, *body) -> ActionInstance:
         semantics = Semantics(self.model(*body))
         ((state, _),) = semantics.initial_states()
         (instance,) = semantics.successors(state)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from modelcheck.model.model import (
     Action,
     Check,
-    Event,
+    EventPattern,
     ExpectProperty,
     Initial,
     Model,
@@ -123,7 +123,7 @@ ACTIONS |= {name: _write_action(name) for name in ("accept", "refuse")}
 _TEXT = "w.value == store.value + 1"
 NO_LOST_UPDATE = StepProperty(
     "NoLostUpdate",
-    (Event("accept", ("w",)),),
+    (EventPattern("accept", ("w",)),),
     (
         Equal(
             Get(Name("w", type=WRITE), "value", type=VALUE, span=span("w.value")),

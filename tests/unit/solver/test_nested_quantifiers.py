@@ -8,7 +8,7 @@ from modelcheck.resolve.proof import open_proof
 from modelcheck.results.query_subject import InductiveStep
 from modelcheck.solver.formulas.algebra import NUMBER, applied, either, equal, excludes
 from modelcheck.solver.induction import Induction, Situation
-from modelcheck.solver.queries import Effort, ProofOptions, Query, ask
+from modelcheck.solver.queries import ProofOptions, Query, SolverEffort, ask
 
 from .tokens import opened
 
@@ -127,14 +127,14 @@ def holders(action: str, name: str, line: int, field: str = "old") -> Situation:
 def test_a_parameter_of_many_shapes_has_one_step(field: str, is_preserved: bool) -> None:
     situation = holders("arrive", "Goal", 0, field)
     assert len(situation.ends) == 1
-    answer = ask(situation.query, ProofOptions(effort=Effort.LITTLE))
+    answer = ask(situation.query, ProofOptions(effort=SolverEffort.LITTLE))
     assert (answer.status == "unsat") is is_preserved
 
 
 @pytest.mark.slow
 def test_a_line_may_compare_a_bound_variable_with_a_local_of_several_actions() -> None:
     query = holders("take", "Held", 3).query
-    assert ask(query, ProofOptions(effort=Effort.LITTLE)).status == "unsat"
+    assert ask(query, ProofOptions(effort=SolverEffort.LITTLE)).status == "unsat"
 
 
 def test_a_local_is_defined_after_a_test_of_several_actions() -> None:

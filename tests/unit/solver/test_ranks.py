@@ -24,7 +24,7 @@ from modelcheck.resolve.proof import open_proof
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import ProofResult, ProofVerdict, Reach
 from modelcheck.running.proofs import run_proofs
-from modelcheck.solver.queries import Answer, Effort, ProofOptions, Query, ask
+from modelcheck.solver.queries import Answer, ProofOptions, Query, SolverEffort, ask
 from modelcheck.solver.rank.prover import Prover
 from modelcheck.solver.task import Task
 from modelcheck.source import Source
@@ -414,7 +414,7 @@ def test_a_condition_that_is_not_decided_quickly_gets_the_full_time(
     patient = ProofOptions(seconds=1000.0, suggest=False, self_check=False)
 
     def slow(query: Query, settings: ProofOptions) -> Answer:
-        has_time = settings.effort is Effort.ALL
+        has_time = settings.effort is SolverEffort.ALL
         return ask(query, settings) if has_time else Answer("unknown", 0.0, "timeout")
 
     monkeypatch.setattr("modelcheck.solver.rank.prover.ask", slow)

@@ -20,7 +20,7 @@ _OUTPUT = "<output of the adapter>"
 
 
 @define
-class Request:
+class SentRequest:
     """A request that was sent.
 
     subject  the action of a `step`, and otherwise the `op`
@@ -57,24 +57,24 @@ class Requests:
         self.is_in_sync = True
         self._child = child
         self._id = 0
-        self._unanswered: dict[int, Request] = {}
+        self._unanswered: dict[int, SentRequest] = {}
         self._line_number = 0
         self._line = ""
         self._fatal: AdapterFailure | None = None
 
-    def send(self, op: str, **fields: object) -> Request:
+    def send(self, op: str, **fields: object) -> SentRequest:
         """Send a request without waiting for its reply."""
         if self._fatal is not None:
             raise self._fatal
         self._id += 1
         text = json.dumps({"id": self._id, "op": op, **fields})
-        request = self._unanswered[self._id] = Request(op, str(fields.get("action", op)), text)
+        request = self._unanswered[self._id] = SentRequest(op, str(fields.get("action", op)), text)
         self._child.send(f"{text}\n".encode())
         return request
 
     def wait(
         self,
-        request: Request,
+        request: SentRequest,
         seconds: float | None = None,
         until: Callable[[], object] = lambda: False,
     ) -> None:
@@ -111,7 +111,9 @@ class Requests:
         """Make `wait` test its condition. Any thread may call this."""
         self._child.wake()
 
-    def failure(self, request: Request, message: str, *, aborted: bool = False) -> AdapterFailure:
+    def failure(
+        self, request: SentRequest, message: str, *, aborted: bool = False
+    ) -> AdapterFailure:
         """Return the failure for a reply that reports an error."""
         headline = f"`{request.subject}` failed: {hidden(message[:_LONGEST_EXCERPT])}"
         place = Label(request.place)
@@ -152,13 +154,13 @@ class Requests:
         request.line_number = self._line_number
         request.line = self._line
 
-    def _timed_out(self, request: Request) -> AdapterFailure:
+    def _timed_out(self, request: SentRequest) -> AdapterFailure:
         headline = f"`{self.command}` did not answer `{request.op}` within {self.timeout:g} s"
         help = ("end each reply with a newline and flush the output, or raise `--timeout`",)
         diagnostic = Diagnostic("adapter-timeout", headline, notes=request.notes, help=help)
         return AdapterFailure(diagnostic, fatal=True)
 
-    def _exited(self, request: Request) -> AdapterFailure:
+    def _exited(self, request: SentRequest) -> AdapterFailure:
         how = ending(self._child.exit_status())
         headline = f"`{self.command}` {how} before it answered `{request.op}`"
         diagnostic = Diagnostic("adapter-exited", headline, notes=request.notes)

@@ -19,7 +19,7 @@ from modelcheck.conformance.drive.adapters.adapter import (
     values_of_call,
 )
 from modelcheck.conformance.drive.adapters.child import Child
-from modelcheck.conformance.drive.adapters.child_requests import Request, Requests, ending
+from modelcheck.conformance.drive.adapters.child_requests import Requests, SentRequest, ending
 from modelcheck.conformance.drive.adapters.json_events import JsonEvents
 from modelcheck.conformance.drive.adapters.json_values import encoded
 from modelcheck.conformance.drive.pausing.proxy import Proxy
@@ -177,7 +177,7 @@ class JsonLinesAdapter:
     def _ask(self, op: str, **fields: object) -> dict[str, Any]:
         return self._reply(self._requests.send(op, **fields))
 
-    def _reply(self, request: Request) -> dict[str, Any]:
+    def _reply(self, request: SentRequest) -> dict[str, Any]:
         try:
             self._requests.wait(request)
         except AdapterFailure:
@@ -217,7 +217,7 @@ class _ChildJob(Job):
     """A request. If it is abandoned, its reply is still awaited before `close` is sent."""
 
     requests: Requests
-    request: Request
+    request: SentRequest
     read: Callable[[], object]
 
     def wait(self, seconds: float | None, until: Callable[[], object] = lambda: False) -> bool:

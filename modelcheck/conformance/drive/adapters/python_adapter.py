@@ -21,7 +21,7 @@ from modelcheck.conformance.drive.adapters.adapter import (
     values_of_call,
 )
 from modelcheck.conformance.drive.adapters.python_events import PythonEvents
-from modelcheck.conformance.drive.adapters.python_job import Method, PythonJob
+from modelcheck.conformance.drive.adapters.python_job import AdapterMethod, PythonJob
 from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_names
 from modelcheck.conformance.drive.adapters.threads import Threads, Work
 from modelcheck.conformance.drive.pausing.activity import Activity, activity_patches
@@ -137,7 +137,7 @@ class PythonAdapter:
             self._threads.start_in_loop(work)
         else:
             self._threads.start(work, caller)
-        method = Method(self._cls, name)
+        method = AdapterMethod(self._cls, name)
         return PythonJob(method, work, self._threads, self.timeout, caller, self._aborts)
 
     def begin_observation(self) -> PythonJob:
@@ -146,7 +146,7 @@ class PythonAdapter:
 
     def observation_place(self) -> Span | None:
         """Return the first line of `observe`."""
-        return Method(self._cls, "observe").definition
+        return AdapterMethod(self._cls, "observe").definition
 
     def wake(self) -> None:
         """Make the job that is being waited for test its condition."""
@@ -201,7 +201,7 @@ class PythonAdapter:
             self._threads.start_in_loop(work)
         else:
             self._threads.start(work, None)
-        return PythonJob(Method(self._cls, name), work, self._threads, self.timeout)
+        return PythonJob(AdapterMethod(self._cls, name), work, self._threads, self.timeout)
 
     def _no_generator(self, name: str, result: object) -> object:
         """Reject a generator, also an async one or one that `contextmanager` has wrapped."""
@@ -209,7 +209,7 @@ class PythonAdapter:
         if any(inspect.isgenerator(each) or inspect.isasyncgen(each) for each in found):
             problem = "returned a generator, whose code never runs"
             help = "remove `yield`: the method must do all its work before it returns"
-            diagnostic = Method(self._cls, name).diagnostic("invalid-adapter", problem, help)
+            diagnostic = AdapterMethod(self._cls, name).diagnostic("invalid-adapter", problem, help)
             raise AdapterFailure(diagnostic, invalid=True)
         return result
 
@@ -232,7 +232,7 @@ class PythonAdapter:
         except RecursionError:
             problem = "a value that contains itself, or is nested too deeply"
             help = "return plain data: numbers, strings, lists and dicts without cycles"
-        place = Method(self._cls, name).definition
+        place = AdapterMethod(self._cls, name).definition
         raise invalid_answer("invalid-observation", f"`{name}` returned {problem}", help, place)
 
 

@@ -12,7 +12,7 @@ from attrs import evolve
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure, invalid_answer
 from modelcheck.conformance.drive.adapters.events import EventStep, are_weights
 from modelcheck.conformance.drive.adapters.python_declarations import invalid_adapter
-from modelcheck.conformance.drive.adapters.python_job import Method
+from modelcheck.conformance.drive.adapters.python_job import AdapterMethod
 from modelcheck.conformance.drive.adapters.python_names import RESERVED, method_names
 from modelcheck.conformance.drive.schedule import SystemEvent
 from modelcheck.conformance.records.json_lines import RepeatedKey
@@ -73,7 +73,7 @@ class PythonEvents:
 
     def place(self, name: str) -> Span | None:
         """Return the first line of a method."""
-        return Method(self._cls, name).definition
+        return AdapterMethod(self._cls, name).definition
 
     def _listed(self, name: str, *arguments: object) -> object:
         def call(system: Any) -> object:

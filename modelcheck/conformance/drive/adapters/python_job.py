@@ -46,7 +46,7 @@ _LOCKING = re.compile(r"^\s*(?:async )?with\b|\b(?:acquire|flock|lockf|sleep)\("
 
 
 @frozen
-class Method:
+class AdapterMethod:
     """A method of an adapter's class, which need not exist."""
 
     cls: type
@@ -80,7 +80,7 @@ class PythonJob(Job):
     aborts  the adapter's `may_abort`
     """
 
-    method: Method
+    method: AdapterMethod
     work: Work
     threads: Threads
     timeout: float

@@ -20,8 +20,8 @@ from modelcheck.conformance.drive.following.follower import (
 )
 from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.records.errors import BadValue, unknown_name
-from modelcheck.conformance.tracking.bounds import Bound, Instance
-from modelcheck.conformance.tracking.events import Event, Mode
+from modelcheck.conformance.tracking.bounds import Bound, WidenedCheck
+from modelcheck.conformance.tracking.events import LogEvent, Mode
 from modelcheck.conformance.tracking.influence import Influence
 from modelcheck.conformance.tracking.obstacles import BeyondType, Obstacle
 from modelcheck.conformance.tracking.patterns import Fact, KeyOutOfRange, differing, show_pattern
@@ -41,18 +41,18 @@ class Claim(NamedTuple):
     """An `EventStep` that has been converted for one model. It is like a line of a log."""
 
     action: str
-    line: Event
+    line: LogEvent
     reply: object
 
 
-_Layer: TypeAlias = dict[State, list[tuple[State, semantics.Instance | None]]]
+_Layer: TypeAlias = dict[State, list[tuple[State, semantics.ActionInstance | None]]]
 """The states after a claim, each with the ways to it: a state before, and a step or none."""
 
 
 class EventFollower(Follower):
     """Takes the steps of events in one instance, and checks its properties on them."""
 
-    def __init__(self, instance: Instance, *, checks_properties: bool = True) -> None:
+    def __init__(self, instance: WidenedCheck, *, checks_properties: bool = True) -> None:
         self.instance = instance
         self.transitions = Transitions(instance)
         initial = list(islice(self.transitions.initial_states(), MOST_STATES + 1))
@@ -83,7 +83,7 @@ class EventFollower(Follower):
         grown = instance.grown
         yield (first := EventFollower(_WithoutLimits(request, grown), checks_properties=False))
         if first.obstacles():
-            lifted = Instance(request, grown).without_removable_limits()
+            lifted = WidenedCheck(request, grown).without_removable_limits()
             yield EventFollower(lifted, checks_properties=False)
 
     def obstacles(self, error: BadValue | None = None) -> list[Obstacle]:
@@ -102,7 +102,7 @@ class EventFollower(Follower):
             help = "give the fault a budget in the check, or do not list the event"
             raise BadValue(f"the check assumes that `{step.action}` does not happen", help)
         arguments = self.patterns.arguments(actions[step.action], step.arguments)
-        line = Event("", 0, "", step.action, arguments, mode=step.mode)
+        line = LogEvent("", 0, "", step.action, arguments, mode=step.mode)
         return Claim(step.action, line, step.reply)
 
     def _start(self, facts: Sequence[Fact]) -> Candidates | Deviation:
@@ -167,14 +167,16 @@ class EventFollower(Follower):
                 found[state] = _merged(histories)
         return found
 
-    def _then(self, run: History, step: semantics.Instance | None, event: int) -> History | None:
+    def _then(
+        self, run: History, step: semantics.ActionInstance | None, event: int
+    ) -> History | None:
         if step is None:
             return run
         if (name := self._violated(run.state, step)) is None:
             return None
         return run.then(step, event, name)
 
-    def _violated(self, state: State, step: semantics.Instance | None) -> str | None:
+    def _violated(self, state: State, step: semantics.ActionInstance | None) -> str | None:
         """Name what a state, or a step from it, violates: "" for nothing, None for an error."""
         if not self._checks_properties:
             return ""
@@ -233,7 +235,7 @@ class EventFollower(Follower):
         self.transitions.obstacles[stop.reason] = stop
 
 
-class _WithoutLimits(Instance):
+class _WithoutLimits(WidenedCheck):
     """An instance whose model has no `limit`s. Lifting its bounds takes ten times as long."""
 
     @cached_property

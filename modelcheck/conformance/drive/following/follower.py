@@ -23,7 +23,7 @@ from modelcheck.interpreter.choices import Selector
 from modelcheck.model.events import Reply
 from modelcheck.model.model import Model
 from modelcheck.model.values import State
-from modelcheck.reference.semantics import Instance
+from modelcheck.reference.semantics import ActionInstance
 from modelcheck.results.caveats import Gap
 
 
@@ -40,7 +40,7 @@ class History(NamedTuple):
 
     state: State
     previous: History | None = None
-    step: Move | Instance | None = None
+    step: Move | ActionInstance | None = None
     entry: int = 0
     own: bool = False
     violated: str = ""
@@ -48,7 +48,7 @@ class History(NamedTuple):
     suspected: frozenset[str] = frozenset()
 
     def then(
-        self, step: Move | Instance, entry: int, violated: str = "", *, own: bool = False
+        self, step: Move | ActionInstance, entry: int, violated: str = "", *, own: bool = False
     ) -> History:
         """Return the run with one more step, which violates the named property, if any."""
         if step.after is None:

@@ -20,8 +20,8 @@ from modelcheck.conformance.drive.following.follower import (
     closest,
     matching,
 )
-from modelcheck.conformance.drive.planning.graph import Graph
-from modelcheck.conformance.drive.planning.orders import Part, orders
+from modelcheck.conformance.drive.planning.graph import InputGraph
+from modelcheck.conformance.drive.planning.orders import CallStep, orders
 from modelcheck.conformance.drive.result import WrongReply
 from modelcheck.conformance.drive.schedule import CallRecord, Ending
 from modelcheck.conformance.tracking.patterns import Fact
@@ -39,7 +39,7 @@ class RequestFollower(Follower):
     """
 
     def __init__(
-        self, graph: Graph, other_check: Callable[[str], Check | None] = lambda _: None
+        self, graph: InputGraph, other_check: Callable[[str], Check | None] = lambda _: None
     ) -> None:
         super().__init__(graph.model, graph.stepper.initial)
         self.graph = graph
@@ -51,7 +51,7 @@ class RequestFollower(Follower):
     def advance(
         self, before: Candidates, record: Record | None, facts: Sequence[Fact], entry: int
     ) -> Candidates | Deviation:
-        """See `Follower`. The system must have come to rest: see `Graph.is_settled`."""
+        """See `Follower`. The system must have come to rest: see `InputGraph.is_settled`."""
         graph = self.graph
         if isinstance(record, CallRecord):
             allowed = self.after(before, record, entry)
@@ -81,7 +81,7 @@ class RequestFollower(Follower):
             names = {action.name for action in check.model.actions}
             inputs = {name: first for name, first in interface.inputs.items() if name in names}
             if all(names.issuperset(each.actions) for each in interface.sequences.values()):
-                yield RequestFollower(Graph(check.model, evolve(interface, inputs=inputs), 0))
+                yield RequestFollower(InputGraph(check.model, evolve(interface, inputs=inputs), 0))
 
     def is_settled(self, state: State) -> bool:
         """Return true if there is no fair step to wait for in a state."""
@@ -104,7 +104,7 @@ class RequestFollower(Follower):
         return found
 
     def after_part(
-        self, before: Candidates, part: Part, entry: int, *, compares: bool = True
+        self, before: Candidates, part: CallStep, entry: int, *, compares: bool = True
     ) -> Candidates:
         """Return the states after one step of an order, and own steps that follow it."""
         graph = self.graph
@@ -161,7 +161,7 @@ class RequestFollower(Follower):
         ]
         return WrongReply(call.input.text, show_replies(expected), show_reported(call.reply))
 
-    def _fits_reply(self, state: State, part: Part, move: Move | None) -> bool:
+    def _fits_reply(self, state: State, part: CallStep, move: Move | None) -> bool:
         call, position, is_enabled = part
         if not self.has_reply(call):
             return True

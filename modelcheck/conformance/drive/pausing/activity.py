@@ -13,7 +13,7 @@ from contextvars import ContextVar
 from types import FrameType
 from typing import Any
 
-from modelcheck.conformance.drive.pausing.patches import Method
+from modelcheck.conformance.drive.pausing.patches import MethodPatch
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.stacks import (
     awaiting_frames,
@@ -125,7 +125,7 @@ class Activity:
         return "at the end of an `await`" + (f", after {request.show()}" if request else "")
 
 
-def activity_patches() -> Iterator[Method]:
+def activity_patches() -> Iterator[MethodPatch]:
     """Yield the replacements that attribute new threads, tasks and jobs to the running call."""
     start = threading.Thread.start
     create = asyncio.BaseEventLoop.create_task
@@ -156,9 +156,9 @@ def activity_patches() -> Iterator[Method]:
         task.add_done_callback(lambda _: coro.close())
         return task
 
-    yield Method(threading.Thread, "start", start_thread)
-    yield Method(ThreadPoolExecutor, "submit", submit_job)
-    yield Method(asyncio.BaseEventLoop, "create_task", create_task)
+    yield MethodPatch(threading.Thread, "start", start_thread)
+    yield MethodPatch(ThreadPoolExecutor, "submit", submit_job)
+    yield MethodPatch(asyncio.BaseEventLoop, "create_task", create_task)
 
 
 def _is_of_pool(thread: threading.Thread) -> bool:

@@ -22,7 +22,7 @@ from contextlib import suppress
 from os import fstat, listdir  # without the hooks, which would double the cost of a poll
 from typing import Any, NamedTuple
 
-from modelcheck.conformance.drive.pausing.patches import Method
+from modelcheck.conformance.drive.pausing.patches import MethodPatch
 from modelcheck.conformance.drive.pausing.proxy import THREAD_NAME, Proxy
 
 OLD_SQLITE = "an SQLite connection from before the test"
@@ -39,7 +39,7 @@ _NAME_SERVICES = ("/run/nscd/", "/run/systemd/")
 """The C library asks the servers in these folders for the names of hosts and users."""
 
 
-class _Use(NamedTuple):
+class _ConnectionUse(NamedTuple):
     """A connection that an action has used. `peer` is a host and a port, or a text."""
 
     action: str
@@ -57,7 +57,7 @@ class Bypasses:
         self._proxies = proxies
         self._action: str | None = None
         self._since = 0.0
-        self._uses: set[_Use] = set()
+        self._uses: set[_ConnectionUse] = set()
         self._sockets = _Sockets() if os.path.isdir(_DESCRIPTORS) else None
         self.sees_all = self._sockets is not None
         # An instance refers to its class. The hooks create instances of a subclass.
@@ -65,10 +65,10 @@ class Bypasses:
         self._databases = [each for each in referrers if type(each) is sqlite3.Connection]
         self._changes = self._count_changes()
 
-    def patches(self) -> Iterator[Method]:
+    def patches(self) -> Iterator[MethodPatch]:
         """Yield the replacements that note where Python code connects to."""
         for name in "connect", "connect_ex":
-            yield Method(socket.socket, name, self._noting(getattr(socket.socket, name)))
+            yield MethodPatch(socket.socket, name, self._noting(getattr(socket.socket, name)))
 
     def attribute_to(self, action: str | None) -> None:
         """Count the traffic from now on as that of an action; None to disregard it."""
@@ -83,9 +83,9 @@ class Bypasses:
         before = self._changes
         self._changes = self._count_changes()
         if self._action is not None:
-            self._uses.update(_Use(self._action, each.peer, each.inode) for each in used)
+            self._uses.update(_ConnectionUse(self._action, each.peer, each.inode) for each in used)
             if self._changes > before:
-                self._uses.add(_Use(self._action, OLD_SQLITE))
+                self._uses.add(_ConnectionUse(self._action, OLD_SQLITE))
 
     @property
     def poll_seconds(self) -> float:
@@ -125,7 +125,7 @@ class Bypasses:
             is_pair = sys._getframe(1).f_code.co_name.endswith("socketpair")
             is_to_server = connection.type == socket.SOCK_STREAM and not is_own and not is_pair
             if is_to_server and (action := self._action) is not None:
-                self._uses.add(_Use(action, address))
+                self._uses.add(_ConnectionUse(action, address))
             return connect(connection, address)
 
         return noting

@@ -15,7 +15,7 @@ from contextlib import suppress
 from typing import IO, Any
 from weakref import WeakKeyDictionary
 
-from modelcheck.conformance.drive.pausing.patches import Function, Method
+from modelcheck.conformance.drive.pausing.patches import FunctionPatch, MethodPatch
 from modelcheck.conformance.drive.pausing.pauses import Contact, Killed
 from modelcheck.conformance.drive.pausing.stacks import interesting_lines, thread_frames
 from modelcheck.conformance.drive.pausing.stage import contact, current_watch, is_in_system
@@ -49,14 +49,14 @@ _open_files: WeakKeyDictionary[IO[Any], Watch | None] = WeakKeyDictionary()
 """The files that are open, each with the watch of the call that has opened it."""
 
 
-def file_patches() -> Iterator[Function | Method]:
+def file_patches() -> Iterator[FunctionPatch | MethodPatch]:
     """Yield the replacements for `open`, `FileIO`, `Popen`, and functions of `os` and `fcntl`."""
-    yield Function(_OPEN, _Builtin(_OPEN, _open))
-    yield Function(_FILE_IO, _File)
+    yield FunctionPatch(_OPEN, _Builtin(_OPEN, _open))
+    yield FunctionPatch(_FILE_IO, _File)
     for name, original in _ORIGINALS.items():
         replacement = _starting(original) if name in _STARTS else _operation(name)
-        yield Function(original, _Builtin(original, replacement))
-    yield Method(subprocess.Popen, "__init__", _starting(subprocess.Popen.__init__))
+        yield FunctionPatch(original, _Builtin(original, replacement))
+    yield MethodPatch(subprocess.Popen, "__init__", _starting(subprocess.Popen.__init__))
 
 
 def forget_buffers(watch: Watch) -> None:

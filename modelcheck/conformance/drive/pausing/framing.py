@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from modelcheck.conformance.drive.pausing import postgres
-from modelcheck.conformance.drive.pausing.wire import Request, message, statement
+from modelcheck.conformance.drive.pausing.wire import ServerRequest, message, statement
 
 
 class Piece(NamedTuple):
@@ -16,7 +16,7 @@ class Piece(NamedTuple):
     """
 
     data: bytes
-    request: Request | None
+    request: ServerRequest | None
 
 
 class Framing:

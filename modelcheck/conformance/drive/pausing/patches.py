@@ -12,7 +12,7 @@ _UNTOUCHED_MODULES = ("importlib", "posix", "nt", "modelcheck.conformance.drive"
 """The interpreter's own machinery, and the modules that need the original functions."""
 
 
-class Method(NamedTuple):
+class MethodPatch(NamedTuple):
     """A replacement for a method of a class."""
 
     owner: type
@@ -20,7 +20,7 @@ class Method(NamedTuple):
     replacement: object
 
 
-class Function(NamedTuple):
+class FunctionPatch(NamedTuple):
     """A replacement for a function, under each name by which a module has imported it."""
 
     original: object
@@ -28,15 +28,15 @@ class Function(NamedTuple):
 
 
 @contextmanager
-def patched(patches: Sequence[Method | Function]) -> Iterator[None]:
+def patched(patches: Sequence[MethodPatch | FunctionPatch]) -> Iterator[None]:
     """Apply replacements within a `with` block."""
-    functions = {id(v): each for each in patches if isinstance(each, Function) for v in each}
+    functions = {id(v): each for each in patches if isinstance(each, FunctionPatch) for v in each}
     modules = set(sys.modules)
     names = list(_names_of(functions, modules))
     try:
         with ExitStack() as methods:
             for each in patches:
-                if isinstance(each, Method):
+                if isinstance(each, MethodPatch):
                     methods.enter_context(patch.object(each.owner, each.name, each.replacement))
             for namespace, name, function in names:
                 namespace[name] = function.replacement
@@ -50,8 +50,8 @@ def patched(patches: Sequence[Method | Function]) -> Iterator[None]:
 
 
 def _names_of(
-    functions: Mapping[int, Function], modules: Iterable[str]
-) -> Iterator[tuple[dict[str, Any], str, Function]]:
+    functions: Mapping[int, FunctionPatch], modules: Iterable[str]
+) -> Iterator[tuple[dict[str, Any], str, FunctionPatch]]:
     """Yield the places at which modules have a value whose `id` is among the keys."""
     for module in modules:
         if module == "__main__" or not _is_untouched(module):

@@ -51,7 +51,7 @@ _CONTACTS = {
 }
 
 
-class Point(NamedTuple):
+class ContactPoint(NamedTuple):
     """A contact of a call. Unlike its number, this does not change if other traffic comes between.
 
     shape       the statement, command or operation, without the values that vary
@@ -67,7 +67,7 @@ Route: TypeAlias = tuple[tuple[Contact, str], ...]
 """The sequence of a call's contacts, which stands for the way that it took through the code."""
 
 
-def route_of(points: Iterable[Point]) -> Route:
+def route_of(points: Iterable[ContactPoint]) -> Route:
     """Return the route of a call that had these contacts."""
     implied = Contact.RECEIVE, Contact.ANSWERED
     route = tuple((contact, shape) for contact, shape, _ in points if contact not in implied)
@@ -75,7 +75,7 @@ def route_of(points: Iterable[Point]) -> Route:
     return tuple(each for each in route if each[0] is not Contact.AWAIT) or route
 
 
-class Stop(NamedTuple):
+class Breakpoint(NamedTuple):
     """Where to stop a call, and how.
 
     number        the earliest contact to stop at, from 1, among those that `counts` accepts
@@ -86,14 +86,14 @@ class Stop(NamedTuple):
 
     number: int = 1
     interruption: Interruption | None = None
-    point: Point | None = None
-    passed: frozenset[Point] = frozenset()
+    point: ContactPoint | None = None
+    passed: frozenset[ContactPoint] = frozenset()
 
-    def counts(self, point: Point) -> bool:
+    def counts(self, point: ContactPoint) -> bool:
         """Return true if this kind of stop is possible at a contact."""
         return point.contact in _CONTACTS[self.interruption]
 
-    def is_at(self, point: Point, number: int) -> bool:
+    def is_at(self, point: ContactPoint, number: int) -> bool:
         """Return true if a call is to be stopped at a contact that has this number."""
         if self.point is not None:
             return point == self.point

@@ -19,7 +19,7 @@ _UNANSWERED_TYPES = b"BCDEP"
 """The server keeps its replies to these messages until another one follows."""
 
 
-class Message(NamedTuple):
+class ClientMessage(NamedTuple):
     """A message of a client after the start-up. `body` may be cut off."""
 
     type: bytes
@@ -46,7 +46,7 @@ def is_special_request(opening: bytes) -> bool:
     return opening[4:6] == _SPECIAL_REQUEST
 
 
-def messages(data: bytes) -> Iterator[Message]:
+def messages(data: bytes) -> Iterator[ClientMessage]:
     """Yield the messages in data, as far as it looks like messages of a client."""
     start = 0
     while start + 5 <= len(data) and data[start] in _CLIENT_TYPES:
@@ -55,7 +55,7 @@ def messages(data: bytes) -> Iterator[Message]:
         if not 4 <= length < 1 << 27:
             return
         end = start + 1 + length
-        yield Message(data[start : start + 1], data[start + 5 : end], end)
+        yield ClientMessage(data[start : start + 1], data[start + 5 : end], end)
         start = end
 
 
@@ -70,7 +70,7 @@ def request_length(data: bytes) -> int | None:
     return len(data) if end + 5 <= len(data) else None
 
 
-def statements(request: Iterable[Message], prepared: dict[bytes, bytes]) -> Iterator[str]:
+def statements(request: Iterable[ClientMessage], prepared: dict[bytes, bytes]) -> Iterator[str]:
     """Yield the text of each statement that a request runs, without the values of its parameters.
 
     prepared  the connection's prepared statements by name, which the request may add to

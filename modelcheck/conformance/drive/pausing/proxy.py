@@ -11,7 +11,7 @@ from contextlib import ExitStack, suppress
 
 from modelcheck.conformance.drive.pausing.framing import Framing
 from modelcheck.conformance.drive.pausing.watch import Watch
-from modelcheck.conformance.drive.pausing.wire import Request
+from modelcheck.conformance.drive.pausing.wire import ServerRequest
 
 THREAD_NAME = "drive proxy"
 
@@ -32,7 +32,7 @@ class _Link:
         self._client = client
         self._sockets = [client]
         self._watch = watch
-        self._unanswered: tuple[Watch, Request, int] | None = None
+        self._unanswered: tuple[Watch, ServerRequest, int] | None = None
         self._is_passing = False
         self._is_cut = False
         self._is_stopped = False
@@ -93,7 +93,7 @@ class _Link:
                 self._is_passing = False
         _shut_down(server, socket.SHUT_WR)
 
-    def _announce(self, watch: Watch, request: Request) -> None:
+    def _announce(self, watch: Watch, request: ServerRequest) -> None:
         unanswered = self._unanswered
         if unanswered is None or unanswered[0] is not watch:
             self._unanswered = None

@@ -11,7 +11,7 @@ from sqlite3 import connect
 from typing import Any
 from weakref import ref
 
-from modelcheck.conformance.drive.pausing.patches import Function
+from modelcheck.conformance.drive.pausing.patches import FunctionPatch
 from modelcheck.conformance.drive.pausing.pauses import Contact
 from modelcheck.conformance.drive.pausing.stage import contact, current_watch, is_in_system
 from modelcheck.conformance.drive.pausing.wire import statement
@@ -19,10 +19,10 @@ from modelcheck.conformance.drive.pausing.wire import statement
 _POSITIONAL = ("timeout", "detect_types", "isolation_level", "check_same_thread", "factory")
 
 
-def sqlite_patches() -> Iterator[Function]:
+def sqlite_patches() -> Iterator[FunctionPatch]:
     """Yield replacements for `connect` and `Cursor`. Methods in C cannot be replaced."""
-    yield Function(connect, _connect)
-    yield Function(Cursor.__base__, Cursor)
+    yield FunctionPatch(connect, _connect)
+    yield FunctionPatch(Cursor.__base__, Cursor)
 
 
 def _statements(script: str) -> Iterator[str]:
@@ -41,7 +41,7 @@ def _connect(database: Any, *arguments: Any, **keywords: Any) -> Any:
         return connect(database, *arguments, **keywords)
     keywords |= zip(_POSITIONAL, arguments, strict=False)
     if isinstance(factory := keywords.get("factory", sqlite3.Connection), type):
-        keywords["factory"] = _combined(factory, Connection)
+        keywords["factory"] = _combined(factory, PausingConnection)
     # The adapter opens a connection in one thread, and `drive` makes its calls in others.
     keywords["check_same_thread"] = False
     return connect(database, **keywords)
@@ -104,7 +104,7 @@ class Cursor(sqlite3.Cursor):
         _reach(self.connection, sql)
 
 
-class Connection(sqlite3.Connection):
+class PausingConnection(sqlite3.Connection):
     """A connection whose statements and commits are contacts."""
 
     def cursor(self, factory: Any = sqlite3.Cursor) -> Any:
@@ -113,15 +113,15 @@ class Connection(sqlite3.Connection):
 
     def execute(self, sql: str, parameters: Any = (), /) -> Any:
         """Execute a statement."""
-        return Connection.cursor(self).execute(sql, parameters)
+        return PausingConnection.cursor(self).execute(sql, parameters)
 
     def executemany(self, sql: str, rows: Any, /) -> Any:
         """Execute a statement for each row."""
-        return Connection.cursor(self).executemany(sql, rows)
+        return PausingConnection.cursor(self).executemany(sql, rows)
 
     def executescript(self, sql: str, /) -> Any:
         """Execute several statements."""
-        return Connection.cursor(self).executescript(sql)
+        return PausingConnection.cursor(self).executescript(sql)
 
     def commit(self) -> None:
         """Commit the transaction, if there is one."""
@@ -132,7 +132,9 @@ class Connection(sqlite3.Connection):
     def __exit__(self, kind: Any, error: Any, traceback: Any, /) -> Any:
         if kind is None and self.in_transaction:
             try:
-                Connection.commit(self)  # the original would commit without calling the method
+                PausingConnection.commit(
+                    self
+                )  # the original would commit without calling the method
             except BaseException:
                 self.rollback()
                 raise
@@ -141,7 +143,7 @@ class Connection(sqlite3.Connection):
 
 
 def _reach(connection: sqlite3.Connection, sql: object) -> None:
-    if current_watch() is None or not isinstance(connection, Connection):
+    if current_watch() is None or not isinstance(connection, PausingConnection):
         return
     request = statement(str(sql))
     if watch := contact(Contact.SQLITE, request.shape, lambda: f"before {request.show()}"):

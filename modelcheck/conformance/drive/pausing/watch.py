@@ -10,11 +10,16 @@ from concurrent.futures import Future
 from contextlib import ExitStack
 from typing import NamedTuple, Protocol
 
-from modelcheck.conformance.drive.pausing.pauses import Contact, Interruption, Point, Stop
-from modelcheck.conformance.drive.pausing.wire import Request
+from modelcheck.conformance.drive.pausing.pauses import (
+    Breakpoint,
+    Contact,
+    ContactPoint,
+    Interruption,
+)
+from modelcheck.conformance.drive.pausing.wire import ServerRequest
 
 
-class Connection(Protocol):
+class ProxiedConnection(Protocol):
     """A connection through a proxy."""
 
     def cut(self) -> None:
@@ -33,11 +38,11 @@ class Hold(NamedTuple):
     thread       the thread that waits for the gate
     """
 
-    stop: Stop
+    stop: Breakpoint
     description: str
     gate: Future[None]
     thread: int
-    connection: Connection | None
+    connection: ProxiedConnection | None
 
 
 class Watch:
@@ -54,21 +59,23 @@ class Watch:
     at_death      what the operating system would clean up if the call's process died
     """
 
-    def __init__(self, stops: Sequence[Stop] = (), on_hold: Callable[[], None] = lambda: None):
-        self.points: list[Point] = []
+    def __init__(
+        self, stops: Sequence[Breakpoint] = (), on_hold: Callable[[], None] = lambda: None
+    ):
+        self.points: list[ContactPoint] = []
         self.hold: Hold | None = None
         self.is_killed = False
         self.is_parallel = False
         self.replies = 0
-        self.last_request: Request | None = None
+        self.last_request: ServerRequest | None = None
         self.last_news = time.monotonic()
         self.at_death = ExitStack()
         self._stops = list(stops)
         self._on_hold = on_hold
         self._lock = threading.RLock()
         self._occurrences: Counter[tuple[Contact, str]] = Counter()
-        self._used: set[Connection] = set()
-        self._cut: set[Connection] = set()
+        self._used: set[ProxiedConnection] = set()
+        self._cut: set[ProxiedConnection] = set()
         self._is_closed = False
 
     def arrive(
@@ -76,14 +83,16 @@ class Watch:
         contact: Contact,
         shape: str,
         describe: Callable[[], str],
-        connection: Connection | None = None,
+        connection: ProxiedConnection | None = None,
     ) -> Future[None] | None:
         """Record a contact. If it is the next stop, return the gate that the call must wait for."""
         with self._lock:
             if self._is_closed or self.is_killed:
                 return None
             self._occurrences[contact, shape] += 1
-            self.points.append(point := Point(contact, shape, self._occurrences[contact, shape]))
+            self.points.append(
+                point := ContactPoint(contact, shape, self._occurrences[contact, shape])
+            )
             if point.occurrence == 1:
                 self.last_news = time.monotonic()
             if not self._stops or self.hold is not None:
@@ -91,14 +100,14 @@ class Watch:
             number = sum(map(self._stops[0].counts, self.points))
             if not self._stops[0].is_at(point, number):
                 return None
-            stop = Stop(number, self._stops.pop(0).interruption, point)
+            stop = Breakpoint(number, self._stops.pop(0).interruption, point)
             gate: Future[None] = Future()
             gate.set_running_or_notify_cancel()  # a task that is cancelled must not open it
             self.hold = Hold(stop, describe(), gate, threading.get_ident(), connection)
         self._on_hold()
         return gate
 
-    def on_request(self, connection: Connection, request: Request) -> None:
+    def on_request(self, connection: ProxiedConnection, request: ServerRequest) -> None:
         """Return when a request may be passed on, or its connection was cut."""
         with self._lock:
             self._used.add(connection)
@@ -107,7 +116,9 @@ class Watch:
                 self._cut_all({connection})
         self._pass(Contact.SEND, "before it sends", request, connection)
 
-    def on_reply(self, connection: Connection, request: Request, replies_before: int) -> None:
+    def on_reply(
+        self, connection: ProxiedConnection, request: ServerRequest, replies_before: int
+    ) -> None:
         """Do the same for the start of a reply. `replies` was `replies_before` at the request."""
         with self._lock:
             self.is_parallel |= replies_before != self.replies and not self._is_closed
@@ -142,12 +153,14 @@ class Watch:
         if self.is_killed:
             self.at_death.close()
 
-    def _pass(self, contact: Contact, when: str, request: Request, connection: Connection) -> None:
+    def _pass(
+        self, contact: Contact, when: str, request: ServerRequest, connection: ProxiedConnection
+    ) -> None:
         gate = self.arrive(contact, request.shape, lambda: f"{when} {request.show()}", connection)
         if gate is not None:
             gate.result()
 
-    def _cut_all(self, connections: set[Connection]) -> None:
+    def _cut_all(self, connections: set[ProxiedConnection]) -> None:
         for connection in connections - self._cut:
             connection.cut()
         self._cut |= connections

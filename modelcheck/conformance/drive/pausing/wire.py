@@ -33,36 +33,36 @@ _SECRETS = (
 )
 
 
-class Request(NamedTuple):
+class ServerRequest(NamedTuple):
     """A request to a server. `show` returns a phrase for it, and is rarely called."""
 
     shape: str
     show: Callable[[], str]
 
 
-def statement(sql: str) -> Request:
+def statement(sql: str) -> ServerRequest:
     """Describe SQL."""
     words = re.sub(r"\w+", _without_number, _LITERAL.sub("?", sql))
     shape = re.sub(r"\?(?:\s*,\s*\$?\?)+", "?", " ".join(words.split()))
-    return Request(shape, lambda: quoted(_without_secret_literals(sql)))
+    return ServerRequest(shape, lambda: quoted(_without_secret_literals(sql)))
 
 
-def message(data: bytes) -> Request | None:
+def message(data: bytes) -> ServerRequest | None:
     """Describe the bytes of another protocol than PostgreSQL's; None if they only greet."""
     if commands := [each.upper() for each in _REDIS_COMMAND.findall(data)]:
         if _REDIS_GREETINGS.issuperset(commands):
             return None
         shape = b" ".join(commands).decode()
-        return Request(shape, lambda: _command(_text(_REDIS_LENGTH.sub(b"", data))))
+        return ServerRequest(shape, lambda: _command(_text(_REDIS_LENGTH.sub(b"", data))))
     if _TLS_RECORD.match(data):
-        return Request("", lambda: "encrypted data")
+        return ServerRequest("", lambda: "encrypted data")
     if http := _HTTP_REQUEST.match(data):  # the headers and the body are never shown
-        return Request(_text(http[1]).split()[0], lambda: _command(_text(http[1])))
+        return ServerRequest(_text(http[1]).split()[0], lambda: _command(_text(http[1])))
     if not _BINARY.search(data[:_BYTES_READ]):
-        return Request(re.split("[^A-Za-z]", _text(data))[0], lambda: _command(_text(data)))
+        return ServerRequest(re.split("[^A-Za-z]", _text(data))[0], lambda: _command(_text(data)))
     # Nothing says which of the words in a binary message is a password.
     sql = _SQL.search(_text(data))
-    return statement(sql[0]) if sql else Request("", lambda: f"{len(data):,} bytes")
+    return statement(sql[0]) if sql else ServerRequest("", lambda: f"{len(data):,} bytes")
 
 
 def quoted(text: str) -> str:

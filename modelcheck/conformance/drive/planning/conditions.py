@@ -57,7 +57,7 @@ class Mutant(NamedTuple):
     value: bool
 
 
-class Outcome(NamedTuple):
+class StepOutcome(NamedTuple):
     """The result of a step. A refused step leaves the state as it is.
 
     after  None if the step has a runtime error
@@ -71,9 +71,9 @@ class Outcome(NamedTuple):
 class _Case(NamedTuple):
     """An action's outcome in one state, and its mutants with their outcomes as far as known."""
 
-    outcome: Outcome
+    outcome: StepOutcome
     mutants: list[Mutant]
-    mutated: dict[Mutant, Outcome]
+    mutated: dict[Mutant, StepOutcome]
 
 
 class _Probes(Evaluators):
@@ -149,12 +149,14 @@ class Mutator:
         inner = {id(part) for each in conditions for part in _conditions(each) if part is not each}
         return list(dict.fromkeys(c.span for c in conditions if c.span and id(c) not in inner))
 
-    def original(self, state: State, names: Mapping[str, Value]) -> tuple[Outcome, list[Mutant]]:
+    def original(
+        self, state: State, names: Mapping[str, Value]
+    ) -> tuple[StepOutcome, list[Mutant]]:
         """Execute the action. Also return the mutants that may have another outcome."""
         case = self._case(state, names)
         return self._in_state(case.outcome, state), case.mutants
 
-    def mutated(self, mutant: Mutant, state: State, names: Mapping[str, Value]) -> Outcome:
+    def mutated(self, mutant: Mutant, state: State, names: Mapping[str, Value]) -> StepOutcome:
         """Execute a mutant."""
         known = self._case(state, names).mutated
         if mutant not in known:
@@ -179,23 +181,23 @@ class Mutator:
         case = self._cases[key] = _Case(outcome, list(dict.fromkeys(mutants)), {})
         return case
 
-    def _in_state(self, outcome: Outcome, state: State) -> Outcome:
+    def _in_state(self, outcome: StepOutcome, state: State) -> StepOutcome:
         """Move an outcome to a state that agrees with its own on the action's footprint."""
         if outcome.after is None:
             return outcome
         after = self._footprint.copied(outcome.after, state) if outcome.enabled else state
-        return Outcome(after, outcome.replies, outcome.enabled)
+        return StepOutcome(after, outcome.replies, outcome.enabled)
 
-    def _execute(self, state: State, names: Mapping[str, Value]) -> Outcome:
+    def _execute(self, state: State, names: Mapping[str, Value]) -> StepOutcome:
         frame = Frame(state, dict(names))
         written = Written()
         try:
             if not all(guard(frame) for guard in self._guards):
-                return Outcome(state, enabled=False)
+                return StepOutcome(state, enabled=False)
             self._updates(frame, written)
-            return Outcome(self._semantics.after(state, written), tuple(written.replies))
+            return StepOutcome(self._semantics.after(state, written), tuple(written.replies))
         except (Failed, KeyError):  # KeyError: it reads a name that a replaced condition binds
-            return Outcome(None)
+            return StepOutcome(None)
 
 
 def _conditions(part: Any) -> Iterator[terms.Term]:

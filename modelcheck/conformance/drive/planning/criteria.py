@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import Any
 
-from modelcheck.conformance.drive.planning.graph import Edge, Graph
+from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph
 from modelcheck.conformance.tracking.patterns import Entries, Fact, Pattern, is_known
 from modelcheck.model.values import State
 
 
-def confirms(graph: Graph, edge: Edge, facts: Sequence[Fact]) -> bool:
+def confirms(graph: InputGraph, edge: InputEdge, facts: Sequence[Fact]) -> bool:
     """Return true if an observation includes something that a step changes.
 
     For a refused step that is something which it would change without its guard. A step without
@@ -36,14 +36,14 @@ def shows_difference(facts: Sequence[Fact], one: State, other: State) -> bool:
     return any(_tells_apart(fact.pattern, fact.value(one), fact.value(other)) for fact in facts)
 
 
-def changed_variables(graph: Graph, edge: Edge) -> set[int]:
+def changed_variables(graph: InputGraph, edge: InputEdge) -> set[int]:
     """Return the positions of the variables, except ghosts, that a step changes or would change."""
     before = graph.states[edge.source]
     positions = [each.position for each in graph.model.visible_variables if not each.ghost]
     return {n for after in _effects(graph, edge) for n in positions if before[n] != after[n]}
 
 
-def _effects(graph: Graph, edge: Edge) -> Iterator[State]:
+def _effects(graph: InputGraph, edge: InputEdge) -> Iterator[State]:
     """Yield the states to which a step leads, or would lead without its guard."""
     if edge.enabled:
         yield graph.states[edge.expected]  # a step may show only through the fair steps after it
@@ -71,28 +71,28 @@ class Criterion:
 
     name: str
 
-    def __init__(self, graph: Graph) -> None:
+    def __init__(self, graph: InputGraph) -> None:
         self.graph = graph
 
-    def remember(self, memory: Hashable, edge: Edge) -> Hashable:
+    def remember(self, memory: Hashable, edge: InputEdge) -> Hashable:
         """Return the memory after an enabled step."""
         return None
 
-    def goal(self, memory: Hashable, edge: Edge) -> Hashable | None:
+    def goal(self, memory: Hashable, edge: InputEdge) -> Hashable | None:
         """Return the goal that a step achieves, or None. Only `goals` calls this."""
         raise NotImplementedError
 
-    def study(self, edges: Iterable[Edge]) -> None:
+    def study(self, edges: Iterable[InputEdge]) -> None:
         """Look at the steps of a survey before their goals are asked for."""
 
     def goals(
-        self, memory: Hashable, edge: Edge, is_wanted: Callable[[Hashable], bool]
+        self, memory: Hashable, edge: InputEdge, is_wanted: Callable[[Hashable], bool]
     ) -> list[Hashable]:
         """Return the wanted goals that a step achieves."""
         goal = self.goal(memory, edge)
         return [goal] if goal is not None and is_wanted(goal) else []
 
-    def is_confirmed(self, goal: Hashable, edge: Edge, facts: Sequence[Fact]) -> bool:
+    def is_confirmed(self, goal: Hashable, edge: InputEdge, facts: Sequence[Fact]) -> bool:
         """Return true if the observation after a step shows what the goal is about."""
         return confirms(self.graph, edge, facts)
 
@@ -100,11 +100,11 @@ class Criterion:
         """Return false if a goal is only about variables that the adapter never reports."""
         return True
 
-    def variables(self, goal: Hashable, edge: Edge) -> set[int]:
+    def variables(self, goal: Hashable, edge: InputEdge) -> set[int]:
         """Return the positions of the variables whose observation would confirm a goal."""
         return changed_variables(self.graph, edge)
 
-    def describe(self, goal: Hashable, edge: Edge) -> str:
+    def describe(self, goal: Hashable, edge: InputEdge) -> str:
         """Describe a goal that a step achieves, with this step as the example."""
         return self.graph.describe(edge)
 
@@ -114,7 +114,7 @@ class GuardOutcomes(Criterion):
 
     name = "guard outcomes"
 
-    def goal(self, memory: Hashable, edge: Edge) -> Hashable:
+    def goal(self, memory: Hashable, edge: InputEdge) -> Hashable:
         """Return the kind of the step."""
         return edge.kind
 
@@ -124,19 +124,19 @@ class AfterFault(Criterion):
 
     name = "after a fault"
 
-    def __init__(self, graph: Graph, fault: str) -> None:
+    def __init__(self, graph: InputGraph, fault: str) -> None:
         super().__init__(graph)
         self.fault = fault
 
-    def remember(self, memory: Hashable, edge: Edge) -> Hashable:
+    def remember(self, memory: Hashable, edge: InputEdge) -> Hashable:
         """Note that the fault has happened."""
         return True if edge.input.action == self.fault else memory
 
-    def goal(self, memory: Hashable, edge: Edge) -> Hashable | None:
+    def goal(self, memory: Hashable, edge: InputEdge) -> Hashable | None:
         """Return the kind of a step after the fault, unless several conditions stop it."""
         return edge.kind if memory and edge.decisive else None
 
-    def describe(self, goal: Hashable, edge: Edge) -> str:
+    def describe(self, goal: Hashable, edge: InputEdge) -> str:
         """Describe the step and the fault."""
         return f"{self.graph.describe(edge)}, after `{self.fault}`"
 
@@ -146,6 +146,6 @@ class Transitions(Criterion):
 
     name = "transitions"
 
-    def goal(self, memory: Hashable, edge: Edge) -> Hashable:
+    def goal(self, memory: Hashable, edge: InputEdge) -> Hashable:
         """Return the state and the input."""
         return self.graph.without_ghosts(edge.source), edge.input

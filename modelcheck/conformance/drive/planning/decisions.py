@@ -10,9 +10,9 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from enum import IntEnum
 from typing import Any, NamedTuple
 
-from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, Outcome
+from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, StepOutcome
 from modelcheck.conformance.drive.planning.criteria import Criterion, shows_difference
-from modelcheck.conformance.drive.planning.graph import Edge, Graph
+from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph
 from modelcheck.conformance.tracking.footprints import Footprint
 from modelcheck.conformance.tracking.patterns import Fact, is_known
 from modelcheck.diagnose.blame import quoted
@@ -36,11 +36,11 @@ class Goal(NamedTuple):
     sign: Sign
 
 
-class Attempt(NamedTuple):
+class ActionAttempt(NamedTuple):
     """One of the actions of an input: its bound names, its outcome, and the mutants to try."""
 
     names: dict[str, Value]
-    outcome: Outcome
+    outcome: StepOutcome
     mutants: list[Mutant]
 
 
@@ -52,7 +52,7 @@ class Decisions(Criterion):
 
     name = "conditions"
 
-    def __init__(self, graph: Graph, observed: Collection[tuple[int, int | None]]) -> None:
+    def __init__(self, graph: InputGraph, observed: Collection[tuple[int, int | None]]) -> None:
         """Create the criterion. `observed` is that of `ObservedParts`, which may still grow."""
         super().__init__(graph)
         self._observed = observed
@@ -75,7 +75,7 @@ class Decisions(Criterion):
             for first, names in self._actions.items()
         }
 
-    def study(self, edges: Iterable[Edge]) -> None:
+    def study(self, edges: Iterable[InputEdge]) -> None:
         """Find the best evidence that there is against each mutant."""
         for edge in edges:
             if (case := self._case(edge)) not in self._studied:
@@ -86,7 +86,7 @@ class Decisions(Criterion):
                     of_input[mutant] = Goal(mutant, self._best[mutant])
 
     def goals(
-        self, memory: Hashable, edge: Edge, is_wanted: Callable[[Hashable], bool]
+        self, memory: Hashable, edge: InputEdge, is_wanted: Callable[[Hashable], bool]
     ) -> list[Hashable]:
         """Return the goals of the mutants that the step tells from the model."""
         candidates = self._goals_of.get(self._group(edge), {})
@@ -94,7 +94,7 @@ class Decisions(Criterion):
         signs = self._signs(edge, wanted.__contains__) if wanted else ()
         return [wanted[mutant] for mutant, sign in signs if sign >= wanted[mutant].sign]
 
-    def is_confirmed(self, goal: Hashable, edge: Edge, facts: Sequence[Fact]) -> bool:
+    def is_confirmed(self, goal: Hashable, edge: InputEdge, facts: Sequence[Fact]) -> bool:
         """Return true if the observation includes something that the mutant would get wrong."""
         assert isinstance(goal, Goal)
         wrong, allowed = self._outcomes(goal.mutant, edge)
@@ -107,7 +107,7 @@ class Decisions(Criterion):
         assert isinstance(goal, Goal)
         return goal.sign is not Sign.UNOBSERVED
 
-    def variables(self, goal: Hashable, edge: Edge) -> set[int]:
+    def variables(self, goal: Hashable, edge: InputEdge) -> set[int]:
         """Return the variables that the mutant would get wrong."""
         assert isinstance(goal, Goal)
         wrong, _ = self._outcomes(goal.mutant, edge)
@@ -117,21 +117,21 @@ class Decisions(Criterion):
         expected = self.graph.states[edge.expected]
         return {n for n in self._positions if state[n] != expected[n]}
 
-    def describe(self, goal: Hashable, edge: Edge) -> str:
+    def describe(self, goal: Hashable, edge: InputEdge) -> str:
         """Describe the step and the condition."""
         assert isinstance(goal, Goal)
         span = self._mutators[goal.mutant.action].span(goal.mutant)
         return f"{self.graph.describe(edge)}, decided by {quoted(span) if span else 'a condition'}"
 
-    def _case(self, edge: Edge) -> Hashable:
+    def _case(self, edge: InputEdge) -> Hashable:
         """Return a key that is equal only for steps in which all mutants have the same signs."""
         return edge.input, self._footprints[edge.input.action].of(self.graph.states[edge.source])
 
-    def _group(self, edge: Edge) -> str:
+    def _group(self, edge: InputEdge) -> str:
         """Return a key that is equal for all steps in which the same mutants can show."""
         return edge.input.action
 
-    def _attempts(self, edge: Edge) -> dict[str, Attempt]:
+    def _attempts(self, edge: InputEdge) -> dict[str, ActionAttempt]:
         """Execute each action that shares the method of an input."""
         stepper = self.graph.stepper
         state = self.graph.states[edge.source]
@@ -140,10 +140,10 @@ class Decisions(Criterion):
             given = selector(stepper.actions[name], edge.input.arguments)
             for frame in stepper.semantics.argument_choices(name, state, given):
                 outcome, mutants = self._mutators[name].original(state, frame.names)
-                found[name] = Attempt(frame.names, outcome, mutants)
+                found[name] = ActionAttempt(frame.names, outcome, mutants)
         return found
 
-    def _outcomes(self, mutant: Mutant, edge: Edge) -> tuple[Outcome, list[Outcome]]:
+    def _outcomes(self, mutant: Mutant, edge: InputEdge) -> tuple[StepOutcome, list[StepOutcome]]:
         """Return the outcome of a mutant, and those that the model allows."""
         attempts = self._attempts(edge)
         state = self.graph.states[edge.source]
@@ -151,7 +151,7 @@ class Decisions(Criterion):
         return wrong, [attempts[move.action.name].outcome for move in edge.moves]
 
     def _signs(
-        self, edge: Edge, is_wanted: Callable[[Mutant], bool]
+        self, edge: InputEdge, is_wanted: Callable[[Mutant], bool]
     ) -> Iterator[tuple[Mutant, Sign]]:
         """Yield the wanted mutants that differ from the model in a step."""
         if not any(self._mutators[n].has_conditions for n in self._actions[edge.input.action]):
@@ -170,7 +170,7 @@ class Decisions(Criterion):
                 if sign := min(self._sign(wrong, right) for right in allowed):
                     yield mutant, sign
 
-    def _sign(self, wrong: Outcome, right: Outcome) -> Sign:
+    def _sign(self, wrong: StepOutcome, right: StepOutcome) -> Sign:
         if wrong.after is None:
             return Sign.RUNTIME_ERROR
         if wrong.replies != right.replies:
@@ -185,7 +185,7 @@ class Decisions(Criterion):
                 return Sign.OBSERVED
         return Sign.UNOBSERVED if differing else Sign.NONE
 
-    def _settled(self, outcome: Outcome) -> State:
+    def _settled(self, outcome: StepOutcome) -> State:
         """Return the state in which the system is observed after a step."""
         assert outcome.after is not None
         return self.graph.settled_state(outcome.after)

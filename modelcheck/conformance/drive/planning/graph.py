@@ -25,13 +25,13 @@ from modelcheck.model.stuttering import is_stuttering, without_ghosts
 from modelcheck.model.values import State, Value, show
 
 Node: TypeAlias = int
-"""The number of a state in `Graph.states`. Numbers are faster to hash than nested tuples."""
+"""The number of a state in `InputGraph.states`. Numbers are faster to hash than nested tuples."""
 
 _FAULT_COST = 4
 """The cost of a fault in a path, in steps. A real crash takes much longer than a request."""
 
 
-class Edge(NamedTuple):
+class InputEdge(NamedTuple):
     """An input in one state.
 
     moves       the enabled actions of the input; if it must be refused, the disabled ones. Of an
@@ -55,7 +55,7 @@ class Edge(NamedTuple):
     cost: int
 
 
-class Graph:
+class InputGraph:
     """The inputs and own steps of a model's states, and what the system was seen to do with them.
 
     starts     the states from which runs are planned, as an ordered set
@@ -86,7 +86,7 @@ class Graph:
         self.is_pruned = False
         self.version = 0
         self._nodes: dict[State, Node] = {}
-        self._edges: dict[Node, dict[Input, Edge]] = {}
+        self._edges: dict[Node, dict[Input, InputEdge]] = {}
         self._edges_left = most_edges
         self._targets: dict[tuple[Node, Input], Node] = {}
         self._numbers: dict[Hashable, int] = {}
@@ -148,7 +148,7 @@ class Graph:
             if not any(self._makes_progress(edge) for edge in edges.values())
         )
 
-    def _makes_progress(self, edge: Edge) -> bool:
+    def _makes_progress(self, edge: InputEdge) -> bool:
         source = self.without_ghosts(edge.source)
         target = self.without_ghosts(edge.expected)
         return not edge.fault and source != target
@@ -169,7 +169,7 @@ class Graph:
         """Return true if the inputs of a state are known, or planning may still compute them."""
         return self._edges_left > 0 or node in self._edges
 
-    def edges(self, node: Node) -> dict[Input, Edge]:
+    def edges(self, node: Node) -> dict[Input, InputEdge]:
         """Return the inputs that can be given in a state. The model predicts what each one does.
 
         Left out are a disabled fault, a disabled action of `only_if_enabled`, an input that a
@@ -228,19 +228,19 @@ class Graph:
         refusal = None if position else Move(action, input_.arguments, None)
         return [*enabled, *past_limit] if enabled else [refusal, *past_limit]
 
-    def passed(self, edge: Edge) -> list[list[Node]]:
+    def passed(self, edge: InputEdge) -> list[list[Node]]:
         """Return the states in which the system may be after each step of an enabled input."""
         layers = self._passed(edge.input, edge.moves, [])
         assert layers is not None
         return layers
 
-    def target(self, edge: Edge) -> Node:
+    def target(self, edge: InputEdge) -> Node:
         """Return the state to which an input is planned to lead."""
         if not self._targets:
             return edge.expected
         return self._targets.get((edge.source, edge.input), edge.expected)
 
-    def learn_target(self, edge: Edge, node: Node) -> None:
+    def learn_target(self, edge: InputEdge, node: Node) -> None:
         """Record that an input led to another state than was planned, which the model allows."""
         self._targets[edge.source, edge.input] = node
         self.version += 1
@@ -251,7 +251,7 @@ class Graph:
             self.starts[node] = None
             self.version += 1
 
-    def describe(self, edge: Edge) -> str:
+    def describe(self, edge: InputEdge) -> str:
         """Describe an input for a report, with the conditions that are false if it is refused."""
         move = min(edge.moves, key=lambda each: len(false_conditions(each)))
         call = move.action.call(move.arguments)
@@ -343,7 +343,7 @@ class Graph:
             layers.append(list(following))
         return layers
 
-    def _edge(self, node: Node, input_: Input, tried: list[Move]) -> Edge | None:
+    def _edge(self, node: Node, input_: Input, tried: list[Move]) -> InputEdge | None:
         state = self.states[node]
         moves = tuple([move for move in tried if move.after is not None] or tried)
         enabled = moves[0].after is not None
@@ -361,7 +361,7 @@ class Graph:
             return None
         fault = enabled and moves[0].action.fault
         pairs = zip(moves[0].action.binders, input_.arguments, strict=True)
-        return Edge(
+        return InputEdge(
             node,
             input_,
             moves,

@@ -11,11 +11,11 @@ from itertools import chain, product
 from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.adapters.adapter import Interface
-from modelcheck.conformance.drive.planning.graph import Graph, Node
+from modelcheck.conformance.drive.planning.graph import InputGraph, Node
 from modelcheck.conformance.drive.schedule import CallRecord, Ending, Overlap, StopRecord
 
 
-class Part(NamedTuple):
+class CallStep(NamedTuple):
     """The step of a call that has this position among its steps, from 0.
 
     is_enabled  for the first of several steps, whether it is taken, as the others presume
@@ -26,7 +26,7 @@ class Part(NamedTuple):
     is_enabled: bool | None = None
 
 
-Order: TypeAlias = tuple[Part, ...]
+Order: TypeAlias = tuple[CallStep, ...]
 
 
 def orders(interface: Interface, record: CallRecord) -> Iterator[Order]:
@@ -38,7 +38,7 @@ def orders(interface: Interface, record: CallRecord) -> Iterator[Order]:
         yield from (merged + last for merged in _merges(own, others))
 
 
-def is_offered(graph: Graph, node: Node, overlap: Overlap) -> bool:
+def is_offered(graph: InputGraph, node: Node, overlap: Overlap) -> bool:
     """Return true if the model predicts each step of an overlap, in whichever order they act."""
     ending = Ending.INTERRUPTED if overlap.is_interrupted else Ending.RETURNED
     stops = [StopRecord(s, others=list(map(CallRecord, others))) for s, others in overlap.phases]
@@ -64,13 +64,16 @@ def _courses(interface: Interface, calls: Sequence[CallRecord]) -> list[Order]:
 
 def _courses_of_call(interface: Interface, call: CallRecord) -> list[Order]:
     later = len(interface.later_steps(call.input.action))
-    steps = (Part(call, 0, True if later else None), *(Part(call, n + 1) for n in range(later)))
+    steps = (
+        CallStep(call, 0, True if later else None),
+        *(CallStep(call, n + 1) for n in range(later)),
+    )
     prefixes = [steps[:length] for length in range(len(steps) + 1)]
     if call.ending is Ending.INTERRUPTED:
         return prefixes
     if call.ending is Ending.ABORTED:
         return prefixes[:-1]
-    return [steps, (Part(call, 0, is_enabled=False),)] if later else [steps]
+    return [steps, (CallStep(call, 0, is_enabled=False),)] if later else [steps]
 
 
 def _merges(one: Order, other: Order) -> Iterator[Order]:

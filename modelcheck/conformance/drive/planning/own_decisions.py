@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Hashable, Iterator
 from functools import cache
 
-from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, Outcome
-from modelcheck.conformance.drive.planning.decisions import Attempt, Decisions, Sign
-from modelcheck.conformance.drive.planning.graph import Edge, Graph, Node
+from modelcheck.conformance.drive.planning.conditions import Mutant, Mutator, StepOutcome
+from modelcheck.conformance.drive.planning.decisions import ActionAttempt, Decisions, Sign
+from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph, Node
 from modelcheck.conformance.tracking.footprints import Footprint
 from modelcheck.diagnose.blame import quoted
 from modelcheck.model.model import Action
@@ -21,7 +21,7 @@ from modelcheck.model.values import State
 class OwnDecisions(Decisions):
     """Each condition of an own step, after an input whose outcome depends on it."""
 
-    def __init__(self, graph: Graph, observed: Collection[tuple[int, int | None]]) -> None:
+    def __init__(self, graph: InputGraph, observed: Collection[tuple[int, int | None]]) -> None:
         super().__init__(graph, observed)
         self._mutators = {
             action.name: Mutator(action, graph.stepper.semantics, with_conjuncts=True)
@@ -31,15 +31,15 @@ class OwnDecisions(Decisions):
         self._attempts_in = cache(self._compute_attempts_in)
         self._wrong_in = cache(self._compute_wrong_in)
 
-    def _case(self, edge: Edge) -> Hashable:
+    def _case(self, edge: InputEdge) -> Hashable:
         after = edge.moves[0].after
         return None if after is None else (self._own_footprint.of(after),)
 
-    def _group(self, edge: Edge) -> str:
+    def _group(self, edge: InputEdge) -> str:
         return ""  # any input may lead to any own step
 
     def _signs(
-        self, edge: Edge, is_wanted: Callable[[Mutant], bool]
+        self, edge: InputEdge, is_wanted: Callable[[Mutant], bool]
     ) -> Iterator[tuple[Mutant, Sign]]:
         mutants = dict.fromkeys(m for node in self._passed(edge) for m in self._attempts_in(node))
         for mutant in filter(is_wanted, mutants):
@@ -47,17 +47,17 @@ class OwnDecisions(Decisions):
             if sign := self._sign(wrong, right):
                 yield mutant, sign
 
-    def _outcomes(self, mutant: Mutant, edge: Edge) -> tuple[Outcome, list[Outcome]]:
-        right = Outcome(self.graph.states[edge.expected])
+    def _outcomes(self, mutant: Mutant, edge: InputEdge) -> tuple[StepOutcome, list[StepOutcome]]:
+        right = StepOutcome(self.graph.states[edge.expected])
         wrong = (each for node in self._passed(edge) for each in self._wrong_in(node, mutant))
         return max(wrong, key=lambda each: self._sign(each, right), default=right), [right]
 
-    def _settled(self, outcome: Outcome) -> State:
+    def _settled(self, outcome: StepOutcome) -> State:
         assert outcome.after is not None
         # A system that wrongly takes a fair step for disabled stays where it is.
         return super()._settled(outcome) if outcome.enabled else outcome.after
 
-    def _passed(self, edge: Edge) -> list[Node]:
+    def _passed(self, edge: InputEdge) -> list[Node]:
         """Return the states between an input and the state in which it is planned to end."""
         graph = self.graph
         after = edge.moves[0].after
@@ -66,11 +66,11 @@ class OwnDecisions(Decisions):
         closure = graph.fair_closure(graph.node(after))
         return [node for node in closure if edge.expected in graph.fair_closure(node)]
 
-    def _compute_attempts_in(self, node: Node) -> dict[Mutant, list[Attempt]]:
+    def _compute_attempts_in(self, node: Node) -> dict[Mutant, list[ActionAttempt]]:
         """Execute the own actions whose outcome the system cannot choose, by their mutants."""
         graph = self.graph
         state = self.graph.states[node]
-        found: dict[Mutant, list[Attempt]] = {}
+        found: dict[Mutant, list[ActionAttempt]] = {}
         if not graph.stepper.semantics.is_within_constraint(state):
             return found
         due = {(move.action.name, move.after) for move, _ in graph.fair_steps(node)}
@@ -81,10 +81,12 @@ class OwnDecisions(Decisions):
                 is_forced = (is_fair and outcome.after == state) or (name, outcome.after) in due
                 if is_forced or not outcome.enabled:
                     for mutant in mutants:
-                        found.setdefault(mutant, []).append(Attempt(frame.names, outcome, mutants))
+                        found.setdefault(mutant, []).append(
+                            ActionAttempt(frame.names, outcome, mutants)
+                        )
         return found
 
-    def _compute_wrong_in(self, node: Node, mutant: Mutant) -> list[Outcome]:
+    def _compute_wrong_in(self, node: Node, mutant: Mutant) -> list[StepOutcome]:
         state = self.graph.states[node]
         mutator = self._mutators[mutant.action]
         return [
@@ -95,7 +97,7 @@ class OwnDecisions(Decisions):
         ]
 
 
-def untestable_conditions(graph: Graph) -> list[str]:
+def untestable_conditions(graph: InputGraph) -> list[str]:
     """Quote the conditions in the updates of own steps that the system need never take."""
     return [
         f"{quoted(span)} of `{action.name}`"
@@ -105,7 +107,7 @@ def untestable_conditions(graph: Graph) -> list[str]:
     ]
 
 
-def _unrequested(graph: Graph) -> list[Action]:
+def _unrequested(graph: InputGraph) -> list[Action]:
     """Return the own actions that are never requested while they are enabled."""
     return [
         action

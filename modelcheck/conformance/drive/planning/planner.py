@@ -10,7 +10,7 @@ from random import Random
 from typing import NamedTuple, TypeAlias
 
 from modelcheck.conformance.drive.planning.criteria import Criterion
-from modelcheck.conformance.drive.planning.graph import Edge, Graph, Node
+from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph, Node
 from modelcheck.conformance.tracking.patterns import Fact
 
 _ATTEMPTS = 5
@@ -23,14 +23,14 @@ _NEAR_POSITIONS = 150
 Position: TypeAlias = tuple[Node, Hashable]
 """A state of the model with the memory of a criterion."""
 
-_Parents: TypeAlias = "dict[Position, tuple[Position, Edge] | None]"
+_Parents: TypeAlias = "dict[Position, tuple[Position, InputEdge] | None]"
 
 
-class Path(NamedTuple):
+class PlannedPath(NamedTuple):
     """A plan: the steps that lead from the state `start` to a goal. The last step achieves it."""
 
     start: Node
-    edges: tuple[Edge, ...]
+    edges: tuple[InputEdge, ...]
     goal: Hashable
 
 
@@ -45,18 +45,18 @@ class Planner:
     complete  true if the last survey reached every state
     """
 
-    def __init__(self, graph: Graph, criterion: Criterion) -> None:
+    def __init__(self, graph: InputGraph, criterion: Criterion) -> None:
         self.graph = graph
         self.criterion = criterion
-        self.goals: dict[Hashable, Edge] = {}
+        self.goals: dict[Hashable, InputEdge] = {}
         self.covered: set[Hashable] = set()
-        self.unconfirmed: dict[Hashable, Edge] = {}
+        self.unconfirmed: dict[Hashable, InputEdge] = {}
         self.behind: dict[Hashable, str] = {}
         self.complete = False
         self._attempts: Counter[Hashable] = Counter()
         self._memories: list[Hashable] = [None]
         self._parents: _Parents = {}
-        self._waiting: list[tuple[Hashable, Position, Edge]] = []
+        self._waiting: list[tuple[Hashable, Position, InputEdge]] = []
         self._surveyed_version: int | None = None
 
     @property
@@ -68,7 +68,7 @@ class Planner:
         """Forget the steps of the last run."""
         self._memories = [None]
 
-    def credit(self, edges: Sequence[Edge], facts: Sequence[Fact]) -> None:
+    def credit(self, edges: Sequence[InputEdge], facts: Sequence[Fact]) -> None:
         """Record a step that the system has taken, which was one of `edges`.
 
         There are several if the observations leave the state open. A goal is covered only if it is
@@ -132,7 +132,7 @@ class Planner:
                 self.goals[goal] = edge
                 self.behind[goal] = causes[position]
 
-    def next_path(self, random: Random | None = None) -> Path | None:
+    def next_path(self, random: Random | None = None) -> PlannedPath | None:
         """Return a path from an initial state to an open goal; None if there is none left."""
         while True:
             while self._waiting:
@@ -146,7 +146,7 @@ class Planner:
                 return None
             self.survey(random)
 
-    def near_path(self, node: Node) -> Path | None:
+    def near_path(self, node: Node) -> PlannedPath | None:
         """Return a short path from the current run's state to an open goal, if there is one."""
         parents: _Parents = {}
         for number, (cost, position) in enumerate(
@@ -160,7 +160,7 @@ class Planner:
                         return _path(parents, position, edge, goal)
         return None
 
-    def random_path(self, random: Random) -> Path | None:
+    def random_path(self, random: Random) -> PlannedPath | None:
         """Return a path to a state of the last survey, chosen at random."""
         ends = [parent for parent in self._parents.values() if parent is not None]
         return _path(self._parents, *random.choice(ends), None) if ends else None
@@ -171,19 +171,19 @@ class Planner:
         roots = [(node, None) for node in self.graph.starts]
         return (position for _, position in self._search(roots, self._parents))
 
-    def path_to(self, position: Position, last: Edge) -> Path:
+    def path_to(self, position: Position, last: InputEdge) -> PlannedPath:
         """Return the cheapest path to one of `positions`, followed by a step from there."""
         return _path(self._parents, position, last, None)
 
-    def attempt(self, path: Path) -> None:
+    def attempt(self, path: PlannedPath) -> None:
         """Count an attempt to achieve the goal of a path."""
         self._attempts[path.goal] += 1
 
-    def withdraw(self, path: Path) -> None:
+    def withdraw(self, path: PlannedPath) -> None:
         """Take back an attempt that was ended by the budget, and not by the system."""
         self._attempts[path.goal] -= 1
 
-    def missed(self) -> dict[Hashable, Edge]:
+    def missed(self) -> dict[Hashable, InputEdge]:
         """Return the goals that the system was not seen to reach, each with an example."""
         return {
             goal: edge
@@ -207,7 +207,7 @@ class Planner:
             if not is_settled or move.action.name not in graph.interface.inputs:
                 yield (target, memory), move.action.name
 
-    def _steps_from(self, positions: Iterable[Position]) -> Iterator[tuple[Position, Edge]]:
+    def _steps_from(self, positions: Iterable[Position]) -> Iterator[tuple[Position, InputEdge]]:
         """Yield the inputs of each position, and note if planning may not compute some."""
         for position in positions:
             if self.graph.may_expand(position[0]):
@@ -221,7 +221,7 @@ class Planner:
     def _is_reached(self, goal: Hashable) -> bool:
         return goal in self.covered or goal in self.unconfirmed
 
-    def _is_current(self, path: Path) -> bool:
+    def _is_current(self, path: PlannedPath) -> bool:
         """Return false if the system has since been seen to leave this path."""
         pairs = zip(path.edges, path.edges[1:], strict=False)
         return path.start in self.graph.starts and all(
@@ -233,7 +233,7 @@ class Planner:
     ) -> Iterator[tuple[int, Position]]:
         """Yield the reachable positions with their costs, cheapest first (Dijkstra's algorithm)."""
         order = count()
-        heap: list[tuple[int, int, Position, tuple[Position, Edge] | None]]
+        heap: list[tuple[int, int, Position, tuple[Position, InputEdge] | None]]
         heap = [(0, next(order), root, None) for root in roots]
         best: dict[Position, int] = {}
         while heap:
@@ -254,9 +254,9 @@ class Planner:
                         heappush(heap, (total, next(order), following, (position, edge)))
 
 
-def _path(parents: _Parents, position: Position, last: Edge, goal: Hashable) -> Path:
+def _path(parents: _Parents, position: Position, last: InputEdge, goal: Hashable) -> PlannedPath:
     edges = [last]
     while (parent := parents[position]) is not None:
         position, edge = parent
         edges.append(edge)
-    return Path(position[0], tuple(reversed(edges)), goal)
+    return PlannedPath(position[0], tuple(reversed(edges)), goal)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from modelcheck.conformance.drive.pausing.pauses import Route, route_of
-from modelcheck.conformance.drive.planning.graph import Edge, Node
+from modelcheck.conformance.drive.planning.graph import InputEdge, Node
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap
 
 MOST_ROUTES = 64
@@ -19,7 +19,7 @@ class Sighting(NamedTuple):
 
     start: Node | None
     prefix: tuple[Entry, ...]
-    edge: Edge
+    edge: InputEdge
 
 
 class Routes:
@@ -37,7 +37,7 @@ class Routes:
 
     def add(
         self,
-        edge: Edge,
+        edge: InputEdge,
         call: CallRecord,
         start: Node | None,
         prefix: Callable[[], Sequence[Entry]],
@@ -59,7 +59,7 @@ class Routes:
             self._counts[action] += known is None
             self.sightings[action, route] = Sighting(start, entries, edge)
 
-    def of(self, edge: Edge) -> Route | None:
+    def of(self, edge: InputEdge) -> Route | None:
         """Return the route of an input in a state; None if it was not given there."""
         return self._latest.get((edge.source, edge.input))
 

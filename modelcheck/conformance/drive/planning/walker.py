@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Hashable
 from random import Random
 
-from modelcheck.conformance.drive.planning.graph import Edge
+from modelcheck.conformance.drive.planning.graph import InputEdge
 
 
 class Walker:
@@ -21,7 +21,7 @@ class Walker:
     def __init__(self, random: Random) -> None:
         self._random = random
         self._earlier: set[int] = set()
-        self._last: Edge | None = None
+        self._last: InputEdge | None = None
         self._preceded_by: dict[int, set[int]] = {}
         self._adjacent: set[Hashable] = set()
         self._transitions: set[Hashable] = set()
@@ -32,7 +32,7 @@ class Walker:
         self._earlier = set()
         self._last = None
 
-    def record(self, edge: Edge) -> None:
+    def record(self, edge: InputEdge) -> None:
         """Note a step that the system has taken or refused."""
         if edge.decisive:
             self.discoveries += self._new_predecessors(edge)
@@ -43,18 +43,18 @@ class Walker:
             self._earlier.add(edge.kind)
             self._last = edge
 
-    def is_new_probe(self, edge: Edge) -> bool:
+    def is_new_probe(self, edge: InputEdge) -> bool:
         """Return true for a refusal by one condition that has not yet followed the last step.
 
         Refusals are cheap to test, because they leave the state as it is.
         """
         return edge.decisive and not edge.enabled and self._adjacency(edge) not in self._adjacent
 
-    def choose(self, edges: list[Edge]) -> Edge:
+    def choose(self, edges: list[InputEdge]) -> InputEdge:
         """Choose one of the edges at random, with a preference for new combinations."""
         return self._random.choices(edges, [self._weight(edge) for edge in edges])[0]
 
-    def _weight(self, edge: Edge) -> float:
+    def _weight(self, edge: InputEdge) -> float:
         if not edge.decisive:
             return 0.05
         weight = 1.0 + 4 * min(3, self._new_predecessors(edge))
@@ -62,9 +62,9 @@ class Walker:
         weight += 2 * ((edge.source, edge.input) not in self._transitions)
         return weight / (edge.cost if edge.enabled else 3)
 
-    def _new_predecessors(self, edge: Edge) -> int:
+    def _new_predecessors(self, edge: InputEdge) -> int:
         return len(self._earlier.difference(self._preceded_by.get(edge.kind, ())))
 
-    def _adjacency(self, edge: Edge) -> Hashable:
+    def _adjacency(self, edge: InputEdge) -> Hashable:
         last = self._last
         return last and (last.kind, bool(last.members & edge.members)), edge.kind

@@ -6,9 +6,9 @@ from collections.abc import Callable, Hashable, Iterator
 from functools import partial
 from typing import NamedTuple, TypeAlias
 
-from modelcheck.conformance.drive.pausing.pauses import Route, Stop
+from modelcheck.conformance.drive.pausing.pauses import Breakpoint, Route
 from modelcheck.conformance.drive.planning.criteria import Criterion, changed_variables
-from modelcheck.conformance.drive.planning.graph import Edge, Graph, Node
+from modelcheck.conformance.drive.planning.graph import InputEdge, InputGraph, Node
 from modelcheck.conformance.drive.planning.orders import is_offered
 from modelcheck.conformance.drive.planning.planner import Planner, Position
 from modelcheck.conformance.drive.planning.routes import Routes, Sighting
@@ -29,13 +29,13 @@ class _FaultsSoFar(Criterion):
 
     name = ""
 
-    def remember(self, memory: Hashable, edge: Edge) -> Hashable:
+    def remember(self, memory: Hashable, edge: InputEdge) -> Hashable:
         if not edge.fault:
             return memory
         earlier = memory if isinstance(memory, frozenset) else frozenset()
         return earlier | {edge.input.action}
 
-    def goal(self, memory: Hashable, edge: Edge) -> None:
+    def goal(self, memory: Hashable, edge: InputEdge) -> None:
         return None
 
 
@@ -47,7 +47,7 @@ class _Call(NamedTuple):
     way     computes how to get there
     """
 
-    edge: Edge
+    edge: InputEdge
     goal: Hashable
     route: Route | None
     faults: Hashable
@@ -67,7 +67,7 @@ class Plans:
     fatal_faults   the faults that were kept out of a pause because `interrupts` names them
     """
 
-    def __init__(self, graph: Graph, routes: Routes) -> None:
+    def __init__(self, graph: InputGraph, routes: Routes) -> None:
         self.interruptions: _Group = {}
         self.pairs: _Group = {}
         self._interruptions_of_states: _Group = {}
@@ -98,7 +98,7 @@ class Plans:
         graph = self._graph
         planner = Planner(self._graph, _FaultsSoFar(self._graph))
 
-        def way_to(position: Position, edge: Edge) -> Sighting:
+        def way_to(position: Position, edge: InputEdge) -> Sighting:
             path = planner.path_to(position, edge)
             return Sighting(path.start, tuple(each.input for each in path.edges[:-1]), edge)
 
@@ -132,15 +132,15 @@ class Plans:
         """Return the actions and routes with a required goal that the model never predicts."""
         return {(name, key[1]) for key, name in self._wanted.items() if key not in self._planned}
 
-    def phases(self, paused: Edge, nodes: list[Node]) -> Iterator[tuple[Hashable, Phase]]:
+    def phases(self, paused: InputEdge, nodes: list[Node]) -> Iterator[tuple[Hashable, Phase]]:
         """Yield each way to stop a call that may find the system in one of these states."""
         yield from self._interrupts(paused)
         if paused.input.action not in self._graph.interface.atomic:
             for edge, key in (each for node in nodes for each in self._others(node, paused)):
                 if edge.decisive:
-                    yield key, Phase(Stop(), (edge.input,))
+                    yield key, Phase(Breakpoint(), (edge.input,))
 
-    def _goal_of(self, edge: Edge) -> Hashable:
+    def _goal_of(self, edge: InputEdge) -> Hashable:
         if not edge.enabled:
             return edge.input.action
         if edge.kind not in self._changed_by_kind:
@@ -164,9 +164,9 @@ class Plans:
                 if first.decisive:
                     self._add_overlaps(call, first, (call.goal, stage, first_key))
 
-    def _add_overlaps(self, call: _Call, first: Edge, goal: Hashable) -> None:
+    def _add_overlaps(self, call: _Call, first: InputEdge, goal: Hashable) -> None:
         edge = call.edge
-        phase = Phase(Stop(), (first.input,))
+        phase = Phase(Breakpoint(), (first.input,))
         if edge.enabled or first.enabled:
             self._require(self.pairs, goal, call, phase, self._routes.of(first))
         if self._combinations > _MOST_COMBINATIONS:
@@ -183,25 +183,28 @@ class Plans:
                 group = self._further if edge.enabled else self._of_refused
                 if second.enabled and (goal, second_key) not in group:
                     self._add(
-                        group, (goal, second_key), call, Phase(Stop(), (first.input, second.input))
+                        group,
+                        (goal, second_key),
+                        call,
+                        Phase(Breakpoint(), (first.input, second.input)),
                     )
 
-    def _interrupts(self, call: Edge) -> Iterator[tuple[Hashable, Phase]]:
+    def _interrupts(self, call: InputEdge) -> Iterator[tuple[Hashable, Phase]]:
         for interrupt in self._graph.interface.interrupts.get(call.input.action, ()):
-            stop = Stop(1, interrupt.interruption)
+            stop = Breakpoint(1, interrupt.interruption)
             if interrupt.fault is None:
                 yield interrupt, Phase(stop)
             for other in self._graph.edges(call.source).values():
                 if self._is_fault_of(interrupt.fault, call, other):
                     yield interrupt, Phase(stop, (other.input,))
 
-    def _is_fault_of(self, fault: str | None, call: Edge, other: Edge) -> bool:
+    def _is_fault_of(self, fault: str | None, call: InputEdge, other: InputEdge) -> bool:
         """Return true if `other` is the fault with which an interruption kills a call."""
         is_related = not other.members or not call.members or bool(other.members & call.members)
         inputs = self._graph.interface.inputs
         return fault is not None and is_related and other.input.action == inputs[fault]
 
-    def _others(self, node: Node, paused: Edge) -> Iterator[tuple[Edge, Hashable]]:
+    def _others(self, node: Node, paused: InputEdge) -> Iterator[tuple[InputEdge, Hashable]]:
         """Yield the inputs that may be given during a pause, each with what makes it a new goal."""
         graph = self._graph
         caller = paused.input.caller

@@ -10,7 +10,13 @@ from typing import NamedTuple
 
 from modelcheck.callbacks import never
 from modelcheck.conformance.drive.overlapper import CONNECT
-from modelcheck.conformance.drive.pausing.pauses import Contact, Point, Route, Stop, route_of
+from modelcheck.conformance.drive.pausing.pauses import (
+    Breakpoint,
+    Contact,
+    ContactPoint,
+    Route,
+    route_of,
+)
 from modelcheck.conformance.drive.planning.graph import Node
 from modelcheck.conformance.drive.run import System
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, Phase
@@ -69,7 +75,7 @@ class Racer(ABC):
         self.is_partial = False
         self._retried: list[tuple[Plan, CallRecord]] = []
         self._is_thorough = False
-        self._alone: dict[Hashable, Sequence[Point]] = {}
+        self._alone: dict[Hashable, Sequence[ContactPoint]] = {}
         self._second_goals: set[Hashable] = set()
         self._paused: set[str] = set()
         self._interrupted: set[tuple[str, str]] = set()
@@ -82,7 +88,7 @@ class Racer(ABC):
     def second_phases(self, plan: Plan, first: Overlap) -> Iterable[tuple[Hashable, Phase]]:
         """Yield what may follow the phase of an overlap, each with what makes it a new goal."""
 
-    def points_alone(self, plan: Plan) -> Sequence[Point]:
+    def points_alone(self, plan: Plan) -> Sequence[ContactPoint]:
         """Return the contacts that the call of a plan has when it is not stopped."""
         key = plan.start, plan.prefix, plan.overlap.stopped
         if key not in self._alone:
@@ -220,7 +226,7 @@ class Racer(ABC):
                     )
 
     def _at_each_stop(
-        self, plan: Plan, earlier: tuple[Phase, ...], phase: Phase, expected: Sequence[Point]
+        self, plan: Plan, earlier: tuple[Phase, ...], phase: Phase, expected: Sequence[ContactPoint]
     ) -> Iterator[CallRecord]:
         """Stop at the first contact that has not had its turn, until all of `expected` have.
 
@@ -228,9 +234,9 @@ class Racer(ABC):
         """
         stopped = plan.overlap.stopped
         interruption = phase.stop.interruption
-        passed: frozenset[Point] = frozenset()
+        passed: frozenset[ContactPoint] = frozenset()
         while not passed.issuperset(each for each in expected if phase.stop.counts(each)):
-            stop = Stop(1 + len(passed) // _STOPS_PER_NUMBER, interruption, passed=passed)
+            stop = Breakpoint(1 + len(passed) // _STOPS_PER_NUMBER, interruption, passed=passed)
             record = self._checked(plan, Overlap(stopped, (*earlier, Phase(stop, phase.others))))
             if len(record.stops) <= len(earlier):
                 return

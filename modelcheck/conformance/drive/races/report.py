@@ -10,7 +10,7 @@ from typing import Any
 
 from modelcheck.conformance.drive.pausing.pauses import CodeLine
 from modelcheck.conformance.drive.pausing.wire import hidden
-from modelcheck.conformance.drive.result import Event, FailedRun, Role
+from modelcheck.conformance.drive.result import CallSegment, FailedRun, Role
 from modelcheck.report.trace.picture.data import Column, Finding, Operation, Picture, Row
 from modelcheck.text import clipped, plural, visible, wrap
 
@@ -92,7 +92,7 @@ def timeline_picture(failure: FailedRun, finding: Finding) -> Picture:
     )
 
 
-def event_record(event: Event) -> dict[str, Any]:
+def event_record(event: CallSegment) -> dict[str, Any]:
     """Convert an event to JSON data."""
     stack = [{**each._asdict(), "source": _source(each)} for each in event.stack]
     return {"call": event.call, "role": event.role.value, "detail": event.detail, "stack": stack}

@@ -17,7 +17,7 @@ from attrs import evolve
 from modelcheck.conformance.drive.adapters.adapter import AdapterFailure
 from modelcheck.conformance.drive.options import DEFAULT_OVERLAP_STEPS, DriveOptions
 from modelcheck.conformance.drive.overlapper import raised
-from modelcheck.conformance.drive.pausing.pauses import Stop, route_of
+from modelcheck.conformance.drive.pausing.pauses import Breakpoint, route_of
 from modelcheck.conformance.drive.pausing.wire import hidden
 from modelcheck.conformance.drive.planning.orders import orders
 from modelcheck.conformance.drive.races.racer import Avoided, OutOfBudget, Plan, Racer
@@ -156,7 +156,7 @@ class SerialSearch(Racer):
         required = set(goals.values())
         further = [each for each in plans if each not in required]
         further += [
-            plan._replace(overlap=Overlap(plan.overlap.stopped, (Phase(Stop(), both),)))
+            plan._replace(overlap=Overlap(plan.overlap.stopped, (Phase(Breakpoint(), both),)))
             for plan in goals.values()
             for phase in self._phases(plan.overlap.stopped)
             if len(both := plan.overlap.others + phase.others) == 2
@@ -185,11 +185,11 @@ class SerialSearch(Racer):
     def _phases(self, call: Input) -> Iterator[Phase]:
         interface = self.system.interface
         for interrupt in interface.interrupts.get(call.action, ()):
-            yield Phase(Stop(1, interrupt.interruption))
+            yield Phase(Breakpoint(1, interrupt.interruption))
         if call.action not in interface.atomic:
             for other in self._calls:
                 if interface.shared or call.caller is None or call.caller != other.caller:
-                    yield Phase(Stop(), (other,))
+                    yield Phase(Breakpoint(), (other,))
 
     def _goal(self, prefix: tuple[Input, ...], call: Input, phase: Phase) -> Hashable:
         """Return a key of the replies, routes and effects that the calls have in both orders."""

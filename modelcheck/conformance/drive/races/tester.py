@@ -12,7 +12,7 @@ from modelcheck.conformance.drive.planning.routes import MOST_ROUTES
 from modelcheck.conformance.drive.races.plans import Plans
 from modelcheck.conformance.drive.races.racer import Avoided, OutOfBudget, Plan, Racer
 from modelcheck.conformance.drive.result import Coverage
-from modelcheck.conformance.drive.run import Run, RunFailed, Session
+from modelcheck.conformance.drive.run import RunFailed, Session, SystemRun
 from modelcheck.conformance.drive.schedule import CallRecord, Entry, Input, Overlap, Phase
 from modelcheck.results.caveats import Caveats, Gap
 from modelcheck.text import plural
@@ -28,7 +28,7 @@ class OverlapTester(Racer):
     """
 
     def __init__(
-        self, session: Session, new_run: Callable[[Node | None], AbstractContextManager[Run]]
+        self, session: Session, new_run: Callable[[Node | None], AbstractContextManager[SystemRun]]
     ) -> None:
         super().__init__(session.system)
         self._session = session
@@ -119,7 +119,7 @@ class OverlapTester(Racer):
                 self._raced |= {goal} if is_on_route else set()
         self.race_retries()
 
-    def _learn_start(self, run: Run, stopped: Input) -> None:
+    def _learn_start(self, run: SystemRun, stopped: Input) -> None:
         """Have plans start from a state that only half of a call leads to, to test the recovery."""
         graph = self._graph
         (node, *others) = run.settled
@@ -198,7 +198,7 @@ class OverlapTester(Racer):
         return [*self._plans.pairs.values(), *self._plans.interruptions.values()]
 
 
-def _give(run: Run, entry: Entry) -> bool:
+def _give(run: SystemRun, entry: Entry) -> bool:
     """Give an entry, or return false if it is not offered. Raises RunFailed."""
     if is_given := run.offers(entry):
         run.give(entry)

@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterator, Sequence
 from modelcheck.conformance.drive.following.follower import Candidates, closest
 from modelcheck.conformance.drive.following.requests import RequestFollower
 from modelcheck.conformance.drive.pausing.pauses import CodeLine, Interruption
-from modelcheck.conformance.drive.planning.graph import Graph
-from modelcheck.conformance.drive.planning.orders import Order, Part, orders
-from modelcheck.conformance.drive.result import Event, RejectedOrder, Role
+from modelcheck.conformance.drive.planning.graph import InputGraph
+from modelcheck.conformance.drive.planning.orders import CallStep, Order, orders
+from modelcheck.conformance.drive.result import CallSegment, RejectedOrder, Role
 from modelcheck.conformance.drive.schedule import CallRecord, Ending
 from modelcheck.conformance.tracking.patterns import Fact, differing, show_pattern
 from modelcheck.conformance.tracking.replies import show_reported
@@ -31,7 +31,7 @@ def timeline(
     calls: Sequence[CallRecord],
     has_reply: Callable[[CallRecord], bool],
     describe_reply: Callable[[object], str] = lambda reply: f"returns {show_reported(reply)}",
-) -> tuple[Event, ...]:
+) -> tuple[CallSegment, ...]:
     """List the beginnings and ends of calls as they happened; nothing if none was stopped."""
 
     def outcome(call: CallRecord) -> str:
@@ -43,7 +43,7 @@ def timeline(
     return tuple(events) if any(each.stops for each in calls) else ()
 
 
-def _events(call: CallRecord, outcome: Callable[[CallRecord], str]) -> Iterator[Event]:
+def _events(call: CallRecord, outcome: Callable[[CallRecord], str]) -> Iterator[CallSegment]:
     if not call.stops:
         yield _event(call)
         return
@@ -71,9 +71,11 @@ def _events(call: CallRecord, outcome: Callable[[CallRecord], str]) -> Iterator[
 
 def _event(
     call: CallRecord, role: Role = Role.ORDINARY, detail: str = "", stack: tuple[CodeLine, ...] = ()
-) -> Event:
+) -> CallSegment:
     input_ = call.input
-    return Event(input_.text, input_.caller or input_.action, input_.is_fault, role, detail, stack)
+    return CallSegment(
+        input_.text, input_.caller or input_.action, input_.is_fault, role, detail, stack
+    )
 
 
 def rejected_orders(
@@ -89,7 +91,7 @@ def rejected_orders(
             yield RejectedOrder(tuple(_name(follower.graph, each) for each in order), reason)
 
 
-def _name(graph: Graph, part: Part) -> str:
+def _name(graph: InputGraph, part: CallStep) -> str:
     input_ = part.call.input
     if not (later := graph.interface.later_steps(input_.action)) or part.is_enabled is False:
         return input_.text
@@ -121,7 +123,7 @@ def _objection(
     )
 
 
-def doubts(graph: Graph, calls: Sequence[CallRecord]) -> Iterator[str]:
+def doubts(graph: InputGraph, calls: Sequence[CallRecord]) -> Iterator[str]:
     """Yield advice for each reason why a failed run may be one that cannot happen in production."""
     for call in calls:
         during = (other for s in call.stops if s.stop.interruption is None for other in s.others)

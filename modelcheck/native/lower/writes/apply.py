@@ -37,8 +37,8 @@ from modelcheck.native.lower.scope import Memory, Value, Word
 from modelcheck.native.lower.values import Exceeded, Misfit, bail_out_if, coerce, join
 from modelcheck.native.lower.writes.deferred import Update
 from modelcheck.native.lower.writes.places import (
-    Step,
-    Target,
+    StepWrites,
+    WriteTarget,
     defer_failure,
     name_parts,
     place_name,
@@ -46,7 +46,7 @@ from modelcheck.native.lower.writes.places import (
 )
 
 
-def apply_update(c: Context, group: Sequence[Update], step: Step) -> None:
+def apply_update(c: Context, group: Sequence[Update], step: StepWrites) -> None:
     """Emit code that resolves the common target of some updates, and applies them to it."""
     f = c.f
     end = f.label("written")
@@ -56,7 +56,9 @@ def apply_update(c: Context, group: Sequence[Update], step: Step) -> None:
     f.begin(end)
 
 
-def apply_group(c: Context, group: Sequence[Update], target: Target, step: Step, end: str) -> None:
+def apply_group(
+    c: Context, group: Sequence[Update], target: WriteTarget, step: StepWrites, end: str
+) -> None:
     """Emit code that applies those of some updates that are executed to their common target.
 
     end  the label to jump to after recording that the new value does not fit
@@ -144,7 +146,9 @@ def _masked(c: Context, condition: Flag, value: Value) -> Value:
     return Memory(value.type, base, f.select(condition, value.offset, 0))
 
 
-def _append(c: Context, target: Target, value: Value, step: Step, misfit: Misfit) -> None:
+def _append(
+    c: Context, target: WriteTarget, value: Value, step: StepWrites, misfit: Misfit
+) -> None:
     """Emit an in-place append to the sequence at the target."""
     f = c.f
     type_ = target.type

@@ -25,8 +25,8 @@ from modelcheck.native.lower.union_terms import get_field
 from modelcheck.native.lower.values import are_equal, coerce
 from modelcheck.native.lower.writes.deferred import Field, Update
 from modelcheck.native.lower.writes.places import (
-    Step,
-    Target,
+    StepWrites,
+    WriteTarget,
     defer_failure,
     name_parts,
     place_name,
@@ -35,7 +35,9 @@ from modelcheck.native.lower.writes.places import (
 # --- overlapping updates ---
 
 
-def overlap(c: Context, a: Update, x: Target, b: Update, y: Target) -> tuple[Flag, bool, bool]:
+def overlap(
+    c: Context, a: Update, x: WriteTarget, b: Update, y: WriteTarget
+) -> tuple[Flag, bool, bool]:
     """Emit a test that the targets of two updates to one variable overlap.
 
     Returns the flag, and two booleans: if they overlap, does the first target contain the second,
@@ -52,7 +54,7 @@ def overlap(c: Context, a: Update, x: Target, b: Update, y: Target) -> tuple[Fla
 
 
 def check_conflict(
-    c: Context, a: Update, x: Target | None, b: Update, y: Target | None, step: Step
+    c: Context, a: Update, x: WriteTarget | None, b: Update, y: WriteTarget | None, step: StepWrites
 ) -> None:
     """Emit code that records a conflicting-writes error if update `b` clashes with earlier `a`."""
     f = c.f
@@ -82,7 +84,7 @@ def check_conflict(
     f.begin(end)
 
 
-def defer_clash(c: Context, a: Update, b: Update, step: Step, against: Operand = 0) -> None:
+def defer_clash(c: Context, a: Update, b: Update, step: StepWrites, against: Operand = 0) -> None:
     """Emit code that records that update `b` clashes with earlier `a`: see `defer_failure`."""
     left, right = name_parts(c, a), name_parts(c, b)
 

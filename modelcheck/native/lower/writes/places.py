@@ -34,7 +34,7 @@ from modelcheck.native.lower.context import Context
 from modelcheck.native.lower.failures import position_in, slot_of, undefined_if
 from modelcheck.native.lower.parts import offset_at, tag_of
 from modelcheck.native.lower.reporting import record_failure
-from modelcheck.native.lower.scope import Describe, Scope, Site, Value, Word
+from modelcheck.native.lower.scope import Describe, ErrorSite, Scope, Value, Word
 from modelcheck.native.lower.values import bail_out_if
 from modelcheck.native.lower.writes.deferred import Deferred, Field, Update
 from modelcheck.native.lower.writes.plan import Plan
@@ -49,7 +49,7 @@ MISFITS = 1 << 60
 
 
 @define(eq=False)
-class Step:
+class StepWrites:
     """The code generator's state while it emits the updates of one step.
 
     out         a pointer to the successor
@@ -91,7 +91,7 @@ class Step:
 
 
 @frozen(eq=False)
-class Target:
+class WriteTarget:
     """The resolved location that an update writes in the successor state.
 
     offset     its first bit
@@ -107,7 +107,7 @@ class Target:
 # --- places ---
 
 
-def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target | None:
+def resolve_place(c: Context, write: Update, step: StepWrites, missing: str) -> WriteTarget | None:
     """Emit code that locates an update's target, or records an error and jumps to `missing`."""
     f = c.f
     variable = write.place.variable
@@ -119,7 +119,7 @@ def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target
     positions = list[Operand | Field]()
     span = write.place.span or write.span
 
-    def fail(site: Site, shown: Sequence[Value]) -> None:
+    def fail(site: ErrorSite, shown: Sequence[Value]) -> None:
         defer_failure(c, write.order, site.kind, site.describe, site.span, shown, step)
         f.jump(missing)
 
@@ -139,7 +139,7 @@ def resolve_place(c: Context, write: Update, step: Step, missing: str) -> Target
             at = offset_at(c, here.type, index)
             positions.append(index)
         offset = f.add(offset, at)
-    return Target(offset, type_, tuple(positions))
+    return WriteTarget(offset, type_, tuple(positions))
 
 
 def _field_place(
@@ -189,7 +189,7 @@ def defer_failure(
     describe: Describe,
     span: Any,
     shown: Sequence[Value],
-    step: Step,
+    step: StepWrites,
     other: Any = None,
     against: Operand = 0,
 ) -> None:
@@ -209,7 +209,7 @@ def defer_failure(
     f.store(rank, step.noted)
     f.store(against, step.against)
     f.store(ERROR_KINDS.index(kind), step.noted_kind)
-    record_failure(c, Site(kind, describe, span, other, tuple(v.type for v in shown)), shown)
+    record_failure(c, ErrorSite(kind, describe, span, other, tuple(v.type for v in shown)), shown)
     f.begin(end)
 
 

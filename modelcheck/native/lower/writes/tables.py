@@ -35,8 +35,8 @@ from modelcheck.native.lower.writes.apply import apply_update
 from modelcheck.native.lower.writes.conflicts import defer_clash, writes_agree
 from modelcheck.native.lower.writes.deferred import Field, Operator, Update
 from modelcheck.native.lower.writes.places import (
-    Step,
-    Target,
+    StepWrites,
+    WriteTarget,
     resolve_place,
 )
 from modelcheck.native.lower.writes.plan import Chain
@@ -92,7 +92,7 @@ class Table:
 
 
 def prepare_tables(
-    c: Context, write_updates: Callable[[Scope, Step], object], scope: Scope, step: Step
+    c: Context, write_updates: Callable[[Scope, StepWrites], object], scope: Scope, step: StepWrites
 ) -> None:
     """Allocate the tables in which a step tracks the writes of its loops.
 
@@ -108,7 +108,7 @@ def prepare_tables(
         step.tables.setdefault(position, []).append(_table(c, path, updates))
 
 
-def _see(c: Context, write: Update, chain: Chain, step: Step) -> None:
+def _see(c: Context, write: Update, chain: Chain, step: StepWrites) -> None:
     assert step.seen is not None
     place = write.place
     type_ = write.value.type
@@ -149,7 +149,7 @@ def _table(c: Context, path: Path, updates: dict[Chain, _Seen]) -> Table:
 # --- an update ---
 
 
-def enter_in_table(c: Context, write: Update, chain: Chain, step: Step) -> None:
+def enter_in_table(c: Context, write: Update, chain: Chain, step: StepWrites) -> None:
     """Emit code that checks an update against the step's earlier writes, and records it."""
     f = c.f
     if step.seen is not None:
@@ -182,7 +182,7 @@ def enter_in_table(c: Context, write: Update, chain: Chain, step: Step) -> None:
     f.begin(end)
 
 
-def _row(c: Context, table: Table, write: Update, target: Target) -> Operand:
+def _row(c: Context, table: Table, write: Update, target: WriteTarget) -> Operand:
     """Emit the row number of an update's target, from its member and then each key or index."""
     f = c.f
     row: Operand = 0 if write.slot is None else write.slot
@@ -198,7 +198,7 @@ def _put_down(c: Context, write: Update, table: Table, row: Operand) -> None:
     storage.put(value, row)
 
 
-def _again(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
+def _again(c: Context, write: Update, table: Table, row: Operand, step: StepWrites) -> None:
     """Emit the handling of an update whose target was already written in this step."""
     f = c.f
     same, fine, clash, end = (f.label(hint) for hint in ("same", "fine", "clash", "end"))
@@ -231,7 +231,7 @@ def _is_assigned(c: Context, table: Table, row: Operand) -> Flag:
 
 
 def _meet_rows(
-    c: Context, write: Update, own: Table, row: Operand, other: Table, step: Step
+    c: Context, write: Update, own: Table, row: Operand, other: Table, step: StepWrites
 ) -> None:
     """Emit conflict checks against the rows of another depth that overlap the update's target."""
     f = c.f
@@ -262,7 +262,7 @@ def _meet_rows(
         compare(f.udiv(row, inside))
 
 
-def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: Step) -> None:
+def _note_clash(c: Context, write: Update, table: Table, row: Operand, step: StepWrites) -> None:
     """Emit code that records a conflict between an update and the first write to a row."""
     first = _recalled(c, table, row, None)
     defer_clash(c, first, write, step, first.order)
@@ -308,7 +308,7 @@ def _recalled(c: Context, table: Table, row: Operand, operator: Operator | None)
     )
 
 
-def write_tables(c: Context, step: Step) -> None:
+def write_tables(c: Context, step: StepWrites) -> None:
     """Emit code that applies the writes collected in tables to the successor, outermost first."""
     f = c.f
 

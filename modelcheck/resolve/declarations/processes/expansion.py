@@ -34,23 +34,23 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.processes.decisive_reads import DecisiveReads
 from modelcheck.resolve.declarations.processes.exits import chosen, replaced
 from modelcheck.resolve.declarations.processes.flow import (
+    ControlPoint,
     Define,
-    Edge,
     Exits,
+    FlowEdge,
+    FlowGraph,
     ForEntry,
-    Graph,
     LoopHead,
     Node,
-    Point,
     Rename,
     Test,
     build_graph,
 )
 from modelcheck.resolve.declarations.processes.live_locals import live_locals
 from modelcheck.resolve.declarations.processes.local_types import (
+    ElaboratedStep,
     Locals,
     LocalTypes,
-    Step,
     places_of,
 )
 from modelcheck.resolve.declarations.processes.lowered import all_locals, group_of_process
@@ -64,7 +64,7 @@ from modelcheck.resolve.expressions.terms import Elaborator
 from modelcheck.resolve.symbols.intervals import is_number
 from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.processes import LoweredProcess, ProcessEntity, StepNames
-from modelcheck.resolve.symbols.scope import Lets, Scope, Site, wrap
+from modelcheck.resolve.symbols.scope import ExpressionSite, Lets, Scope, wrap
 from modelcheck.source import Span, one_line
 
 SINGLE: Final = "process"
@@ -108,7 +108,7 @@ def check_procedures(module: Module, statements: Statements) -> None:
         graph = build_graph(alone, lambda node: False, terms.collector)
         if graph is None:
             continue
-        scope = Scope(module, Site("a guard"))
+        scope = Scope(module, ExpressionSite("a guard"))
         types = parameter_types(terms, procedure.parameters, module)
         for parameter, type_ in zip(procedure.parameters, types, strict=True):
             scope = terms.declare(parameter.name, type_, scope)
@@ -121,7 +121,7 @@ def check_procedures(module: Module, statements: Statements) -> None:
                 inferred.step(action, inferred.at_node[point], updates=True)
 
 
-def _entity(lowered: LoweredProcess, graph: Graph, owner: Owner) -> ProcessEntity:
+def _entity(lowered: LoweredProcess, graph: FlowGraph, owner: Owner) -> ProcessEntity:
     """Build the symbol table entry of a process, with the names of its control points."""
     declared = lowered.declaration
     end = StepNames(END, (END, f"{declared.name.name}.{END}"))
@@ -155,7 +155,7 @@ class Expansion(LocalTypes):
     _live: Mapping[Node, set[str]] = field(init=False)
     _type: Union = field(init=False)
     _functions: dict[Node, core.Function] = Factory(dict)
-    _steps: list[tuple[Step, Exits]] = Factory(list)
+    _steps: list[tuple[ElaboratedStep, Exits]] = Factory(list)
 
     def _is_removed(self, node: tree.Node) -> bool:
         return self.terms.leaves_out(node, self.module)
@@ -163,7 +163,7 @@ class Expansion(LocalTypes):
     def infer_locals(self) -> None:
         """Infer the types of the locals, and where each is live."""
         member = self.entity.declaration.member
-        scope = Scope(self.module, Site("a guard"))
+        scope = Scope(self.module, ExpressionSite("a guard"))
         self._member, self._outer = bind(self.terms, (member,) if member else (), scope)
         self.infer(self._outer)
         visible = {node: here.scope.names for node, here in self.at_node.items()}
@@ -240,13 +240,13 @@ class Expansion(LocalTypes):
         )
         return ghosts if any(ghosts) else ()
 
-    def _variant(self, point: Point) -> Form:
+    def _variant(self, point: ControlPoint) -> Form:
         names = self.entity.labels[point.number]
         test = f"at {names[0]}" if len(names) == 1 else f"at {{{', '.join(names)}}}"
         fields = (Field(*each) for each in self._parameters(point, self._stored(point)))
         return Form(test, tuple(fields), next_actions=tuple(names))
 
-    def _stored(self, point: Point) -> set[str]:
+    def _stored(self, point: ControlPoint) -> set[str]:
         """Return the locals that are stored at a control point."""
         if not self.terms.closed:
             # Which locals are read from outside is known only after the file has been type-checked.
@@ -281,7 +281,7 @@ class Expansion(LocalTypes):
 
     # --- from one control point to the next -----------------------------------------
 
-    def _follow(self, edge: Edge, leaving: Locals | None = None) -> core.Term:
+    def _follow(self, edge: FlowEdge, leaving: Locals | None = None) -> core.Term:
         """Build the expression for the state in which the process waits after following an edge.
 
         leaving  the locals at the start of the edge; by default, those that were inferred for it
@@ -289,7 +289,7 @@ class Expansion(LocalTypes):
         node = edge.target
         leaving = leaving or self.on_edge[edge]
         span = self.entity.declaration.name.span
-        if isinstance(node, Point) and not node.is_skipped:
+        if isinstance(node, ControlPoint) and not node.is_skipped:
             fields = self._type.forms[node.number].fields
             values = tuple(self._passed(e.name, e.type, edge, leaving) for e in fields)
             return core.Make(node.number, values, type=self._type, span=span)
@@ -306,7 +306,7 @@ class Expansion(LocalTypes):
     def _body(self, node: Node) -> core.Term:
         """Build the expression for the state that follows a node at which no step is taken."""
         match node:
-            case Point():
+            case ControlPoint():
                 assert node.skip is not None
                 return self._follow(node.skip)
             case Test():
@@ -329,7 +329,7 @@ class Expansion(LocalTypes):
             case _:
                 assert_never(node)
 
-    def _passed(self, name: str, type_: Type, edge: Edge, leaving: Locals) -> core.Term:
+    def _passed(self, name: str, type_: Type, edge: FlowEdge, leaving: Locals) -> core.Term:
         """Build the value of a local that an edge passes to its target, where it has `type_`."""
         bound = leaving.scope.names.get(name)
         is_live = name in self._live[edge.target]
@@ -345,7 +345,7 @@ class Expansion(LocalTypes):
         inferred = self.on_edge[edge].scope.names[name].type
         # The inferred type is too small if the value comes from a local of a process.
         is_inferred = agree(inferred, bound.type) and covers(inferred, bound.type)
-        is_stored = isinstance(edge.target, Point)
+        is_stored = isinstance(edge.target, ControlPoint)
         if not is_inferred or (is_stored and _is_incomplete(type_)):
             self._reject_untyped(name, self.entity.locals[name] if is_inferred else at)
             return self.terms.wrong(at)
@@ -390,7 +390,9 @@ class Expansion(LocalTypes):
         """Record the reads of the actions that are decisive, given those that are known so far."""
         decisive = self._decisive_locals(reads.spans)
 
-        def reading_decisive(step: Step, exits: Exits, number: int) -> tuple[stmt.Statement, ...]:
+        def reading_decisive(
+            step: ElaboratedStep, exits: Exits, number: int
+        ) -> tuple[stmt.Statement, ...]:
             """Stand in for a jump, which needs the locals that are decisive at its target."""
             after = step.after[number].scope.names
             names = (name for name in decisive[exits[number][1].target] if name in after)
@@ -423,7 +425,7 @@ class Expansion(LocalTypes):
                 also = self.entity.locals[name]
                 self.terms.reject_shadowing(name, part.span or span, self._outer, also=also)
 
-    def _validate(self, step: Step) -> None:
+    def _validate(self, step: ElaboratedStep) -> None:
         validate_order(step.body, step.binders, self.module, self.terms, None)
         if self.terms.closed:
             return
@@ -445,9 +447,9 @@ class Expansion(LocalTypes):
     def _expanded(
         self,
         action: tree.Action,
-        point: Point,
+        point: ControlPoint,
         exits: Exits,
-        step: Step,
+        step: ElaboratedStep,
         guards: Sequence[stmt.Statement],
     ) -> tuple[tuple[core.Binder, ...], tuple[stmt.Statement, ...]]:
         """Add the member, the control guard, the stored locals and the move to an action."""

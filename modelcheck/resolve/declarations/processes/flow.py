@@ -31,18 +31,18 @@ LONGEST_PATH: Final = 50
 
 
 @define(eq=False)
-class Edge:
+class FlowEdge:
     """An edge of the graph. Its target is set when the statement that follows has been built."""
 
     target: Node = field(init=False, repr=False)
 
 
-Exits: TypeAlias = list[tuple[tree.Jump, Edge]]
+Exits: TypeAlias = list[tuple[tree.Jump, FlowEdge]]
 """The jumps that end the paths through an action, each with the edge that follows it."""
 
 
 @define(eq=False)
-class Point:
+class ControlPoint:
     """A control point: the process waits here until it takes one of `steps`.
 
     steps  one action, the first actions of the branches of an `either`, or none at the end
@@ -51,7 +51,7 @@ class Point:
 
     number: int
     steps: list[tuple[tree.Action, Exits]] = Factory(list)
-    skip: Edge | None = None
+    skip: FlowEdge | None = None
     is_skipped: bool = False
 
 
@@ -60,8 +60,8 @@ class Test:
     """The condition of an `if`, `elif` or `while`."""
 
     condition: tree.Term
-    then: Edge = Factory(Edge)
-    otherwise: Edge = Factory(Edge)
+    then: FlowEdge = Factory(FlowEdge)
+    otherwise: FlowEdge = Factory(FlowEdge)
 
 
 @define(eq=False)
@@ -86,7 +86,7 @@ class Define:
     """A `let` between actions."""
 
     let: tree.LocalLet
-    next: Edge = Factory(Edge)
+    next: FlowEdge = Factory(FlowEdge)
 
 
 @define(eq=False)
@@ -102,7 +102,7 @@ class Rename:
     """Gives some locals other names, all at once. A local whose new name is None is discarded."""
 
     names: Mapping[str, str | None]
-    next: Edge = Factory(Edge)
+    next: FlowEdge = Factory(FlowEdge)
 
 
 @define(eq=False)
@@ -116,26 +116,26 @@ class LoopHead:
     span: Span
     changed: Collection[str]
     keeps_facts: bool = True
-    next: Edge = Factory(Edge)
+    next: FlowEdge = Factory(FlowEdge)
 
 
-Node: TypeAlias = Point | Test | Define | Rename | LoopHead
+Node: TypeAlias = ControlPoint | Test | Define | Rename | LoopHead
 
 
 @define(eq=False)
-class Graph:
+class FlowGraph:
     """The control-flow graph of a process.
 
     nodes    in the order of the text, so that only the edges that repeat a loop lead backwards
     entries  the edges that lead to each node
     """
 
-    start: Edge = Factory(Edge)
+    start: FlowEdge = Factory(FlowEdge)
     nodes: list[Node] = Factory(list)
-    points: list[Point] = Factory(list)
-    entries: dict[Node, list[Edge]] = Factory(dict)
+    points: list[ControlPoint] = Factory(list)
+    entries: dict[Node, list[FlowEdge]] = Factory(dict)
 
-    def insert(self, source: Node, edge: Edge, lets: Sequence[tree.LocalLet]) -> None:
+    def insert(self, source: Node, edge: FlowEdge, lets: Sequence[tree.LocalLet]) -> None:
         """Put some `let`s on an edge that leaves the node `source`."""
         for let in lets:
             definition = Define(let)
@@ -149,10 +149,10 @@ class Graph:
             edge = definition.next
 
 
-def stepless_edges(node: Node) -> tuple[Edge, ...]:
+def stepless_edges(node: Node) -> tuple[FlowEdge, ...]:
     """Return the edges that leave a node without a step; none if the process waits there."""
     match node:
-        case Point():
+        case ControlPoint():
             return (node.skip,) if node.skip and node.is_skipped else ()
         case ForEntry(must_enter=True):
             return (node.then,)
@@ -170,7 +170,7 @@ def _head_of(loop: tree.Loop) -> LoopHead:
 
 def build_graph(
     process: tree.Process, is_removed: Callable[[tree.Node], bool], collector: Collector
-) -> Graph | None:
+) -> FlowGraph | None:
     """Build the control-flow graph of a lowered process; return None after an error.
 
     is_removed  tells whether the check removes a named rule. The nodes do not depend on it
@@ -196,9 +196,9 @@ class _Frame:
 
     body: tree.ProcessBlock
     parameters: tuple[tree.Identifier, ...] = ()
-    loops: list[tuple[tree.Loop, list[Edge], list[Edge]]] = Factory(list)
-    exits: list[Edge] = Factory(list)
-    waiting: dict[str, list[Edge]] = Factory(dict)
+    loops: list[tuple[tree.Loop, list[FlowEdge], list[FlowEdge]]] = Factory(list)
+    exits: list[FlowEdge] = Factory(list)
+    waiting: dict[str, list[FlowEdge]] = Factory(dict)
     reached: dict[str, LoopHead | None] = Factory(dict)
     gotos: list[tree.Goto] = field(init=False)
 
@@ -220,10 +220,10 @@ class _Builder:
     is_removed: Callable[[tree.Node], bool]
     collector: Collector
     frame: _Frame
-    graph: Graph = Factory(Graph)
+    graph: FlowGraph = Factory(FlowGraph)
     is_valid: bool = True
 
-    def block(self, statements: tree.ProcessBlock, edges: list[Edge]) -> list[Edge]:
+    def block(self, statements: tree.ProcessBlock, edges: list[FlowEdge]) -> list[FlowEdge]:
         """Add the statements of a block in order."""
         for statement in statements:
             edges = self._with_gotos(statement, edges)
@@ -240,7 +240,9 @@ class _Builder:
             edges = self._statement(statement, edges)
         return edges
 
-    def _with_gotos(self, statement: tree.ProcessStatement, edges: list[Edge]) -> list[Edge]:
+    def _with_gotos(
+        self, statement: tree.ProcessStatement, edges: list[FlowEdge]
+    ) -> list[FlowEdge]:
         """Add the edges of each `goto` above a statement, and a head for those below it."""
         frame = self.frame
         names = [name for name in first_actions(statement) if name not in frame.reached]
@@ -255,43 +257,43 @@ class _Builder:
         frame.reached |= dict.fromkeys(names, head)
         return edges
 
-    def point(self, edges: list[Edge]) -> Point:
+    def point(self, edges: list[FlowEdge]) -> ControlPoint:
         """Add a control point that has no steps yet."""
-        point = Point(len(self.graph.points))
+        point = ControlPoint(len(self.graph.points))
         self.graph.points.append(point)
         self._add(point, edges)
         return point
 
-    def _add(self, node: Node, edges: list[Edge]) -> None:
+    def _add(self, node: Node, edges: list[FlowEdge]) -> None:
         self.graph.nodes.append(node)
         self._connect(edges, node)
 
-    def _pass(self, node: Define | Rename | LoopHead, edges: list[Edge]) -> list[Edge]:
+    def _pass(self, node: Define | Rename | LoopHead, edges: list[FlowEdge]) -> list[FlowEdge]:
         """Add a node that has one successor, unless nothing leads to it."""
         if not edges:
             return []
         self._add(node, edges)
         return [node.next]
 
-    def _connect(self, edges: list[Edge], node: Node) -> None:
+    def _connect(self, edges: list[FlowEdge], node: Node) -> None:
         self.graph.entries.setdefault(node, []).extend(edges)
         for edge in edges:
             edge.target = node
 
-    def _statement(self, statement: tree.ProcessStatement, edges: list[Edge]) -> list[Edge]:
+    def _statement(self, statement: tree.ProcessStatement, edges: list[FlowEdge]) -> list[FlowEdge]:
         match statement:
             case tree.Action():
                 point = self.point(edges)
                 taken = self._step(point, statement)
                 if statement.rule is None:
                     return taken
-                point.skip = Edge()
+                point.skip = FlowEdge()
                 point.is_skipped = self.is_removed(statement)
                 return [*taken, point.skip]
             case tree.LocalLet():
                 return self._pass(Define(statement), edges)
             case tree.Branch(branches, otherwise):
-                ends: list[Edge] = []
+                ends: list[FlowEdge] = []
                 for condition, body in branches:
                     test = Test(condition)
                     self._add(test, edges)
@@ -315,15 +317,15 @@ class _Builder:
                 assert isinstance(statement, Inlined), "the process has been lowered"
                 return self._call(statement, edges)
 
-    def _step(self, point: Point, action: tree.Action) -> list[Edge]:
-        exits = [(jump, Edge()) for jump in exits_of(action.body)]
+    def _step(self, point: ControlPoint, action: tree.Action) -> list[FlowEdge]:
+        exits = [(jump, FlowEdge()) for jump in exits_of(action.body)]
         point.steps.append((action, exits))
         return [each for jump, edge in exits for each in self._jump(jump, [edge])]
 
-    def _loop(self, loop: tree.Loop, edges: list[Edge]) -> list[Edge]:
+    def _loop(self, loop: tree.Loop, edges: list[FlowEdge]) -> list[FlowEdge]:
         head = _head_of(loop)
         edges = self._pass(head, edges)
-        exits: list[Edge] = []
+        exits: list[FlowEdge] = []
         if loop.condition is not None:
             test = Test(loop.condition)
             self._add(test, edges)
@@ -332,15 +334,17 @@ class _Builder:
         self._connect(self._round(loop, edges, exits), head)
         return exits
 
-    def _round(self, loop: tree.Loop, edges: list[Edge], exits: list[Edge]) -> list[Edge]:
+    def _round(
+        self, loop: tree.Loop, edges: list[FlowEdge], exits: list[FlowEdge]
+    ) -> list[FlowEdge]:
         """Add the body of a loop; return the edges that repeat it. A `break` adds to `exits`."""
-        repeats: list[Edge] = []
+        repeats: list[FlowEdge] = []
         self.frame.loops.append((loop, repeats, exits))
         ends = self.block(loop.body, edges)
         self.frame.loops.pop()
         return repeats + ends
 
-    def _iteration(self, loop: Iteration, edges: list[Edge]) -> list[Edge]:
+    def _iteration(self, loop: Iteration, edges: list[FlowEdge]) -> list[FlowEdge]:
         """Add a `for` loop. It is tested once above its head, and then below its body.
 
         So the path that skips an empty loop, and takes no step, is a path of its own.
@@ -363,7 +367,7 @@ class _Builder:
             exits.append(again.otherwise)
         return self._pass(Rename(dict.fromkeys(own)), exits)
 
-    def _call(self, call: Inlined, edges: list[Edge]) -> list[Edge]:
+    def _call(self, call: Inlined, edges: list[FlowEdge]) -> list[FlowEdge]:
         for argument in call.values:
             edges = self._pass(Define(argument), edges)
         edges = self._pass(Rename(call.on_entry), edges)
@@ -385,7 +389,7 @@ class _Builder:
             edges = self._pass(Rename({call.result: None}), self._pass(Define(call.let), edges))
         return edges
 
-    def _jump(self, jump: tree.Jump, edges: list[Edge]) -> list[Edge]:
+    def _jump(self, jump: tree.Jump, edges: list[FlowEdge]) -> list[FlowEdge]:
         frame = self.frame
         match jump:
             case Proceed():
@@ -443,7 +447,7 @@ class _Builder:
 
     def _reject_cycle(self, cycle: list[Node]) -> None:
         heads = (each.span for each in cycle if isinstance(each, LoopHead))
-        skipped = [each.steps[0][0].name.name for each in cycle if isinstance(each, Point)]
+        skipped = [each.steps[0][0].name.name for each in cycle if isinstance(each, ControlPoint)]
         self.is_valid = False
         self.collector.error(
             "loop-without-action",

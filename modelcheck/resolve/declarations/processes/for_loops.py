@@ -21,7 +21,7 @@ from modelcheck.diagnostics import Collector, Label
 from modelcheck.model import terms as core
 from modelcheck.model.types import Nothing, Seq, Set
 from modelcheck.parse import tree
-from modelcheck.resolve.declarations.processes.flow import ForStart, Graph, Point
+from modelcheck.resolve.declarations.processes.flow import ControlPoint, FlowGraph, ForStart
 from modelcheck.resolve.declarations.processes.lowered import Iteration, KeptLet, bound_in
 from modelcheck.resolve.symbols.names import FormEntity, Module
 from modelcheck.source import one_line
@@ -79,7 +79,7 @@ def _reject_rebinding(loop: tree.ForLoop, collector: Collector) -> None:
         )
 
 
-def complete(graph: Graph, start: ForStart, domain: core.Domain, collector: Collector) -> None:
+def complete(graph: FlowGraph, start: ForStart, domain: core.Domain, collector: Collector) -> None:
     """Give a loop over a collection its values, and the lines that take the next one."""
     binder = start.loop.binder
     remaining = start.let.name
@@ -102,7 +102,7 @@ def complete(graph: Graph, start: ForStart, domain: core.Domain, collector: Coll
         graph.insert(start.head, start.head.next, (take, shorten))
         return
     first = start.head.next.target
-    if not isinstance(first, Point) or first.skip is not None or graph.entries[first][1:]:
+    if not isinstance(first, ControlPoint) or first.skip is not None or graph.entries[first][1:]:
         collector.error(
             "unordered-for",
             "a `for` loop over a set must begin with an action or an `either`",
@@ -114,7 +114,7 @@ def complete(graph: Graph, start: ForStart, domain: core.Domain, collector: Coll
             help=("begin the body with an action, which may be empty: `action choose`",),
         )
         collector.raise_if_errors()  # otherwise each use of the variable is reported as well
-    assert isinstance(first, Point)
+    assert isinstance(first, ControlPoint)
     choice = tree.Binder(variable, tree.InTerm(_value(remaining), span=span), span=binder.span)
     chosen = tree.SetLiteral((_value(variable),), span=span)
     others = tree.Binary("minus", _value(remaining), chosen, span=span)

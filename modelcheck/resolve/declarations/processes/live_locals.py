@@ -11,11 +11,11 @@ from typing import assert_never
 
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.processes.flow import (
+    ControlPoint,
     Define,
-    Graph,
+    FlowGraph,
     LoopHead,
     Node,
-    Point,
     Rename,
     Test,
 )
@@ -25,7 +25,7 @@ IsRemoved = Callable[[tree.Node], bool]
 
 
 def live_locals(
-    graph: Graph,
+    graph: FlowGraph,
     visible: Mapping[Node, Collection[str]],
     observed: Collection[tuple[int, str]],
     member: str | None,
@@ -49,9 +49,9 @@ def live_locals(
 
     def before(node: Node) -> set[str]:
         match node:
-            case Point() if node.skip and node.is_skipped:
+            case ControlPoint() if node.skip and node.is_skipped:
                 return live[node.skip.target]
-            case Point():
+            case ControlPoint():
                 names = {name for number, name in observed if number == node.number}
                 for action, exits in node.steps:
                     if not is_removed(action):

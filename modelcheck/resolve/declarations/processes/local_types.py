@@ -21,14 +21,14 @@ from modelcheck.parse import tree
 from modelcheck.resolve.declarations.processes import for_loops
 from modelcheck.resolve.declarations.processes.exits import placeholder
 from modelcheck.resolve.declarations.processes.flow import (
+    ControlPoint,
     Define,
-    Edge,
     Exits,
+    FlowEdge,
+    FlowGraph,
     ForStart,
-    Graph,
     LoopHead,
     Node,
-    Point,
     Rename,
     Test,
 )
@@ -41,16 +41,16 @@ from modelcheck.resolve.symbols.names import Module
 from modelcheck.resolve.symbols.processes import ProcessEntity
 from modelcheck.resolve.symbols.scope import (
     Bound,
-    Condition,
+    ExpressionSite,
     Facts,
     Scope,
-    Site,
+    TypedCondition,
     Unavailable,
     either,
 )
 from modelcheck.source import Span
 
-BETWEEN: Final = Site("a statement between actions", ghosts=True)
+BETWEEN: Final = ExpressionSite("a statement between actions", ghosts=True)
 """Any read of the state is reported separately, so the site itself allows all of them."""
 
 
@@ -89,7 +89,7 @@ class Locals:
 
 
 @frozen
-class Step:
+class ElaboratedStep:
     """An action of a process with its own lines elaborated, before control flow is added.
 
     before  the names in the model under which the action reads the locals that it starts with
@@ -113,12 +113,12 @@ class LocalTypes:
     """
 
     entity: ProcessEntity
-    graph: Graph
+    graph: FlowGraph
     module: Module
     statements: Statements
     at_node: dict[Node, Locals] = Factory(dict)
-    on_edge: dict[Edge, Locals] = Factory(dict)
-    conditions: dict[Test, Condition] = Factory(dict)
+    on_edge: dict[FlowEdge, Locals] = Factory(dict)
+    conditions: dict[Test, TypedCondition] = Factory(dict)
     values: dict[Define, core.Term] = Factory(dict)
 
     @property
@@ -150,7 +150,7 @@ class LocalTypes:
 
     def _visit(self, node: Node, here: Locals) -> None:
         match node:
-            case Point():
+            case ControlPoint():
                 for action, exits in node.steps:
                     after = self.step(action, here, updates=False).after
                     self.on_edge.update(zip((edge for _, edge in exits), after, strict=True))
@@ -182,7 +182,7 @@ class LocalTypes:
             case _:
                 assert_never(node)
 
-    def _hide_new_locals(self, before: Locals, exits: Exits, skip: Edge) -> None:
+    def _hide_new_locals(self, before: Locals, exits: Exits, skip: FlowEdge) -> None:
         """Hide the locals that a named rule introduces, whether or not the check removes it."""
         for taken in (edge for jump, edge in exits if isinstance(jump, Proceed)):
             after = self.on_edge[taken]
@@ -211,12 +211,12 @@ class LocalTypes:
 
     # --- actions --------------------------------------------------------------------
 
-    def step(self, action: tree.Action, here: Locals, *, updates: bool) -> Step:
+    def step(self, action: tree.Action, here: Locals, *, updates: bool) -> ElaboratedStep:
         """Elaborate the parameters and the body of an action, given the locals before it.
 
         updates  if false, skip the lines that bind no locals
         """
-        scope = here.scope.at(Site("a guard"))
+        scope = here.scope.at(ExpressionSite("a guard"))
         declared = dict(here.declared)
         # A parameter keeps its name, which adapters and logs use. So the local that it replaces
         # gets another name.
@@ -257,7 +257,7 @@ class LocalTypes:
         lines = action.body if updates else (*binding, last)
         body, scope = statements.sequence(lines, scope.at(ACTION))
         exits = [_leaving(after[n], kept | scope.names.keys()) for n in range(len(jumps))]
-        return Step(tuple(binders), body, written, before, exits)
+        return ElaboratedStep(tuple(binders), body, written, before, exits)
 
     def _prepared(
         self, let: tree.LocalLet, scope: Scope, declared: dict[str, tree.TypeRef]

@@ -34,14 +34,14 @@ class Iteration(tree.Loop):
 
 
 @frozen
-class Call(tree.ProcedureCall):
+class LoweredCall(tree.ProcedureCall):
     """A call of a procedure; `let` binds its result, if that is used."""
 
     let: tree.LocalLet | None
 
 
 @frozen
-class Inlined(Call):
+class Inlined(LoweredCall):
     """A call with a copy of the procedure's body.
 
     values      binds the arguments, under names that cannot be written in a file
@@ -99,7 +99,7 @@ def bound_in(block: tree.ProcessBlock) -> Iterator[tuple[str, Span]]:
         match statement:
             case tree.Action():
                 yield from _bound_by_action(statement)
-            case tree.LocalLet(name) | Call(let=tree.LocalLet(name)):
+            case tree.LocalLet(name) | LoweredCall(let=tree.LocalLet(name)):
                 yield name.name, name.span
             case Iteration(binder=binder, remaining=tree.Identifier() as remaining):
                 yield remaining.name, remaining.span

@@ -16,7 +16,11 @@ from modelcheck.model.types import END
 from modelcheck.parse import tree
 from modelcheck.resolve.declarations.processes.for_loops import as_while
 from modelcheck.resolve.declarations.processes.jumps import validate_jumps, with_exits, with_result
-from modelcheck.resolve.declarations.processes.lowered import Call, result_name, statements_in
+from modelcheck.resolve.declarations.processes.lowered import (
+    LoweredCall,
+    result_name,
+    statements_in,
+)
 from modelcheck.resolve.declarations.processes.procedures import Inliner
 from modelcheck.resolve.declarations.processes.step_names import named
 from modelcheck.resolve.expressions.calls import reject_parameter_kind
@@ -148,7 +152,7 @@ class _Lowering:
             case tree.Return(value) if value is not None:
                 yield from self.block(with_result(statement, owner), owner)
             case tree.ProcedureCall(name, arguments):
-                yield self._checked(Call(name, arguments, None, span=statement.span))
+                yield self._checked(LoweredCall(name, arguments, None, span=statement.span))
             case tree.LocalLet(value=value):
                 yield self._let(statement, bare(value))
             case tree.Branch(branches, otherwise):
@@ -165,15 +169,17 @@ class _Lowering:
             case _:
                 yield statement
 
-    def _let(self, let: tree.LocalLet, value: tree.Term) -> tree.LocalLet | Call:
+    def _let(self, let: tree.LocalLet, value: tree.Term) -> tree.LocalLet | LoweredCall:
         """Turn a `let` into a call if its value is the result of a procedure."""
         if not (isinstance(value, tree.Call) and value.function.name in self.procedures):
             return let
         result = tree.Name(result_name(value.function.name), span=value.span)
-        call = Call(value.function, value.arguments, evolve(let, value=result), span=value.span)
+        call = LoweredCall(
+            value.function, value.arguments, evolve(let, value=result), span=value.span
+        )
         return self._checked(call)
 
-    def _checked(self, call: Call) -> Call:
+    def _checked(self, call: LoweredCall) -> LoweredCall:
         """Report a call that does not fit its procedure."""
         name = call.procedure.name
         procedure = self.procedures.get(name)

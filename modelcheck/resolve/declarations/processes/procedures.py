@@ -17,8 +17,8 @@ from modelcheck.lazy_attrs import define, frozen
 from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
 from modelcheck.resolve.declarations.processes.lowered import (
-    Call,
     Inlined,
+    LoweredCall,
     bound_in,
     result_name,
     statements_in,
@@ -33,7 +33,7 @@ DEEPEST_CALLS: Final = 8
 
 
 @frozen
-class Path:
+class CallPath:
     """The process and the calls that lead to a step, followed by the step's own name.
 
     numbered  tells several calls of one procedure apart: `worker`, `put_2`, `commit`
@@ -43,10 +43,10 @@ class Path:
     numbered: tuple[str, ...]
     plain: tuple[str, ...]
 
-    def then(self, name: str, number: int | None = None) -> Path:
+    def then(self, name: str, number: int | None = None) -> CallPath:
         """Return the path with one more name."""
         numbered = name if number is None else f"{name}_{number}"
-        return Path((*self.numbered, numbered), (*self.plain, name))
+        return CallPath((*self.numbered, numbered), (*self.plain, name))
 
 
 @define(eq=False)
@@ -64,30 +64,32 @@ class Inliner:
     fresh: Callable[[str, str], str]
     unlisted: Collection[str]
     collector: Collector
-    paths: dict[str, Path] = Factory(dict)
+    paths: dict[str, CallPath] = Factory(dict)
     _calls: int = 0
 
     def of_process(self) -> tree.Process:
         """Return the process with its calls inlined. Raises SpecError for a recursive call."""
-        path = Path((), ()).then(self.process.name.name)
+        path = CallPath((), ()).then(self.process.name.name)
         return evolve(self.process, body=self._body(self.process.body, path, ()))
 
     def of_procedure(self, procedure: tree.Procedure) -> tree.Process:
         """Return a process that consists of a procedure whose parameters are already bound."""
         name = procedure.name
         parameters = tuple(each.name for each in procedure.parameters)
-        path = Path((), ()).then("").then(name.name)
+        path = CallPath((), ()).then("").then(name.name)
         body = self._body(procedure.body, path, [each.name for each in parameters])
         result = result_name(name.name) if procedure.result else None
         call = Inlined(name, (), None, (), body, parameters, {}, {}, result, span=name.span)
         return evolve(self.process, body=(call,))
 
     def _body(
-        self, block: tree.ProcessBlock, path: Path, outer: Collection[str]
+        self, block: tree.ProcessBlock, path: CallPath, outer: Collection[str]
     ) -> tree.ProcessBlock:
         """Rewrite the body of a process or procedure; `outer` are the locals bound outside it."""
         known = {*outer, *(name for name, _ in bound_in(block))}
-        calls = Counter(e.procedure.name for e in statements_in(block) if isinstance(e, Call))
+        calls = Counter(
+            e.procedure.name for e in statements_in(block) if isinstance(e, LoweredCall)
+        )
         seen = Counter[str]()
 
         def edit(old: tree.Node, new: Any) -> tree.Node:
@@ -96,7 +98,7 @@ class Inliner:
                 name = ".".join(own.numbered)
                 self.paths[name] = own
                 return evolve(new, name=evolve(new.name, name=name))
-            if isinstance(new, Call):
+            if isinstance(new, LoweredCall):
                 name = new.procedure.name
                 seen[name] += 1
                 self._validate_nesting(new, path)
@@ -107,7 +109,7 @@ class Inliner:
 
         return rewritten(block, edit)
 
-    def _inlined(self, call: Call, path: Path, callers: Collection[str]) -> Inlined:
+    def _inlined(self, call: LoweredCall, path: CallPath, callers: Collection[str]) -> Inlined:
         """Copy the procedure that is last on a path; `callers` are the locals of the others."""
         self._reject_captures(self.procedures[call.procedure.name], callers)
         procedure, passed = self._with_member(self.procedures[call.procedure.name], call)
@@ -158,7 +160,7 @@ class Inliner:
                 )
 
     def _with_member(
-        self, procedure: tree.Procedure, call: Call
+        self, procedure: tree.Procedure, call: LoweredCall
     ) -> tuple[tree.Procedure, list[tuple[tree.ValueParameter, tree.Term]]]:
         """Adapt a procedure to the member of its process, which is visible in all steps.
 
@@ -184,7 +186,7 @@ class Inliner:
         ]
         return renamed, passed
 
-    def _validate_nesting(self, call: Call, path: Path) -> None:
+    def _validate_nesting(self, call: LoweredCall, path: CallPath) -> None:
         """Raise SpecError if a call is recursive, or if there would be too many copies."""
         name = call.procedure.name
         self._calls += 1

@@ -16,12 +16,12 @@ from attrs import evolve
 
 from modelcheck.parse import tree
 from modelcheck.parse.rewrite import rewritten
-from modelcheck.resolve.declarations.processes.procedures import Path
+from modelcheck.resolve.declarations.processes.procedures import CallPath
 from modelcheck.resolve.symbols.processes import LoweredProcess, StepNames
 
 
 def named(
-    processes: Sequence[tuple[tree.Process, Mapping[str, Path]]], others: Collection[str]
+    processes: Sequence[tuple[tree.Process, Mapping[str, CallPath]]], others: Collection[str]
 ) -> list[LoweredProcess]:
     """Give the steps of all processes their names.
 
@@ -59,7 +59,7 @@ def _ends(names: Sequence[str]) -> list[str]:
     return [".".join(names[start:]) for start in reversed(range(len(names)))]
 
 
-def _spellings(path: Path) -> tuple[str, ...]:
+def _spellings(path: CallPath) -> tuple[str, ...]:
     return tuple(dict.fromkeys([*_ends(path.plain), *_ends(path.numbered)]))
 
 

@@ -13,7 +13,7 @@ import modelcheck
 from modelcheck import Limits, LogResult, SpecError, Status, Stop, StopReason
 from modelcheck.conformance.logs import checker
 from modelcheck.conformance.logs.report import record
-from modelcheck.conformance.tracking.bounds import Instance
+from modelcheck.conformance.tracking.bounds import WidenedCheck
 from modelcheck.conformance.tracking.obstacles import NeedsSettings
 from modelcheck.model import memory_watch, stopping
 from modelcheck.model.deadline import Deadline
@@ -706,14 +706,14 @@ def test_the_time_limit_stops_the_lifting_of_bounds(
 ) -> None:
     # Time passes only when a bound is changed: an hour each time.
     changes = []
-    with_values = Instance.with_values
+    with_values = WidenedCheck.with_values
 
-    def slowly(self: Instance, values: Any) -> Instance | None:
+    def slowly(self: WidenedCheck, values: Any) -> WidenedCheck | None:
         changed = with_values(self, values)
         changes.append(values)
         return changed
 
-    monkeypatch.setattr(Instance, "with_values", slowly)
+    monkeypatch.setattr(WidenedCheck, "with_values", slowly)
     monkeypatch.setattr(stopping, "_BETWEEN_CHECKS_SECONDS", 0)
     monkeypatch.setattr(
         checker, "Deadline", lambda seconds: Deadline(seconds, clock=lambda: 3600 * len(changes))

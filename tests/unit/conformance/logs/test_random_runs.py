@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 import modelcheck
-from modelcheck.conformance.tracking.bounds import Instance, Kind, Request
+from modelcheck.conformance.tracking.bounds import Kind, RequestedCheck, WidenedCheck
 from modelcheck.reference.semantics import Semantics
 from tests import corpus
 from tests.random_logs import Line, random_run, write_log
@@ -54,9 +54,9 @@ def test_random_runs_are_explained_whole_thinned_and_split(path: Path, tmp_path:
 def test_a_run_beyond_the_bounds_of_the_check_is_explained(path: Path, tmp_path: Path) -> None:
     file = modelcheck.load(path)
     check = next(iter(file))
-    small = Instance(Request(file, check), {})
+    small = WidenedCheck(RequestedCheck(file, check), {})
     liftable = [each for each in small.influences if small.kind(each) is not Kind.FIXED]
-    large = Instance(small.request, {bound: small.values[bound] + 5 for bound in liftable})
+    large = WidenedCheck(small.request, {bound: small.values[bound] + 5 for bound in liftable})
     lines = random_run(Semantics(large.check.model), Random(0), 3 * STEPS)
 
     log = write_log(tmp_path / "log.jsonl", lines)

@@ -18,7 +18,7 @@ from modelcheck.conformance.tracking.obstacles import (
     NeedsSettings,
     TooManyChoices,
 )
-from modelcheck.conformance.tracking.properties import Violation
+from modelcheck.conformance.tracking.properties import PropertyViolation
 from modelcheck.model.settings import Settings
 from tests import corpus
 from tests.random_logs import Line, write_log
@@ -295,7 +295,7 @@ def test_a_log_fails_only_if_every_explaining_run_violates_a_property(conform: C
     assert conform(ZERO, [step("write")])
     result = conform(ZERO, [step("write", v=2)])
     assert result.verdict == "rejected"
-    assert result.dead_end and isinstance(result.dead_end.mismatch, Violation)
+    assert result.dead_end and isinstance(result.dead_end.mismatch, PropertyViolation)
     later = conform(ZERO, [step("write"), step("read", v=2)])
     assert later.verdict == "rejected"
     assert "abandoned because NotTwo fails" in modelcheck.describe(later)

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from modelcheck.conformance.tracking.bounds import Instance, Request
+from modelcheck.conformance.tracking.bounds import RequestedCheck, WidenedCheck
 from modelcheck.conformance.tracking.incremental import Persistence, new_elements
 from modelcheck.conformance.tracking.patterns import UNKNOWN, candidates_for
 from modelcheck.model.model import Invariant
@@ -65,7 +65,7 @@ check small
 
 @pytest.mark.slow
 def test_a_condition_is_said_to_persist_only_if_it_does() -> None:
-    model = Instance(Request(small_protocol(CHANGING), "small"), {}).model
+    model = WidenedCheck(RequestedCheck(small_protocol(CHANGING), "small"), {}).model
     semantics = Semantics(model)
     (invariant,) = (each for each in model.properties if isinstance(each, Invariant))
     tests = [(part, Persistence(part, semantics.evaluators)) for part in invariant.parts]

@@ -21,7 +21,7 @@ from modelcheck.diagnostics import SpecError
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits, Stop, StopReason
 from modelcheck.native.search import breadth_first, checkpoint, packets
-from modelcheck.native.search.breadth_first import Search
+from modelcheck.native.search.breadth_first import BreadthFirstSearch
 from modelcheck.report.reasons import stop_texts
 from modelcheck.source import Source
 from tests import corpus
@@ -46,14 +46,14 @@ def expansions(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     depths = list[int]()
 
     def noting(expand: Any) -> Any:
-        def noted(search: Search) -> Any:
+        def noted(search: BreadthFirstSearch) -> Any:
             depths.extend([len(search.levels) - 1] * bool(search.checkpoint))
             return expand(search)
 
         return noted
 
     for name in ("_expand_alone", "_expand_together"):
-        monkeypatch.setattr(Search, name, noting(getattr(Search, name)))
+        monkeypatch.setattr(BreadthFirstSearch, name, noting(getattr(BreadthFirstSearch, name)))
     return depths
 
 
@@ -185,13 +185,13 @@ def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: 
 def test_small_levels_are_kept_when_time_is_up(tmp_path: Path, expansions: list[int]) -> None:
     """The search looks at the clock whenever its table grows, so amid many small levels."""
 
-    def ending(search: Search) -> str | None:
+    def ending(search: BreadthFirstSearch) -> str | None:
         return (
             Stop(StopReason.SECONDS, 1) if search.store and search.store.inserted > 5_000 else None
         )
 
     check = loader.load(ROOT / "benchmarks/search/models/window.model")["l50000"]
-    with patch.object(Search, "_ending", ending):
+    with patch.object(BreadthFirstSearch, "_ending", ending):
         cut = plain_search(check, checkpoint=tmp_path)
     assert cut.stats.depth > 100 and cut.stats.distinct < breadth_first._STATES_A_RECORD / 2
     expansions.clear()

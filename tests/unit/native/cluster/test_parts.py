@@ -20,7 +20,7 @@ from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check, ExpectHolds
 from modelcheck.native.cluster import driver, owners, part
-from modelcheck.native.cluster.exchange import Lost, NoCluster, Place, Tick
+from modelcheck.native.cluster.exchange import Lost, NoCluster, Tick, WorkerContext
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import breadth_first, marks, packets
 from modelcheck.native.shape import Tuning
@@ -425,12 +425,12 @@ def test_one_machine_and_clusters_go_on_from_each_other(
 def test_a_part_that_cannot_write_is_a_warning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    check, save = check_of("one word"), part.Part._save
+    check, save = check_of("one word"), part.ClusterPartition._save
 
-    def full(own: part.Part, depth: int) -> Any:
+    def full(own: part.ClusterPartition, depth: int) -> Any:
         return "no space" if (own.place.number, depth) == (1, 6) else save(own, depth)
 
-    monkeypatch.setattr(part.Part, "_save", full)
+    monkeypatch.setattr(part.ClusterPartition, "_save", full)
     assert plain_search(check, cluster=Losing(40), hand_over=3, checkpoint=tmp_path).as_expected
     assert "no space; the search continues, and the checkpoint stays at 6 levels" in caplog.text
     assert plain_search(check, checkpoint=tmp_path).as_expected
@@ -540,12 +540,12 @@ def test_wrong_bits_give_way_to_all_bits(
 def test_a_larger_machine_gets_more_states() -> None:
     class Unequal(InProcess):
         def start(self, make: Any, answer: Any, tick: Tick) -> Sequence[str]:
-            def sized(place: Place) -> Any:
+            def sized(place: WorkerContext) -> Any:
                 made.append(make(evolve(place, memory=(1 + 2 * place.number) << 28)))
                 return made[-1]
 
             return super().start(sized, answer, tick)
 
-    made = list[part.Part]()
+    made = list[part.ClusterPartition]()
     plain_search(two_phase("n6"), symmetry=False, cluster=Unequal(2), hand_over=1)
     assert 2.8 < made[1].levels.states / made[0].levels.states < 3.2

@@ -5,11 +5,11 @@ from __future__ import annotations
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from modelcheck.native.cluster.exchange import Place
+from modelcheck.native.cluster.exchange import WorkerContext
 
 
 class Toy:
-    def __init__(self, place: Place) -> None:
+    def __init__(self, place: WorkerContext) -> None:
         self._place = place
 
     def where(self) -> tuple[int, int, int]:
@@ -44,5 +44,5 @@ class Toy:
         pass
 
 
-def refuse(place: Place) -> Toy:
+def refuse(place: WorkerContext) -> Toy:
     raise MemoryError(place.number)

@@ -11,7 +11,7 @@ from modelcheck.model.settings import Settings
 from modelcheck.model.types import BOOL, Bag, Field, Form, Map, Option, Range, Seq, Set, Type, Union
 from modelcheck.model.values import values_of
 from modelcheck.native.background_compile import compile_ir
-from modelcheck.native.ir import Function
+from modelcheck.native.ir import FunctionBuilder
 from modelcheck.native.layout import pack
 from modelcheck.native.lower.bits import write_value
 from modelcheck.native.lower.enumeration import rank_of, unrank
@@ -55,7 +55,7 @@ _ROW = Union(
 )
 def test_every_value_has_its_position(type_: Type) -> None:
     code = context_of(Model("Empty", Settings(), (), (), (), (), (), ()), 0)
-    f = code.f = Function(code.module, "i64 @there_and_back(i64 %i, ptr %out)")
+    f = code.f = FunctionBuilder(code.module, "i64 @there_and_back(i64 %i, ptr %out)")
     value = unrank(code, type_, "%i")
     write_value(code, "%out", 0, value)
     f.ret(f"i64 {rank_of(code, value)}")

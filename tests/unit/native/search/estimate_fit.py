@@ -77,7 +77,7 @@ def searches() -> list[Search]:
 def collected(row: dict[str, Any]) -> dict[str, Any]:
     """The row with the levels that a search has now."""
     counts: dict[object, list[tuple[int, int]]] = {}
-    count_level = breadth_first.Search._count_level
+    count_level = breadth_first.BreadthFirstSearch._count_level
 
     def note(search: Any, *how: Any) -> None:
         count_level(search, *how)
@@ -88,7 +88,7 @@ def collected(row: dict[str, Any]) -> dict[str, Any]:
     check = file.instance(row["check"], Settings.from_text(row["settings"].items()))
     with (
         patch.object(breadth_first, "_LOG_CAPACITY", 1),  # the kernel returns after each level
-        patch.object(breadth_first.Search, "_count_level", note),
+        patch.object(breadth_first.BreadthFirstSearch, "_count_level", note),
     ):
         outcome = plain_search(
             check, keep_going=True, progress=lambda now: now.checking is not None

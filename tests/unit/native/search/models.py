@@ -11,10 +11,10 @@ from typing import TypeAlias
 
 from attrs import field, frozen
 
-from modelcheck.native.ir import Function, Module
+from modelcheck.native.ir import FunctionBuilder, Module
 from modelcheck.native.search.initial import Combinations
 from modelcheck.native.search.levels import Levels
-from modelcheck.native.shape import Shape, Tuning
+from modelcheck.native.shape import KernelShape, Tuning
 from modelcheck.native.tier_up import TieredCode
 
 Successors: TypeAlias = Iterable[tuple[int, int]]
@@ -44,16 +44,16 @@ class Hand:
     steps: Callable[[int], Successors] = field(repr=False)
     initial: Combinations = field(factory=lambda: Combinations(0))
     hits: int = 1
-    write_judge: Callable[[Function], None] | None = None
+    write_judge: Callable[[FunctionBuilder], None] | None = None
     judged: Callable[[int], Iterable[int]] = lambda state: ()
-    write_inside: Callable[[Function], str] | None = None
+    write_inside: Callable[[FunctionBuilder], str] | None = None
     inside: Callable[[int], bool] | None = None
-    write_accept: Callable[[Function], str] | None = None
+    write_accept: Callable[[FunctionBuilder], str] | None = None
     accept: Callable[[int], bool] = lambda state: True
     step_events: Callable[[int, int], Iterable[int]] = lambda before, after: ()
 
-    def shape(self, tuning: Tuning) -> Shape:
-        return Shape(
+    def shape(self, tuning: Tuning) -> KernelShape:
+        return KernelShape(
             self.words, self.bits, self.hits, self.actions, self.inside is not None, tuning=tuning
         )
 
@@ -64,13 +64,13 @@ class Hand:
         return TieredCode("search", shape, module, None, level)
 
     def _add_model(self, module: Module) -> None:
-        f = Function(module, JUDGE)
+        f = FunctionBuilder(module, JUDGE)
         if self.write_judge is not None:
             self.write_judge(f)
         f.ret()
         module.add(f)
         for heading, writer in ((INSIDE, self.write_inside), (ACCEPT, self.write_accept)):
-            f = Function(module, heading)
+            f = FunctionBuilder(module, heading)
             f.ret(f"i1 {'true' if writer is None else writer(f)}")
             module.add(f)
         module.declare("rejected_prefix", "define i64 @rejected_prefix(ptr %s) { ret i64 -1 }")
@@ -79,7 +79,7 @@ class Hand:
         step.end()
 
 
-class StepWriter(Function):
+class StepWriter(FunctionBuilder):
     """`@step` in the making."""
 
     def __init__(self, module: Module, words: int) -> None:
@@ -167,7 +167,7 @@ def two_phase(managers: int) -> Hand:
         if state >> commit & 1:
             yield 1
 
-    def write_judge(f: Function) -> None:
+    def write_judge(f: FunctionBuilder) -> None:
         s = f.load("%s")
         high_bits, low_bits = f.and_(f.lshr(s, 1), low), f.and_(s, low)
         committed = f.icmp("ne", f.and_(high_bits, f.xor(low_bits, -1)), 0)
@@ -259,7 +259,7 @@ def grid(side: int, words: int, *, bits: int | None = None) -> Hand:
             f.when(f.icmp("ult", f.lshr(value, shift), side - 1), rise)
             f.when(f.icmp("ne", value, 0), partial(go, 0, 2))
 
-    def write_judge(f: Function) -> None:
+    def write_judge(f: FunctionBuilder) -> None:
         first = f.icmp("eq", f.lshr(f.fetch("%s", 0), shift), 2)
         if words > 1:
             first = f.both(first, f.icmp("eq", f.lshr(f.fetch("%s", 1), shift), 1))
@@ -270,7 +270,7 @@ def grid(side: int, words: int, *, bits: int | None = None) -> Hand:
         if values[0] == 2 and (words == 1 or values[1] == 1):
             yield 0
 
-    def write_inside(f: Function) -> str:
+    def write_inside(f: FunctionBuilder) -> str:
         total = f.lshr(f.fetch("%s", 0), shift)
         for w in range(1, words):
             total = f.add(total, f.lshr(f.fetch("%s", w), shift))
@@ -300,7 +300,7 @@ def grid(side: int, words: int, *, bits: int | None = None) -> Hand:
 def still(combinations: Combinations, words: int, bits: int, least: int = 0) -> Hand:
     """No steps; initial are the combinations whose first word is at least `least` (unsigned)."""
 
-    def write_accept(f: Function) -> str:
+    def write_accept(f: FunctionBuilder) -> str:
         return str(f.icmp("uge", f.load("%s"), least)).lower()
 
     return Hand(

@@ -11,7 +11,7 @@ from modelcheck.checking import search
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
 from modelcheck.model.model import Check
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.shape import Tuning
 from modelcheck.report.reasons import stop_texts
@@ -59,7 +59,7 @@ def agree(check: Check, *tunings: Tuning, limits: Limits | None = None) -> None:
 @pytest.mark.parametrize("bits", [16, 31, 32, 33, 63, 64, 65, 129, 256])
 def test_parts_on_both_sides_of_each_border(bits: int) -> None:
     check = loader.load_source(loader.decode("wide.model", WIDE.format(bits=bits).encode()))["c"]
-    assert Run(check).shape.compressed == (bits >= 64)
+    assert NativeRun(check).shape.compressed == (bits >= 64)
     agree(check, SANITY)
 
 
@@ -76,7 +76,7 @@ def test_threads_share_dictionaries_that_grow(name: str, check: str) -> None:
 
 @pytest.mark.slow
 def test_dictionaries_count_for_the_limit_of_memory() -> None:
-    run = Run(
+    run = NativeRun(
         loader.load(MODELS / "mutex.model")["c8"], SearchOptions(limits=Limits(memory=8 << 20))
     )
     assert stop_texts(run.explored.limits) == ("memory: 8M",)
@@ -91,7 +91,7 @@ def test_the_widest_states_that_are_compressed(keys: int) -> None:
     text += (
         f"action a(k in {{1, {keys}}}, b in {{1, 64}})\n  s.m[k] += b\ncheck c\n  expect holds\n"
     )
-    run = Run(loader.load_source(loader.decode("p.model", text.encode()))["c"])
+    run = NativeRun(loader.load_source(loader.decode("p.model", text.encode()))["c"])
     assert (run.stats.distinct, run.shape.compressed) == (16, keys <= 256)
 
 
@@ -106,6 +106,6 @@ def counter(words: int, last: int) -> Check:
 
 @pytest.mark.parametrize("words", [4, 5])
 def test_the_narrowest_states_that_are_compressed(words: int) -> None:
-    run = Run(counter(words, 100))
+    run = NativeRun(counter(words, 100))
     assert (run.shape.words, run.shape.compressed) == (words, words >= 5)
     agree(counter(words, 100), Tuning())

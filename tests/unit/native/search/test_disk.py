@@ -24,7 +24,7 @@ from modelcheck.loading import loader
 from modelcheck.model.limits import Limits, StopReason
 from modelcheck.model.model import Check, ExpectProperty
 from modelcheck.native import memory
-from modelcheck.native.engine import Run
+from modelcheck.native.engine import NativeRun
 from modelcheck.native.options import SearchOptions
 from modelcheck.native.search import breadth_first, on_disk, state_file, trace
 from modelcheck.native.search.state_file import StateFile
@@ -153,7 +153,7 @@ def test_states_are_compared_in_full_when_all_hashes_collide() -> None:
 
 
 def test_every_level_has_the_same_states() -> None:
-    with closing(Run(grid(), SearchOptions(tuning=TINY, disk=True))) as run:
+    with closing(NativeRun(grid(), SearchOptions(tuning=TINY, disk=True))) as run:
         for depth in range(61):
             right = {(x, depth - x) for x in range(31) if 0 <= depth - x <= 30}
             assert sorted(map(run.unpack, run.codes(depth))) == sorted(right)
@@ -163,7 +163,7 @@ def test_a_trace_with_too_many_marked_states_is_still_a_shortest_one(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(trace, "_LEAST_BYTES", 0)
-    with closing(Run(grid(FAR), SearchOptions(tuning=TINY, disk=True))) as run:
+    with closing(NativeRun(grid(FAR), SearchOptions(tuning=TINY, disk=True))) as run:
         run.store.budget = 0
         (result,) = run.property_results()
     assert result is not None and result.trace is not None
@@ -361,8 +361,10 @@ def test_a_damaged_file_is_undecided(
 def test_damage_after_the_search_costs_only_the_trace_and_is_not_cached(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    real = Run.property_results
-    monkeypatch.setattr(Run, "property_results", lambda r: flip_a_bit(r.explored.file) or real(r))
+    real = NativeRun.property_results
+    monkeypatch.setattr(
+        NativeRun, "property_results", lambda r: flip_a_bit(r.explored.file) or real(r)
+    )
     result = cramped(grid(FAR), cache=tmp_path)["Near"]
     assert (result.verdict, result.steps, result.reason) == (Verdict.FAILS, 50, TraceLost())
     assert not list(tmp_path.iterdir())
@@ -441,7 +443,7 @@ def test_the_file_is_gone_when_the_check_ends(tmp_path: Path) -> None:
         links = (os.path.realpath(each) for each in Path("/proc/self/fd").iterdir())
         return any(each.startswith(str(tmp_path)) for each in links)
 
-    with closing(Run(grid(), SearchOptions(tuning=TINY, disk=tmp_path))):
+    with closing(NativeRun(grid(), SearchOptions(tuning=TINY, disk=tmp_path))):
         assert is_open()
     assert not is_open() and not list(tmp_path.iterdir())
 
@@ -472,9 +474,11 @@ def test_a_checkpoint_resumes_on_disk_or_in_memory(
     how = {"checkpoint": tmp_path, "keep_going": True, "threads": 2}
     cramped(check, tuning=evolve(TINY, capacity=first), limits=Limits(depth=40), **how)
     expanded = list[int]()
-    real = breadth_first.Search._search_levels
+    real = breadth_first.BreadthFirstSearch._search_levels
     monkeypatch.setattr(
-        breadth_first.Search, "_search_levels", lambda s: expanded.append(len(s.levels)) or real(s)
+        breadth_first.BreadthFirstSearch,
+        "_search_levels",
+        lambda s: expanded.append(len(s.levels)) or real(s),
     )
     found = cramped(check, tuning=evolve(TINY, capacity=second), **how)
     assert (expanded[0], went_to_disk(found)) == (41, second == 100)

@@ -11,7 +11,7 @@ import pytest
 import modelcheck
 from benchmarks.search.instances import MODELS
 from modelcheck.commands.terminal import _counts
-from modelcheck.native.search.breadth_first import Search
+from modelcheck.native.search.breadth_first import BreadthFirstSearch
 from modelcheck.results.estimate import WEIGHTS, Estimate, estimate
 from modelcheck.results.progress import Snapshot
 from tests.searching import plain_search
@@ -45,10 +45,10 @@ def test_a_level_that_the_kernel_has_counted_but_not_yet_written_is_not_read(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Progress is reported while the kernel runs in another thread. The logarithm of 0 crashed."""
-    place_level = Search._place_level
+    place_level = BreadthFirstSearch._place_level
     guesses = []
 
-    def estimate_too_early(search: Search) -> None:
+    def estimate_too_early(search: BreadthFirstSearch) -> None:
         if (last := search.small.logged - 1) >= 0:
             total = search.log[last]
             search.log[last] = 0
@@ -56,7 +56,7 @@ def test_a_level_that_the_kernel_has_counted_but_not_yet_written_is_not_read(
             search.log[last] = total
         place_level(search)
 
-    monkeypatch.setattr(Search, "_place_level", estimate_too_early)
+    monkeypatch.setattr(BreadthFirstSearch, "_place_level", estimate_too_early)
     assert plain_search(modelcheck.load(MODELS / "twophase.model")["n3"]).as_expected
     assert any(guesses)
 

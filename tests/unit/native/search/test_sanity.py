@@ -14,7 +14,7 @@ import pytest
 
 from modelcheck.loading import loader
 from modelcheck.model.limits import Limits
-from modelcheck.native.search.breadth_first import Explored, Search
+from modelcheck.native.search.breadth_first import BreadthFirstSearch, Explored
 from modelcheck.native.search.prepare import Prepared, combinations, prepare
 from modelcheck.native.shape import Tuning
 from tests import corpus
@@ -41,7 +41,9 @@ SMALL = [
 
 def searched(prepared: Prepared, threads: int) -> Explored:
     first = combinations(prepared.lowered, prepared.program.native)
-    with closing(Search(prepared.program, Limits(), lambda _: False, threads, None)) as search:
+    with closing(
+        BreadthFirstSearch(prepared.program, Limits(), lambda _: False, threads, None)
+    ) as search:
         return search.run(first)
 
 

@@ -16,7 +16,13 @@ from attrs import evolve
 from modelcheck.model.limits import Limits
 from modelcheck.native.budget import OutOfMemory
 from modelcheck.native.record import joined
-from modelcheck.native.search.breadth_first import INITIAL, NEVER, Decided, Explored, Search
+from modelcheck.native.search.breadth_first import (
+    INITIAL,
+    NEVER,
+    BreadthFirstSearch,
+    Decided,
+    Explored,
+)
 from modelcheck.native.search.initial import Choice, Combinations
 from modelcheck.native.search.store import Store
 from modelcheck.native.shape import Tuning
@@ -87,7 +93,9 @@ def explored(
     decided: Decided = lambda first_hit: False,
     progress: Progress | None = None,
 ) -> Explored:
-    search = Search(program(model, tuning), limits or Limits(), decided, threads, progress)
+    search = BreadthFirstSearch(
+        program(model, tuning), limits or Limits(), decided, threads, progress
+    )
     with closing(search):
         return search.run(model.initial)
 
@@ -323,7 +331,9 @@ def test_an_interruption_stops_the_threads(threads: int, interruptible: None) ->
     timer.start()
     with (
         pytest.raises(KeyboardInterrupt),
-        closing(Search(compiled, Limits(memory=2 << 30), lambda _: False, threads, None)) as search,
+        closing(
+            BreadthFirstSearch(compiled, Limits(memory=2 << 30), lambda _: False, threads, None)
+        ) as search,
     ):
         search.run(Combinations(0))
     timer.join()

@@ -28,7 +28,7 @@ from modelcheck.report.checks import summary
 from modelcheck.results.estimate import Estimate
 from modelcheck.results.outcome import Outcome, PropertyResult, Verdict
 from modelcheck.results.progress import NOTHING, Progress, Snapshot
-from modelcheck.results.reasons import Undecided
+from modelcheck.results.reasons import UndecidedReason
 from modelcheck.running.search import search
 from modelcheck.running.simulation import run_simulation
 from tests import command
@@ -244,7 +244,7 @@ def test_the_search_ends_once_the_runs_have_found_what_it_has_not(expect: str) -
     text = deep(expect, more=f"{STIR}\ninvariant Quiet\n  box.noise == 0")
     outcome = hunted(text, Limits(memory=1 << 28))
     assert (outcome.as_expected, outcome.limits, outcome.complete) == (True, (), False)
-    assert outcome["Steady"].reason is Undecided.DECIDED_BY_RUNS
+    assert outcome["Steady"].reason is UndecidedReason.DECIDED_BY_RUNS
     assert all(each.trace for each in outcome.results if each.verdict is Verdict.FAILS)
 
 
@@ -274,7 +274,7 @@ def test_a_large_search_ends_soon_after_a_run_has_made_the_check_fail() -> None:
     how = SearchOptions(limits=Limits(memory=1 << 28), hunt=evolve(AT_ONCE, grace=0))
     outcome = search(check, how)
     assert (outcome.as_expected, outcome.limits, outcome["Low"].steps) == (False, (), 20)
-    assert outcome["Steady"].reason is Undecided.DECIDED_BY_RUNS
+    assert outcome["Steady"].reason is UndecidedReason.DECIDED_BY_RUNS
     assert "these are undecided: Steady" in "".join(summary.remarks(outcome))
 
 
@@ -321,7 +321,9 @@ def test_a_run_decides_an_invariant_that_is_undefined_in_another_state(
 def test_a_cross_check_allows_for_the_level_that_runs_have_cut_short() -> None:
     check = texts.check_of(deep("Low fails", "invariant Tiny\n  box.x < 2"))
     whole_levels = plain_search(check, Limits(depth=1))
-    results = (evolve(each, reason=Undecided.DECIDED_BY_RUNS) for each in whole_levels.results)
+    results = (
+        evolve(each, reason=UndecidedReason.DECIDED_BY_RUNS) for each in whole_levels.results
+    )
     stats = evolve(whole_levels.stats, depth=3)  # some states of the next level were found
     ended = evolve(whole_levels, results=tuple(results), stats=stats, limits=())
     assert isinstance(cross_check(ended), Agreement)

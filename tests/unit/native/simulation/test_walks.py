@@ -10,7 +10,7 @@ import pytest
 
 from modelcheck import load
 from modelcheck.model.values import State
-from modelcheck.native.kernel.abi import Status
+from modelcheck.native.kernel.abi import KernelStatus
 from modelcheck.native.simulation.walker import Leg, Walker
 from modelcheck.native.simulation.walks import compile_walks
 from modelcheck.reference.semantics import Semantics
@@ -96,7 +96,7 @@ def test_a_restarted_run_is_retraced_through_the_runs_before_it() -> None:
     walker = Walker(walks, 0, 100)
     walker.ignore(range(1, walker.shape.hits))
     walker.begin(0, 2000)
-    assert walker.walk() is Status.EVENT
+    assert walker.walk() is KernelStatus.EVENT
     assert len(walker.legs) > 2
     path = Walker(walks, 0, 100).retrace(walker.legs)
     assert path[-1][1] == walker.state
@@ -109,7 +109,7 @@ def test_a_run_that_restarts_from_the_very_first_run_is_retraced_through_it() ->
         walker = Walker(walks, seed, 100)
         walker.ignore(range(1, walker.shape.hits))
         walker.begin(0, 2000)
-        assert walker.walk() is Status.EVENT
+        assert walker.walk() is KernelStatus.EVENT
         assert Walker(walks, seed, 100).retrace(walker.legs)[-1][1] == walker.state
         restarts_from.update(leg.run for leg in walker.legs[:-1])
     assert 0 in restarts_from

@@ -11,7 +11,7 @@ from modelcheck.loading import loader
 from modelcheck.loading.file import File
 from modelcheck.model.proof import Proof
 from modelcheck.model.values import State
-from modelcheck.proving.lemmas.instance import Instance
+from modelcheck.proving.lemmas.instance import FiniteInstance
 from modelcheck.resolve.proof import open_proof
 from modelcheck.resolve.proof_model import elaborate_proof
 from modelcheck.results.proof import GoalResult, ProofVerdict
@@ -313,13 +313,13 @@ def benchmark(name: str) -> str:
 
 
 @cache
-def small(text: str, run: bool = True) -> tuple[Proof, Instance, list[State]]:
+def small(text: str, run: bool = True) -> tuple[Proof, FiniteInstance, list[State]]:
     """A file's last proof, its instance with two of everything, and reachable states."""
     file = file_with(text)
     name = file.proofs[-1].name
     proof = open_proof(file.resolved, name)
     sizes = {each: 1 if each in proof.truths else 2 for each in sizable(proof)}
-    instance = Instance(sizes, elaborate_proof(file.resolved.proof_table, name, sizes))
+    instance = FiniteInstance(sizes, elaborate_proof(file.resolved.proof_table, name, sizes))
     return proof, instance, instance.reachable((), ProofOptions()) if run else []
 
 

@@ -13,7 +13,7 @@ from modelcheck.model.terms import Name, Term
 from modelcheck.model.values import State
 from modelcheck.model.visit import walk
 from modelcheck.proving.lemmas.atoms import HEAVIEST
-from modelcheck.proving.lemmas.clauses import Clause, Shape
+from modelcheck.proving.lemmas.clauses import Clause, ClauseShape
 from modelcheck.proving.lemmas.columns import Columns
 from modelcheck.proving.lemmas.rows import Rows, Sample
 from modelcheck.proving.lemmas.separate import Separator
@@ -37,7 +37,7 @@ def some_clauses(vocabulary: Vocabulary, number: int) -> list[Clause]:
     random = Random(0)
     every = [k for size in range(4) for k in combinations_with_replacement(vocabulary.kinds, size)]
     chosen = random.sample(every, min(len(every), 8))
-    shapes = [Shape(vocabulary, kinds, min(HEAVIEST, 3 - len(kinds))) for kinds in chosen]
+    shapes = [ClauseShape(vocabulary, kinds, min(HEAVIEST, 3 - len(kinds))) for kinds in chosen]
     found = []
     for shape in random.choices([each for each in shapes if each.atoms], k=number):
         part = sum({1 << random.randrange(len(shape.atoms)) for _ in range(random.randint(1, 4))})
@@ -45,7 +45,7 @@ def some_clauses(vocabulary: Vocabulary, number: int) -> list[Clause]:
     return found
 
 
-def all_rows(state: Rows, shape: Shape) -> set[int]:
+def all_rows(state: Rows, shape: ClauseShape) -> set[int]:
     return {state.row(shape, chosen) for chosen in state.choices(shape.kinds)}
 
 
@@ -124,7 +124,9 @@ def test_short_clauses_are_found_exactly_where_there_are_some() -> None:
     vocabulary = Vocabulary(proof)
     separator = Separator(vocabulary, [Sample(vocabulary, instance, states)])
     reachable = [Rows(vocabulary, instance, each) for each in states]
-    shapes = [Shape(vocabulary, kinds, 0) for kinds in [(), *((k,) for k in vocabulary.kinds)]]
+    shapes = [
+        ClauseShape(vocabulary, kinds, 0) for kinds in [(), *((k,) for k in vocabulary.kinds)]
+    ]
     allowed = {e: {row for each in reachable for row in all_rows(each, e)} for e in shapes}
     costs = set()
     for state in strangers(states, 60):

@@ -13,7 +13,7 @@ from modelcheck.model.stopping import OutOfTime, StopCondition
 from modelcheck.model.terms import Majority, Truth
 from modelcheck.proving.lemmas.any_size import with_lemmas
 from modelcheck.proving.lemmas.atoms import type_name
-from modelcheck.proving.lemmas.clauses import Clause, Shape
+from modelcheck.proving.lemmas.clauses import Clause, ClauseShape
 from modelcheck.proving.lemmas.rows import Rows, Sample
 from modelcheck.proving.lemmas.separate import Separator
 from modelcheck.proving.lemmas.text import declaration, term_of
@@ -145,7 +145,7 @@ use Panel(Owner = bool) as desk
 """
     proof = small(alarm("desk.any_lit", more=part), False)[0]
     vocabulary = Vocabulary(proof)
-    clause = Clause(Shape(vocabulary, (0,), 0), 1, 1)
+    clause = Clause(ClauseShape(vocabulary, (0,), 0), 1, 1)
     text = declaration(Invariant("Found", (term_of(clause, vocabulary, proof.names),)), proof)
     assert text.startswith("lemma Found  # needs names from a module or another file: `Colour`\n")
 
@@ -159,7 +159,9 @@ def test_lemmas_that_are_inductive_do_not_yet_prove_a_rank() -> None:
 
 
 def test_no_reachable_state_need_be_known(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("modelcheck.proving.lemmas.instance.Instance.reachable", lambda *_: [])
+    monkeypatch.setattr(
+        "modelcheck.proving.lemmas.instance.FiniteInstance.reachable", lambda *_: []
+    )
     assert line(alarm("s.armed and s.ticked")).verdict is ProofVerdict.PROVED
 
 
@@ -182,12 +184,12 @@ def test_a_huge_range_is_not_gone_through() -> None:
 def test_all_long_work_ends_at_the_deadline() -> None:
     proof, instance, states = small(TICKETS)
     vocabulary = Vocabulary(proof)
-    shape = Shape(vocabulary, (0, 0), 0)
+    shape = ClauseShape(vocabulary, (0, 0), 0)
 
     late = StopCondition(lambda: True)
     late.next_check = 0
     for work in (
-        lambda: Shape(vocabulary, (1, 1), 0),
+        lambda: ClauseShape(vocabulary, (1, 1), 0),
         lambda: Rows(vocabulary, instance, states[0]).row(shape, ((0,), (1,))),
         lambda: Sample(vocabulary, instance, states).allows(Clause(shape, 0, 0)),
     ):
@@ -267,7 +269,7 @@ def test_a_lemma_can_speak_of_the_elements_that_a_message_carries() -> None:
 def test_a_clause_must_read_each_of_its_elements() -> None:
     vocabulary = Vocabulary(small(TICKETS)[0])
     for kind in vocabulary.kinds:
-        shape = Shape(vocabulary, (kind,), 0)
+        shape = ClauseShape(vocabulary, (kind,), 0)
         for number, (_, block) in enumerate(shape.atoms):
             assert Clause(shape, 1 << number, 0).has_unread_element == (not block.positions)
 

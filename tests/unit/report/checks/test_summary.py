@@ -23,14 +23,16 @@ from modelcheck.report.checks.words import expectation
 from modelcheck.report.snippet import diagnostic
 from modelcheck.report.status import Columns, summary_line
 from modelcheck.results.outcome import Coverage, Outcome, PropertyResult, Stats, Verdict
-from modelcheck.results.reasons import Undecided
+from modelcheck.results.reasons import UndecidedReason
 from modelcheck.results.result import Status
 from tests.unit.report.fenced_leader_by_hand import ACTIONS, CHECK, MODEL, TRACE, span
 
 SMALL = evolve(MODEL, settings=Settings({"Node": 2}))
 STATS = Stats(1080, 4101, 15, ())
 NO_LOST_UPDATE = PropertyResult("NoLostUpdate", "step", Verdict.FAILS, 9, TRACE)
-OPEN = PropertyResult("CounterFull", "reachable", Verdict.UNDECIDED, reason=Undecided.ENDED_EARLY)
+OPEN = PropertyResult(
+    "CounterFull", "reachable", Verdict.UNDECIDED, reason=UndecidedReason.ENDED_EARLY
+)
 HOLDS = ExpectHolds()
 FAILS = ExpectProperty("NoLostUpdate", "fails")
 
@@ -110,7 +112,9 @@ def test_a_limit_is_told_and_counts_are_lower_bounds() -> None:
 
 
 def test_what_is_undecided_in_a_complete_search_is_told() -> None:
-    undecided = PropertyResult("Reg", "linearizable", Verdict.UNDECIDED, reason=Undecided.NO_VALUE)
+    undecided = PropertyResult(
+        "Reg", "linearizable", Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE
+    )
     result = outcome(undecided, as_expected=None)
     assert result.verdict == "unfinished"
     assert summary.result_text(result) == (

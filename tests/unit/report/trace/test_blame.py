@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from modelcheck.diagnose.blame import Blame, Part, blame
+from modelcheck.diagnose.blame import Blame, Subexpression, blame
 from modelcheck.interpreter.frame import Frame
 from modelcheck.model.terms import (
     And,
@@ -103,7 +103,7 @@ def test_a_called_let_is_entered_and_the_call_kept() -> None:
     function = Function("f", (("k", VALUE),), BOOL, And((X_IS_0, X_BELOW_Y)))
     found = why(Call(function, (number(2),), span=at("f(n)")), 0, 0)
     assert found.span == X_BELOW_Y.span
-    assert found.calls == (Part(at("f(n)"), "k = 2"),)
+    assert found.calls == (Subexpression(at("f(n)"), "k = 2"),)
     assert found.witnesses == ()
 
 
