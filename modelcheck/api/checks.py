@@ -57,7 +57,7 @@ def check(
 
     >>> outcome = check("fencing/fenced_leader", "fenced", depth=3)
     >>> outcome.verdict, outcome.as_expected, outcome.limits[0].reason.name
-    ('unfinished', None, 'DEPTH')
+    ('undecided', None, 'DEPTH')
     """
     from modelcheck.api.check_keywords import runner_for
 

@@ -40,7 +40,7 @@ _MAX_STORED = 2_000_000
 
 def is_too_large(outcome: Outcome) -> bool:
     """Return true if a check is undecided only because of a state, time or memory limit."""
-    if outcome.verdict != "unfinished" or outcome.as_expected is not None:
+    if outcome.verdict != "undecided" or outcome.as_expected is not None:
         return False
     # A smaller instance is searched without the scenarios, so it cannot stand in for them.
     searched = tuple(each for each in outcome.results if each.kind != "scenario")

@@ -442,12 +442,12 @@ class Outcome(Result):
     among them makes the outcome fail."""
 
     @property
-    def verdict(self) -> Literal["holds", "violated", "unfinished"]:
+    def verdict(self) -> Literal["holds", "violated", "undecided"]:
         """The overall verdict of the check, regardless of its expectations."""
         if any(f.verdict in VIOLATED for f in self.results):
             return "violated"
         if not self.complete or any(f.verdict is Verdict.UNDECIDED for f in self.results):
-            return "unfinished"
+            return "undecided"
         return "holds"
 
     @property

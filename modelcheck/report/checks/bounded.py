@@ -17,7 +17,7 @@ from modelcheck.text import plural
 
 
 def verdict(outcome: Outcome, bound: int) -> str:
-    """Return the verdict label of a bounded search: `violated`, `bounded 6` or `unfinished`."""
+    """Return the verdict label of a bounded search: `violated`, `bounded 6` or `undecided`."""
     word = _verdict_word(outcome, bound)
     return f"bounded {bound}" if word == "bounded" else word
 
@@ -25,7 +25,7 @@ def verdict(outcome: Outcome, bound: int) -> str:
 def _verdict_word(outcome: Outcome, bound: int) -> str:
     if outcome.verdict == "violated":
         return "violated"
-    return "unfinished" if _short_of(outcome, bound) else "bounded"
+    return "undecided" if _short_of(outcome, bound) else "bounded"
 
 
 def _short_of(outcome: Outcome, bound: int) -> Reason | None:

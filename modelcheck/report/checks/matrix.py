@@ -44,7 +44,7 @@ def markdown(matrix: Matrix) -> str:
 
 
 def result_text(cell: Cell, outcome: Outcome) -> str:
-    """Return the text of a matrix cell: `holds`, `OneEffect fails, 5`, or `unfinished`.
+    """Return the text of a matrix cell: `holds`, `OneEffect fails, 5`, or `undecided`.
 
     It begins with `FAIL:` if the file expects another result.
     """

@@ -167,7 +167,7 @@ def test_c07_a_search_that_was_cut_never_says_that_it_holds(limits: Limits, engi
     found = result["Leaves"]
     assert found.verdict is Verdict.UNDECIDED
     assert found.reason is not None and "a limit stopped the search" in reason_text(found.reason)
-    assert result.verdict == "unfinished" and result.as_expected is None
+    assert result.verdict == "undecided" and result.as_expected is None
 
 
 def test_c08_a_model_without_behaviour_is_refused(tmp_path: Path) -> None:

@@ -43,4 +43,4 @@ def test_what_fits_is_computed_and_what_may_not_is_refused(where):
 @pytest.mark.parametrize("claim", ["P(v.n).x == 2", "P(2) in {P(i) | i in 0..v.n}"])
 def test_a_record_with_any_number_in_it_gets_its_range_from_the_search(claim):
     any_number, ranged = (check(f"type P(x: {each})", claim) for each in ("int", "0..9"))
-    assert plain_search(any_number).verdict == plain_search(ranged).verdict != "unfinished"
+    assert plain_search(any_number).verdict == plain_search(ranged).verdict != "undecided"

@@ -189,7 +189,7 @@ def test_a_violation_at_a_limit_is_marked_as_a_possible_false_alarm() -> None:
 def test_an_action_with_weight_zero_is_still_fair() -> None:
     check = texts.check_of(texts.COUNTDOWN)
     outcome = run_simulation(check, SimulationOptions(5, weights=(("down", 0),))).outcome
-    assert outcome.verdict == "unfinished"
+    assert outcome.verdict == "undecided"
 
 
 def test_a_line_that_is_undefined_on_a_run_is_not_violated_by_it() -> None:

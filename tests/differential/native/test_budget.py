@@ -55,7 +55,7 @@ def test_nothing_is_decided_of_what_was_not_compiled(limits, clause, growing):
     check = doubling("invariant Low\n  l16(0)")
     outcome = plain_search(check, limits)
     assert (outcome.verdict, outcome.as_expected, stop_texts(outcome.limits)) == (
-        "unfinished",
+        "undecided",
         None,
         (clause,),
     )

@@ -59,7 +59,7 @@ def test_the_largest_instance_within_the_limit_is_proposed_and_its_command_works
 def test_json_has_the_same() -> None:
     (said,) = json.loads(check("--states", "100", "--format", "json"))["files"][0]["checks"]
     fits = said["smaller_instances"]["fits"]
-    assert said["verdict"] == "unfinished" and said["smaller_instances"]["fails"] is None
+    assert said["verdict"] == "undecided" and said["smaller_instances"]["fails"] is None
     assert (fits["sizes"], fits["check"]["distinct"]) == ({"Node": 6}, 64)
     assert fits["command"] == "modelcheck check s.model c -D Node=6"
 

@@ -144,7 +144,7 @@ def test_another_version_is_another_search(tmp_path: Path, monkeypatch: pytest.M
 )
 def test_what_was_stopped_is_not_kept(how: dict[str, object], tmp_path: Path) -> None:
     check = loader.load("fencing/fenced_leader")["fenced"]
-    assert plain_search(check, cache=tmp_path, **how).verdict == "unfinished"
+    assert plain_search(check, cache=tmp_path, **how).verdict == "undecided"
     assert not list(tmp_path.iterdir())
 
 

@@ -93,7 +93,7 @@ def test_an_interrupted_search_goes_on_without_the_cluster(tmp_path: Path) -> No
     process.send_signal(signal.SIGINT)
     out, _ = process.communicate(timeout=60)
     assert process.returncode == 130
-    assert json.loads(out)["files"][0]["checks"][0]["verdict"] == "unfinished"
+    assert json.loads(out)["files"][0]["checks"][0]["verdict"] == "undecided"
     assert "resuming from the checkpoint" in result(start(call))[1]
 
 

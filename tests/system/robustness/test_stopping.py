@@ -93,7 +93,7 @@ def once_stored(states: int) -> Progress:
 
 
 def assert_unfinished(outcome: Outcome) -> None:
-    assert (outcome.verdict, outcome.as_expected) == ("unfinished", None)
+    assert (outcome.verdict, outcome.as_expected) == ("undecided", None)
     assert not [each.name for each in outcome.results if each.verdict in VIOLATED]
     assert all(each.verdict is Verdict.UNDECIDED for each in outcome.results if each.name == "Slow")
 

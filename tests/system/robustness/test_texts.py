@@ -237,7 +237,7 @@ CROWDED = {
     "limits", [Limits(seconds=1), Limits(states=100, seconds=3), Limits(seconds=0.01)], ids=str
 )
 def test_initial_states_without_end_meet_the_limit(text: str, limits: Limits) -> None:
-    assert answer(text, limits=limits) == {"unfinished"}
+    assert answer(text, limits=limits) == {"undecided"}
 
 
 def test_a_limit_leaves_true_counts() -> None:

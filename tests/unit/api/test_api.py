@@ -32,7 +32,7 @@ def test_a_limit_leaves_the_verdict_open() -> None:
     check = modelcheck.load(corpus.FENCED_LEADER)["fenced"]
     outcome = modelcheck.check(check, states=10)
     assert outcome.as_expected is None
-    assert outcome.verdict == "unfinished"
+    assert outcome.verdict == "undecided"
 
 
 def test_an_unknown_check_and_a_missing_file_are_refused() -> None:

@@ -77,7 +77,7 @@ def test_seen_in_one_order_they_are_and_still_not_linearizable(engine: str) -> N
 @pytest.mark.slow
 def test_without_an_end_of_runs_there_is_no_end_of_states() -> None:
     outcome = plain_search(cell(claim=WEAK)["only"], Limits(memory=16_000_000))
-    assert outcome.verdict == "unfinished"
+    assert outcome.verdict == "undecided"
     assert outcome["cell"].verdict.value == "undecided"
 
 

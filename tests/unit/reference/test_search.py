@@ -255,7 +255,7 @@ def test_a_state_limit_ends_at_a_level_with_true_counts():
     outcome = run(counter(9, stops_at=9, properties=below(20)), states=4)
     assert (outcome.stats.distinct, outcome.stats.depth) == (4, 4)
     assert stop_texts(outcome.limits) == ("states: 4",)
-    assert outcome.verdict == "unfinished" and outcome.as_expected is None
+    assert outcome.verdict == "undecided" and outcome.as_expected is None
     assert outcome["Below"].verdict is Verdict.UNDECIDED
 
 
@@ -272,7 +272,7 @@ def test_a_violation_found_before_a_limit_stays_found():
 
 def test_no_time_is_unfinished():
     outcome = run(counter(9, stops_at=9), seconds=-1.0)
-    assert outcome.verdict == "unfinished" and stop_texts(outcome.limits) == ("seconds: -1",)
+    assert outcome.verdict == "undecided" and stop_texts(outcome.limits) == ("seconds: -1",)
 
 
 def test_a_limit_that_is_not_met_is_no_limit():

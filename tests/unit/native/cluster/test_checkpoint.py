@@ -175,7 +175,7 @@ def test_what_outgrows_the_memory_goes_on_with_more(tmp_path: Path, expansions: 
     for memory in (16, 12):  # the second has no room for what the first has written
         limits = Limits(memory=memory << 20)
         cut = plain_search(check, limits, symmetry=False, checkpoint=tmp_path, disk=False)
-        assert (cut.verdict, stop_texts(cut.limits)) == ("unfinished", (f"memory: {memory}M",))
+        assert (cut.verdict, stop_texts(cut.limits)) == ("undecided", (f"memory: {memory}M",))
     reached = expansions[-1]
     expansions.clear()
     assert plain_search(check, symmetry=False, checkpoint=tmp_path).as_expected

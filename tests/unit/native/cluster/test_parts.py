@@ -347,7 +347,7 @@ def test_a_part_that_hangs_does_not_outlast_the_end(
         two_phase("n6"), symmetry=False, cluster=parts, hand_over=1, progress=is_enough
     )
     assert parts.fatal and (outcome.verdict, stop_texts(outcome.limits)) == (
-        "unfinished",
+        "undecided",
         ("an interruption",),
     )
 
@@ -454,7 +454,7 @@ def test_a_folder_that_a_part_does_not_see_is_refused(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_what_outgrows_this_machine_is_handed_over() -> None:
     check, limits = two_phase("n8"), Limits(memory=22 << 20)
-    assert plain_search(check, limits, symmetry=False, disk=False).verdict == "unfinished"
+    assert plain_search(check, limits, symmetry=False, disk=False).verdict == "undecided"
     assert plain_search(check, limits, symmetry=False, cluster=InProcess(4)).as_expected
 
 
@@ -463,7 +463,7 @@ def test_what_outgrows_this_machine_is_handed_over() -> None:
 def test_a_full_part_ends_the_search_with_what_was_found(memory: int) -> None:
     check, parts = two_phase("n9"), InProcess(2, memory=memory << 20)
     outcome = plain_search(check, symmetry=False, cluster=parts, hand_over=1000)
-    assert outcome.verdict == "unfinished" and outcome.as_expected is None
+    assert outcome.verdict == "undecided" and outcome.as_expected is None
     assert stop_texts(outcome.limits)[0].startswith(f"memory: {memory}M on part ")
     assert 1000 < outcome.stats.distinct < 10**6
 

@@ -271,7 +271,7 @@ def test_it_gives_up_rather_than_read_the_file_without_end(
     monkeypatch.setattr(on_disk, "MOST_READS", 5)
     monkeypatch.setattr(on_disk, "ANY_READS_BYTES", 0)
     outcome = cramped(grid())
-    assert (outcome.verdict, outcome.stop_reasons) == ("unfinished", {StopReason.MEMORY})
+    assert (outcome.verdict, outcome.stop_reasons) == ("undecided", {StopReason.MEMORY})
     assert "too many levels, or too little memory" in caplog.text
 
 
@@ -281,7 +281,7 @@ def test_it_gives_up_rather_than_read_the_file_without_end(
 def test_the_initial_states_and_the_successors_of_a_state_must_fit(text: str) -> None:
     text = f"protocol P\nstate\n  s\n    {text}\nstops when true\ncheck c\n  expect holds\n"
     outcome = cramped(loader.load_source(loader.decode("p.model", text.encode()))["c"])
-    assert (outcome.verdict, outcome.stop_reasons) == ("unfinished", {StopReason.MEMORY})
+    assert (outcome.verdict, outcome.stop_reasons) == ("undecided", {StopReason.MEMORY})
 
 
 @pytest.mark.slow
@@ -318,7 +318,7 @@ def test_a_full_disk_is_undecided(states: int, monkeypatch: pytest.MonkeyPatch) 
 
     before_each(monkeypatch, "append", fill)
     outcome = cramped(grid())
-    assert outcome.verdict == "unfinished" and stop_texts(outcome.limits)[1] == "a full disk"
+    assert outcome.verdict == "undecided" and stop_texts(outcome.limits)[1] == "a full disk"
     assert 90 < outcome.stats.distinct < STATES
 
 
@@ -354,7 +354,7 @@ def test_a_damaged_file_is_undecided(
     once = [damage]
     before_each(monkeypatch, "batches", lambda f: f.count > 500 and once and once.pop()(f))
     outcome = cramped(grid(), threads=2)
-    assert outcome.verdict == "unfinished" and stop_texts(outcome.limits)[1] == text
+    assert outcome.verdict == "undecided" and stop_texts(outcome.limits)[1] == text
     assert outcome["Inside"].verdict is Verdict.UNDECIDED and outcome.stats.distinct < STATES
 
 

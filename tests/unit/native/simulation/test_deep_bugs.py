@@ -166,7 +166,7 @@ def test_no_violation_is_reported_unless_the_reference_engine_confirms_it(
     check, settings = texts.check_of(text), SimulationOptions(20)
     assert simulate(check, settings).outcome.verdict == "violated"
     monkeypatch.setattr(confirm, "replay", Mock(side_effect=OutOfTime))
-    assert simulate(check, settings).outcome.verdict == "unfinished"
+    assert simulate(check, settings).outcome.verdict == "undecided"
     monkeypatch.setattr(confirm, "replay", Mock(return_value="a step is not enabled"))
     with pytest.raises(confirm.NotConfirmed):
         simulate(check, settings)

@@ -181,17 +181,17 @@ def test_a_short_fair_loop_does_not_refute_the_expected_length_of_a_liveness_vio
         assert (outcome["Done"].steps, outcome.as_expected) == (0, None)
 
 
-@pytest.mark.parametrize(("depth", "verdict"), [(19, "unfinished"), (20, "violated")])
+@pytest.mark.parametrize(("depth", "verdict"), [(19, "undecided"), (20, "violated")])
 def test_runs_stay_within_the_depth_limit(depth: int, verdict: str) -> None:
     assert hunted(deep(), Limits(states=3, depth=depth)).verdict == verdict
 
 
 def test_a_violation_that_does_not_matter_is_not_reported() -> None:
-    assert hunted(deep("Steady fails")).verdict == "unfinished"
+    assert hunted(deep("Steady fails")).verdict == "undecided"
 
 
 def test_a_run_that_outgrows_an_inferred_bound_is_no_violation() -> None:
-    assert hunted(texts.HEALTHY_LOG).verdict == "unfinished"
+    assert hunted(texts.HEALTHY_LOG).verdict == "undecided"
 
 
 @pytest.mark.slow
@@ -362,14 +362,14 @@ def test_a_search_that_is_nearly_finished_is_not_ended() -> None:
 
 def test_a_short_search_starts_no_thread(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(hunt, "Thread", Mock(side_effect=AssertionError))
-    assert hunted(deep(), hunting=evolve(AT_ONCE, after=1e9)).verdict == "unfinished"
+    assert hunted(deep(), hunting=evolve(AT_ONCE, after=1e9)).verdict == "undecided"
 
 
 def test_a_hunt_without_a_budget_sleeps_until_the_search_ends(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(simulate.Sampler, "advance", advance := Mock())
-    assert hunted(deep(), hunting=Hunting(after=0, share=0)).verdict == "unfinished"
+    assert hunted(deep(), hunting=Hunting(after=0, share=0)).verdict == "undecided"
     advance.assert_not_called()
     assert "hunt" not in [each.name for each in threading.enumerate()]
 

@@ -265,7 +265,7 @@ def test_a_rejected_candidate_is_repaired_if_there_are_too_many_to_list(nodes: s
     check = texts.check_of(PLACES, Node=nodes)
     one, other = (simulate(check, SimulationOptions(20, steps=2, threads=n)) for n in (1, 3))
     assert same(one, other)
-    assert (one.runs, one.lost, one.outcome.verdict) == (20, 0, "unfinished")
+    assert (one.runs, one.lost, one.outcome.verdict) == (20, 0, "undecided")
 
 
 def test_a_repair_starts_again_if_no_value_fits_the_earlier_ones() -> None:

@@ -116,7 +116,7 @@ def test_what_is_undecided_in_a_complete_search_is_told() -> None:
         "Reg", "linearizable", Verdict.UNDECIDED, reason=UndecidedReason.NO_VALUE
     )
     result = outcome(undecided, as_expected=None)
-    assert result.verdict == "unfinished"
+    assert result.verdict == "undecided"
     assert summary.result_text(result) == (
         "Reg is undecided: it is undefined in some reachable state; 1,080 states, depth 15"
     )
@@ -126,7 +126,7 @@ def test_holds_is_said_only_of_a_complete_search() -> None:
     reached = PropertyResult("TwoLeaders", "reachable", Verdict.HOLDS, 5, TRACE)
     expected = (ExpectProperty("TwoLeaders", "holds"),)
     early = outcome(reached, OPEN, expect=expected, complete=False)
-    assert early.verdict == "unfinished"
+    assert early.verdict == "undecided"
     assert summary.result_text(early).startswith("TwoLeaders is reached after 5 steps, as expected")
 
 
