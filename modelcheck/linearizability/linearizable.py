@@ -59,8 +59,10 @@ class QueuedCall(NamedTuple):
 class Lane(NamedTuple):
     """One caller's queue of operations, in call order, that may still have to take effect.
 
-    is_open  true if the last operation has not returned. If at most `is_open` operations are left,
-             all returned ones have taken effect. The queue is empty if no configuration is left
+    queue    empty if no configuration is left
+    is_open  true if the last operation has not returned. It also serves as the number of open
+             operations, 0 or 1: if `left` operations have yet to take effect, `left > is_open`
+             means that one of them has already returned
     """
 
     caller: Caller
@@ -69,7 +71,12 @@ class Lane(NamedTuple):
 
 
 Progress: TypeAlias = "int | Answer"
-"""The number of a queue's last operations yet to take effect, or the open one's result."""
+"""How far one lane has got in one configuration.
+
+An `int` is the number of operations at the end of the queue that have yet to take effect, so the
+next one is `queue[-left]`. An `Answer`, which is `(value,)` or `()`, means that all have taken
+effect, and is the result that the open operation has to return.
+"""
 
 
 class Configuration(NamedTuple):
@@ -129,6 +136,7 @@ class Orders:
         caller = event.caller
         call = QueuedCall(event.operation, event.arguments)
         callers = [lane.caller for lane in before.lanes]
+        # The slice `at:after` is the caller's lane; for a new caller, the empty place to insert it.
         if caller in callers:
             at = callers.index(caller)
             lane = before.lanes[at]
@@ -255,6 +263,7 @@ class Orders:
         return self._settled(lanes, found)
 
     def _successors(self, lanes: tuple[Lane, ...], here: Configuration) -> Iterator[Configuration]:
+        """Yield the configurations in which one more operation, queued or adrift, takes effect."""
         for at, left in enumerate(here.progress):
             if not isinstance(left, int) or not left:
                 continue

@@ -1,5 +1,7 @@
 """Numbers the histories of calls and returns, so that a state can hold one.
 
+A *claim* is a property that says that an object is linearizable or sequentially consistent.
+
 A *history* holds, for each claim, the possible configurations of its object
 (`linearizability/linearizable.py`). Histories are numbered as they are discovered, so a state needs
 only one word for its history. The lowest bits of the number say which claims are violated, and 0 is
@@ -195,6 +197,8 @@ class Tracker:
     def _numbered(self, history: tuple[Possible, ...]) -> int:
         number = self._numbers.get(history)
         if number is None:
+            # Bit i is set if claim i is violated. The bits above these are the index in
+            # `_histories`.
             violated = sum((not each.configurations) << i for i, each in enumerate(history))
             number = len(self._histories) << len(history) | violated
             assert number < 1 << BITS, "there are not so many histories"
@@ -229,6 +233,7 @@ def _holder(history: tuple[Possible, ...], caller: Caller) -> int | None:
 
 
 def _plain(event: Event | Renaming) -> object:
+    """Return the fields of an event or a renaming in a form that can be written as JSON."""
     if isinstance(event, Renaming):
         return [(each.name, each.size) for each in event.sorts], event.numbers
     return event

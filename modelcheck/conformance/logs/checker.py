@@ -1,4 +1,18 @@
-"""Checks logs from start to end: survey, lifting of bounds, search, and the verdict."""
+"""Checks whether some run of a model explains the logs of a real system.
+
+1. The *survey*, a first pass, validates every line. It splits the events by their `key` into
+   *runs*, which are checked separately, and finds the names that set the sizes of the sorts.
+2. For each run, a search looks for steps of the model that match its events.
+3. A search that fails may have met *obstacles*, such as a `limit` or a type that is too small. The
+   bounds that cause them are *lifted* (raised or removed), and the search is repeated.
+4. The verdict is "explained" if every run is, "rejected" if one fails without any obstacle, and
+   otherwise "undecided".
+5. Further searches add hints to the result, and never change the verdict.
+
+An `instance` is the check with the present values of its bounds. A bound that is a `str` is a
+parameter; the others were inferred. A parameter on which the system's behaviour may depend is *part
+of the design*: it is not lifted, and the user is advised to set it.
+"""
 
 from __future__ import annotations
 
@@ -388,12 +402,14 @@ class _LogChecker:
         sizes = self._instance.check.sizes().numbers
         assert failure.run is not None
         named = failure.run.members
+        # How many more members each sort needs if every unknown argument is another new member.
         lacking = {
             sort: len(named.get(sort, ())) + most - sizes[sort]
             for sort, most in self._survey.unnamed.most.items()
             if sort in sizes and not self._instance.is_set_by_user(sort)
         }
         sorts = [sort for sort, number in lacking.items() if number > 0]
+        # The number of further members with which the rejection is known to stand.
         covered = dict.fromkeys(sorts, 0)
         sort_groups = [[sort] for sort in sorts]
         if len(sorts) > 1:
@@ -541,7 +557,7 @@ class _LogChecker:
     def _for_all_events(self, bounds: dict[Bound, int], run: RunIndex) -> dict[Bound, int]:
         """Raise the numbers that the bounds must admit to the largest in the logs.
 
-        That saves a search for each doubling. But a number that is larger than that of the events
+        That saves a search for each doubling. But a logged number that exceeds the count of events
         may be wrong, and an enumerated type of that size would make every step slow.
         """
         most = min(len(run), LARGEST_GROWTH)
@@ -606,7 +622,7 @@ class _LogChecker:
     def _admitting_all_keys(
         self, sizes: dict[str, int], logs: Sequence[JsonLines]
     ) -> dict[str, int]:
-        """Raise parameters until the first pass, which a key has stopped, gets to the end."""
+        """Raise parameters until every logged key of a map or a group is within its type."""
         while max(sizes.values()) <= LARGEST_GROWTH:
             larger = self._instance.with_values(dict[Bound, int](sizes.items()))
             if larger is None:

@@ -1,4 +1,8 @@
-"""Picks the run that comes closest to explaining the next event, after a search has failed."""
+"""Picks the run that comes closest to explaining the next event, after a search has failed.
+
+The report shows that run and its *mismatch*: the reason why it cannot take the event. A node of the
+search is the end of a run, and the deepest nodes are those that have explained the most events.
+"""
 
 from __future__ import annotations
 
@@ -58,6 +62,7 @@ def early_end(search: LogSearch) -> EarlyEnd | None:
 
 
 def _mismatches(search: LogSearch, node: Node, event: LogEvent) -> Iterator[Mismatch]:
+    """Yield why each way to take an event from a node fails: with a step, or without one."""
     transitions = search.problem.transitions
     steps, is_optional = transitions.choices_for(event, node.state)
     for step in steps:
@@ -86,6 +91,7 @@ def _mismatches(search: LogSearch, node: Node, event: LogEvent) -> Iterator[Mism
 
 
 def _distance(mismatch: Mismatch | None) -> tuple[int, int]:
+    """Return a sort key that is the smaller, the closer a run came to explaining the event."""
     match mismatch:
         case PropertyViolation():
             return 0, 0

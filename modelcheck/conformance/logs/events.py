@@ -1,4 +1,14 @@
-"""Converts the lines of a log into events: steps of the model that are known in part."""
+"""Converts the lines of a log into events: steps of the model that are known in part.
+
+A line has one step, several steps, or only the values of some variables:
+
+    {"step": "write", "args": {"token": 7}, "after": {"store.fence": 7}}
+    {"steps": [{"step": "expire", "mode": "may"}, {"step": "acquire"}]}
+    {"after": {"store.fence": 7}}
+
+Each step becomes an event, and the variables in `after` become the `facts` of the last one. A line
+without steps becomes one event, an observation.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,10 @@
 """Looks for hints after the verdict is known: sufficient bounds, and checks that allow the run.
 
 No verdict depends on these searches, so they share a budget of states and may be incomplete.
+
+Both hints are for logs that were not explained. One gives values of parameters with which the model
+gets further. The other names the *broken checks* that explain the events: these are checks of the
+same file that expect a property to fail, so the system may have the mistake that they describe.
 """
 
 from __future__ import annotations
@@ -67,6 +71,7 @@ class Hints:
         return checks_allowing(request.file, request.check, allows)
 
     def _allows(self, check: str, events: int, names: Mapping[str, Sequence[str]]) -> bool:
+        """Return true if another check of the file explains the first `events` events."""
         own = sort_sizes(self._instance.request.file, check)
         sorts = {sort: len(each) for sort, each in names.items() if len(each) > own.get(sort, 0)}
         request = self._instance.request._replace(check=check, sorts=Settings(sorts))

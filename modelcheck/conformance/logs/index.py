@@ -1,4 +1,8 @@
-"""Where the events of each run are in the files, and a window that reads them again on demand."""
+"""Where the events of each run are in the files, and a window that reads them again on demand.
+
+Logs may be too long to keep in memory. So the first pass stores only the position of each line, and
+each search parses the lines again as it reaches them.
+"""
 
 from __future__ import annotations
 

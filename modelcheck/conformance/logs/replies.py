@@ -2,6 +2,9 @@
 
 The `return` statements of one action may have different types, and only the search knows which of
 them a step executes. So a reply is validated against all of them, and converted when it is matched.
+
+A *reading* is the logged value converted to a pattern of one of these types. An *opaque* type is a
+number type whose values the system picks, so that only their order is compared with the model's.
 """
 
 from __future__ import annotations
@@ -49,6 +52,7 @@ class ReplyParser:
         self._types = {
             action.name: [each.type for each in returned_values(action)] for action in model.actions
         }
+        # The actions that compute a plain number from an opaque one and return it, with that type.
         self._untyped = {
             action.name: name
             for action in model.actions

@@ -1,4 +1,9 @@
-"""Formats the result of checking logs: the result line, why they were not explained, and JSON."""
+"""Formats the result of checking logs: the result line, why they were not explained, and JSON.
+
+For logs that were not explained, the report shows the *dead end*: the run that explains the most
+events, the next event, and the *mismatch* between the two. An undecided result also has
+*obstacles*, the reasons why the search was incomplete, which become notes.
+"""
 
 from __future__ import annotations
 

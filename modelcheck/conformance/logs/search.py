@@ -50,12 +50,14 @@ _NODES_BETWEEN_REPORTS = 512
 _FEW_NODES = 4
 
 _Key: TypeAlias = tuple[tuple[int, ...], State, Numbering]
+"""What identifies a node: its first three fields, `node[:3]`."""
 
 
 class Node(NamedTuple):
     """The end of a run that explains a prefix of each file.
 
     consumed  the length of each prefix; `depth` is their sum
+    numbering  how the run relates the logged numbers of `--opaque` types to those of the model
     steps     the last steps of the run
     unlogged  the number of its unlogged steps, of which `in_a_row` came after the last event
     unapplied  the lines of properties that have not applied to the run so far
@@ -143,7 +145,8 @@ class LogSearch:
         self._levels: dict[int, _Level] = {}
         self._oldest = 0
         self._stored = 0
-        # The flag says which steps of the node are to be taken: unlogged ones, or those of events.
+        # A heap of (priority, tie-breaker, flag, node). The flag is true if the node's unlogged
+        # steps are to be taken, and false for those of events.
         self._queue: list[tuple[int, int, bool, Node]] = []
         self._order = count(0, 1 if by_level else -1)
 
@@ -188,6 +191,7 @@ class LogSearch:
         The next event of a file may come unless that of another file ends before it begins, or has
         an earlier vector clock. Nothing comes between the steps of one line.
         """
+        # A head is the pair of a file's number and its first event that is not yet consumed.
         heads = [
             (file, window.event(position))
             for file, (window, position) in enumerate(
@@ -240,6 +244,8 @@ class LogSearch:
                         consumed, after, numbering, depth, last, node.unlogged, 0, node.unapplied
                     )
                     self._add(new, node.state, step)
+            # The event may also be consumed without a step. This is the numbering after that, or
+            # None if it is not possible.
             unchanged = node.numbering if event.maybe else None
             if is_optional and not differing(event.facts, node.state):
                 unchanged = self.numbering_after(node, event, None)

@@ -1,4 +1,8 @@
-"""Rejects the ignored fields of a log that look like arguments, variables or replies."""
+"""Rejects the ignored fields of a log that look like arguments, variables or replies.
+
+In `{"step": "write", "token": 7}`, the field `token` is not read, because it is outside `args`. If
+`write` has a parameter `token`, any value of it would match, and the log could pass by mistake.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +48,7 @@ class StrayFields:
         self._parameters = {a.name: {each.name for each in a.binders} for a in model.actions}
         self._replying = {each.name for each in model.actions if returns_a_value(each)}
         variables = model.visible_variables
+        # `store.fence` for a variable of a single component; `role` for one of an `each` group.
         self._full_names = {each.full_name for each in variables if each.owner.key is None}
         self._of_members = {each.short_name for each in variables if each.owner.key is not None}
         self._short_names = {each.short_name for each in variables} - LOGGER_FIELDS

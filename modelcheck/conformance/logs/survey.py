@@ -2,6 +2,10 @@
 
 The search needs these in advance: the names set the sizes of the sorts. The survey keeps no events,
 only 32 bytes for the position and the time of each.
+
+The events with the same `key` form a *run*, which is checked separately. A *gap* is an event that
+stands for one lost step. The numbers are those that exceed their types, and those of the `opaque`
+types, of which only the order is compared.
 """
 
 from __future__ import annotations
@@ -62,12 +66,13 @@ class Survey:
         self._times = Times(skew)
         self._replying = {action.name for action in model.actions if returns_a_value(action)}
         self._stray = StrayFields(model)
+        # The parser appends the opaque numbers of the current line, and `_add` takes them out.
         self._picked: list[Opaque] = []
         patterns = Patterns(model, self.names, opaque, self._picked.append)
         self._parser = EventParser(model, patterns, skew)
         self._causality = Causality()
         self._first_has: dict[tuple[str | None, str], bool] = {}
-        # This is about the file that is being read.
+        # The lines of the file that is being read, by key and process.
         self._of_process: dict[tuple[str | None, str | None], FileIndex] = {}
 
     def read(self, logs: Sequence[JsonLines], progress: Callable[[int], None]) -> None:
@@ -154,6 +159,7 @@ class Survey:
                 certain.add(number.number)
 
     def _watch_unread(self, line: JsonLine, sequence: object, event: LogEvent) -> None:
+        """Record the ignored fields of a line. One may be a timestamp that goes backwards."""
         read = EVENT_FIELDS | {"process"} if _names_process(line) else EVENT_FIELDS
         self.unread.add(line.data, read)
         if line.is_translated and "time" in line.data:
@@ -212,7 +218,10 @@ class Survey:
         return None if process is None else str(process)
 
     def _is_like_first(self, path: str | None, part: str, *, has: bool) -> bool:
-        """Return true if an event has a part just if the first one has, of a file or of all."""
+        """Return true if this event and the first one both have a `part`, or both lack it.
+
+        The first event is that of the file at `path`; for None, that of all files.
+        """
         return self._first_has.setdefault((path, part), has) == has
 
     def _run(self, key: str | None) -> RunIndex:
@@ -225,7 +234,10 @@ class Survey:
 
 
 def _reject_opaque_condition(line: JsonLine, event: LogEvent) -> None:
-    """Whether such a step is enabled depends on which number of the model is meant."""
+    """Raise SpecError for an `if_enabled` step with an opaque argument.
+
+    Whether such a step is enabled depends on which number of the model is meant.
+    """
     parts = leaves(tuple(event.arguments.values()))
     if event.mode is Mode.IF_ENABLED and any(isinstance(each, Opaque) for each in parts):
         error = BadValue("an `if_enabled` step has an opaque argument", 'use the mode "may"')

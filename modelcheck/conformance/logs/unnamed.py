@@ -29,6 +29,7 @@ class UnnamedMembers:
             action.name: [each for each in action.binders if sorts_in(each.type)]
             for action in model.actions
         }
+        # A gap is one lost step of any action, so it counts as the action with the most members.
         self._of_gap: dict[str, float] = defaultdict(float)
         for action, parameters in self._parameters.items():
             of_step: dict[str, float] = defaultdict(float)

@@ -54,6 +54,8 @@ def _decode_checked(text: str, start: int) -> tuple[Any, int]:
     except RepeatedKey:
         data, end = _decode(text, start)
     if isinstance(data, dict) and not _EVENT_KINDS.isdisjoint(data):
+        # Decode each object as a tuple of pairs, which keeps repeated keys. Then visit the objects
+        # in the fields that are read; `pending` grows during the loop.
         pairs, _ = json.JSONDecoder(object_pairs_hook=tuple).raw_decode(text, start)
         pending: list[Any] = [tuple(pair for pair in pairs if pair[0] in READ_FIELDS)]
         for each in pending:

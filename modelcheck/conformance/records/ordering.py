@@ -83,7 +83,8 @@ class Times:
         self._clocks: dict[str | None, dict[str, list[VectorClock]]] = defaultdict(
             partial(defaultdict, list)
         )
-        # These are by writer and `_unit`, so that a change of the unit splits a span.
+        # A span is the earliest and the latest time of a writer. The key also has the `_unit`, so
+        # that a change of the unit splits a span.
         self._spans: dict[tuple[str, int | None], tuple[Time, Time]] = {}
 
     def add(self, line: JsonLine, key: str | None, writer: str, stamp: Stamp | None) -> None:
@@ -124,10 +125,12 @@ class Times:
 
     def ordering(self) -> Ordering:
         """Compute the measure, in O(n log n) for n lines."""
+        # For each key, the number of lines of each writer.
         sizes = [{w: len(each) for w, each in run.items()} for run in self._clocks.values()]
         sizes += [{w: len(e) // 2 for w, e in run.items()} for run in self._intervals.values()]
         pairs = sum(sum(run.values()) ** 2 - sum(n * n for n in run.values()) for run in sizes) // 2
         ordered = 0
+        # Writers that ordered pairs relate, directly or through others, come to share one set.
         groups = {writer: {writer} for run in sizes for writer in run}
         for count, writers in chain(self._by_vector_clocks(), self._by_intervals()):
             ordered += count
@@ -180,6 +183,7 @@ class Times:
 
 def _unit(time: Time) -> int | None:
     """Return 3 for a Unix time in seconds, 4 for milliseconds and so on; None for other times."""
+    # `adjusted` is the exponent of the first digit. It is 9 for seconds from 2001 to 2286.
     thousands, rest = divmod(Decimal(time).adjusted(), 3)
     return thousands if is_date(time) and not rest else None
 
@@ -189,7 +193,10 @@ def _sorted_ends(intervals: array[float]) -> tuple[list[float], list[float]]:
 
 
 def _disjoint(intervals: array[float], begins: list[float], ends: list[float]) -> int:
-    """Count the disjoint pairs of one of the intervals and one with the sorted begins and ends."""
+    """Count the pairs that do not overlap, between `intervals` and a second set of intervals.
+
+    The second set is given by its `begins` and its `ends`, each sorted.
+    """
     before = sum(bisect_left(ends, begin) for begin in intervals[::2])
     after = sum(len(begins) - bisect_right(begins, end) for end in intervals[1::2])
     return before + after

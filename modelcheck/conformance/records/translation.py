@@ -1,4 +1,8 @@
-"""Reads logs in a system's own format, by translating each record to zero or more events."""
+"""Reads logs in a system's own format, by translating each record to zero or more events.
+
+A *record* is the JSON object that the system wrote on a line. `fields` maps a *role* to the name of
+the record's field that has it: `--field time=meta.ts` gives `{"time": "meta.ts"}`.
+"""
 
 from __future__ import annotations
 
@@ -88,7 +92,7 @@ def by_function(
 ) -> Translate:
     """Build the translation by a function. Its events inherit the named fields of their record.
 
-    first_kind  the usual field of an event, for the message about a result that is none
+    first_kind  the field to name in the error if the function returns a non-event, such as "step"
     """
     with_path = wants_path(function)
 
@@ -109,7 +113,10 @@ def by_function(
 
 
 def by_renaming(fields: Mapping[str, str], kinds: tuple[str, ...]) -> Translate:
-    """Build the translation of lines that are events already, except for the named fields."""
+    """Build the translation of lines that are events already, except for the named fields.
+
+    kinds  the fields of which a line needs one to be an event; other lines are left as they are
+    """
 
     def translate(line: JsonLine) -> list[dict[str, Any]]:
         data = dict(line.data)

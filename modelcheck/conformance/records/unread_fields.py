@@ -56,8 +56,10 @@ class UnreadFields:
     def __init__(self) -> None:
         self.names: set[str] = set()
         self.clock: str | None = None
+        # The last value of each field, by (path, sequence, field).
         self._latest: dict[tuple[str, object, str], _Reading] = {}
         self._timed_files: set[str] = set()  # those in which a date or `time` advances
+        # The first two successive values that decrease, by (path, field).
         self._backwards: dict[tuple[str, str], tuple[_Reading, _Reading]] = {}
 
     def add(self, data: Mapping[str, object], read: Collection[str]) -> None:
@@ -94,6 +96,7 @@ class UnreadFields:
             is_settled = before.end < now.begin or now.end < before.begin
             if is_settled or (value > before.value and is_date(before.value)):
                 self._timed_files.add(line.path)
+            # A value that the translation has put into the event, as an argument say, may decrease.
             is_data = before.is_used and is_used and not is_time
             if value < before.value and not is_settled and not is_data:
                 self._backwards.setdefault((line.path, field), (before, now))

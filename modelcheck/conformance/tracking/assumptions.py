@@ -1,4 +1,14 @@
-"""States what a pass rests on: lifted bounds, sizes of sorts, and properties that say nothing."""
+"""Words the caveats of a pass, after a model has explained what a real system did.
+
+An *assumption* is a clause that the report prints with the pass, such as "TERMS only bounds the
+check". A `Gap` is something that was not examined; it prevents the pass unless the user waives it.
+The functions `of_...` yield assumptions, and the functions `gaps_of_...` yield gaps.
+
+`instance` is the check after its bounds were *lifted*, that is, raised or removed to fit the
+system. A bound that is a `str` is a parameter; the others were inferred by the tool and are not
+reported. A *key* is a value of the field `key` of a log: the events of each key are a run of their
+own.
+"""
 
 from __future__ import annotations
 
@@ -36,14 +46,20 @@ def of_bounds(
 
 
 def of_members(instance: WidenedCheck, names: Mapping[str, Sequence[str]]) -> Iterator[str]:
-    """Yield an assumption for each sort of which the keys together name more than each has."""
+    """Yield an assumption for each sort that has fewer members than the logs have names for it.
+
+    That is possible because each key numbers its names separately. `names` has those of all keys.
+    """
     for sort, size in instance.check.sizes().numbers.items():
         if (named := len(names.get(sort, ()))) > size:
             yield f"each key has {plural(size, 'member')} of `{sort}` (all keys name {named:,})"
 
 
 def gaps_of_sizes(instance: WidenedCheck, own: Settings) -> Iterator[Gap]:
-    """Yield a gap for each sort that has grown beyond the `own` sizes, with which a key passes."""
+    """Yield a gap for each sort that other keys have made larger than one key can pass with.
+
+    own  the sizes that follow from the names of that key alone, with which it passes
+    """
     for sort, size in instance.request.sorts.numbers.items():
         if size != own.numbers.get(sort):
             yield Gap(
@@ -67,7 +83,10 @@ def gaps_of_growth(instance: WidenedCheck) -> Iterator[Gap]:
 
 
 def gaps_of_disabled(doubts: Mapping[str, str]) -> Iterator[Gap]:
-    """Yield a gap for each of `Transitions.disabled_within`."""
+    """Yield a gap for each `if_enabled` action that may be disabled only because of a bound.
+
+    doubts  for the name of each such action, the parameter that bounds it
+    """
     for action, bound in doubts.items():
         yield Gap(
             bound,
@@ -77,7 +96,10 @@ def gaps_of_disabled(doubts: Mapping[str, str]) -> Iterator[Gap]:
 
 
 def of_unapplied(instance: WidenedCheck, unapplied: Collection[PropertyLine]) -> Iterator[str]:
-    """Yield an assumption that names the properties with lines that never applied, if any."""
+    """Yield an assumption that names the properties with lines that never applied, if any.
+
+    A line `A implies B`, for example, never applied if `A` was false throughout.
+    """
     checked = [each.name for each in instance.checked.properties]
     applied = {line.name for line in property_lines(instance.checked) if line not in unapplied}
     vacuous = [

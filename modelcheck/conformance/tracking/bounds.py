@@ -7,6 +7,11 @@ that `limit` bounds. What happens depends on where it has an effect (see `influe
     REMOVABLE  only there. It gets a value that no log reaches.
     GROWING    one of these types is enumerated. It is doubled whenever the log needs more.
     FIXED      anywhere else, or in no `limit`, or the user has set it. Only `-D` changes it.
+
+A parameter is *part of the design* if the system's behaviour depends on it, as with a maximum
+number of retries. Raising it would check another system. Its *influence* tells the two uses apart:
+the check is instantiated again with the next value, and the kinds of place (`Role`) in which the
+two models differ are collected.
 """
 
 from __future__ import annotations
@@ -119,7 +124,7 @@ class WidenedCheck:
 
     @property
     def grown(self) -> dict[Bound, int]:
-        """The other raised parameters. Only these carry over to another check of the file."""
+        """The parameters that are raised but not removed. Only these carry over to other checks."""
         return {b: n for b, n in self.raised.items() if isinstance(b, str) and n != UNBOUNDED}
 
     @cached_property
@@ -246,6 +251,8 @@ class WidenedCheck:
     @property
     def literal_limits(self) -> list[str]:
         """The `limit`s that are removed although they, or a conjunct, depend on no parameter."""
+        # A conjunct is a pair of the text of its `limit` and its position in it. In
+        # `limit x < MAX and y < 3` the second one is literal, and goes when MAX is removed.
         of_parameters = {b: each for b, each in self.influences.items() if isinstance(b, str)}
         varying = {part for each in of_parameters.values() for part in each.conjuncts}
         partly_literal = {text for text, _ in self._constants.in_limits.keys() - varying}

@@ -86,7 +86,11 @@ class _EnumerationSearch:
         return any(self.depends(each, inner) for each in children(node))
 
     def _matters(self, binders: tuple[Binder, ...], body: Term | None, neutral: bool) -> bool:
-        """Return true unless each new value is filtered out, or gives the body a neutral value."""
+        """Return true if a value that growth adds to a binder's type may change the result.
+
+        It cannot if a `where` filters it out, or if it gives the body the `neutral` value: true for
+        `forall`, false for `exists` and `count`. Without a `body`, only the filters count.
+        """
         for binder in filter(self._enumerates, binders):
             new = _NewValue(binder, self._defaults)
             is_filtered = any(new.truth(each.where) is False for each in binders)
@@ -102,9 +106,13 @@ class _EnumerationSearch:
 
 
 class _NewValue:
-    """Evaluates conditions for a value of one binder that is beyond all that the state holds.
+    """Evaluates conditions in three-valued logic, for a binder whose value is new.
 
-    empty  the parameters of the enclosing `let` that are known to be empty sets
+    A *new* value is one that growth has added to the binder's type. No variable of that type holds
+    it yet, and it is greater than the values that they do hold.
+
+    defaults  by the name of a map, its initial entry, which is still the entry at a new key
+    empty     the parameters of the enclosing `let` that are known to be empty sets
     """
 
     def __init__(
@@ -194,6 +202,7 @@ class _NewValue:
         return None
 
     def _is_beyond(self, new: Term, old: Term) -> bool:
+        """Return true if `new` has the new value and `old` a stored one, which must be smaller."""
         # A variable of a wider type may already hold a number that the growing type lacks.
         return new.type == old.type and self._is_new(new) and self._is_stored(old)
 

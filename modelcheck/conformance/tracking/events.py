@@ -17,7 +17,12 @@ from modelcheck.model.values import Value
 
 
 class Mode(Enum):
-    """Whether an event includes a step. The values are those of `mode` in JSON."""
+    """Whether the model has to take the step of an event. The values are those of `mode` in JSON.
+
+    MUST        it has to
+    MAY         it may take the step or leave it out
+    IF_ENABLED  it has to if the step is enabled, and otherwise leaves it out
+    """
 
     MUST = "must"
     MAY = "may"
@@ -27,7 +32,8 @@ class Mode(Enum):
 class LogEvent(NamedTuple):
     """A step that a line of a log names, or the state that a line without steps observes.
 
-    action      None for a gap, which any action may fill, and for an observation
+    path, number, text  the file, the line number and the text of the line
+    action      None for an observation, and for a gap: a lost step, which may be of any action
     arguments   the known arguments, by parameter name
     facts       the known variables after the step. They also apply if `mode` leaves the step out
     maybe       true if the whole line may not have happened

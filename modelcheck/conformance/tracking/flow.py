@@ -6,6 +6,9 @@ so that end belongs to the design.
 
 This is a unification-based flow analysis, as in Steensgaard's points-to analysis. It does not tell
 the fields of one variable apart.
+
+A *holder* is anything that holds a value: a variable, or a bound name. Holders that one expression
+or statement relates are linked, and a `limit` bounds all that are reachable from those it mentions.
 """
 
 from __future__ import annotations
@@ -50,10 +53,12 @@ def holder_types(model: Model) -> dict[Holder, list[Type]]:
 
 
 def _steps(model: Model) -> list[tuple[Any, str]]:
+    """List `init` and the code of each action, each with the name of its scope."""
     return [(model.init, "init"), *(((a.binders, a.body), a.name) for a in model.actions)]
 
 
 def _claims(model: Model) -> list[tuple[Any, str]]:
+    """List the properties and `stops when`, each with the name of its scope."""
     return [*((each, each.name) for each in model.properties), (model.stops, "stops when")]
 
 

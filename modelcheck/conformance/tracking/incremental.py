@@ -90,7 +90,12 @@ def _as_forall(condition: Term) -> Term:
 
 
 def _binders_by_variable(condition: Term) -> dict[int, set[_BinderUse] | None]:
-    """Map the position of each variable that is read to its uses; None if it has another use."""
+    """Map the position of each variable that is read to the binders through which it is read.
+
+    In `forall n in Node, m in network.messages: m.term <= n.term`, `term` is read through binder 0
+    and `messages` through binder 1. A variable that is also read in any other way maps to None:
+    when it changes, the whole condition has to be evaluated.
+    """
     uses: dict[int, set[_BinderUse]] = defaultdict(set)
     members: dict[str, int] = {}
     rest: list[object] = [condition]
@@ -139,6 +144,8 @@ def new_elements(old: tuple[Any, ...], new: tuple[Any, ...]) -> Iterator[Value]:
     middle = len(new) // 2
     cut = middle
     if old[middle : middle + 1] != new[middle : middle + 1] or old[:middle] != new[:middle]:
+        # Cut `old` at the same element as `new`, after equally many copies of it if there are
+        # enough.
         pivot = new[middle]
         duplicates = max(0, middle - bisect_left(new, pivot))
         cut = min(bisect_left(old, pivot) + duplicates, bisect_right(old, pivot))

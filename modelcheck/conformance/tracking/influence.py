@@ -2,6 +2,13 @@
 
 A model has no parameters, only their values. So this module compares two models that differ in one
 setting, and reports the kinds of place in which they differ.
+
+For example, with `type Term = 0..TERMS` and `limit s.term < TERMS`, raising TERMS changes a type
+and a `limit`, so its roles are TYPE and LIMIT. If the model also had `when s.term < TERMS`, the
+role RULE would be added, which tells the caller that raising TERMS changes the system's behaviour.
+
+Each model is reduced to a multiset of its constants (numbers, Booleans and types), each with its
+role and place. The *influence* of the setting is read from the difference of the two multisets.
 """
 
 from __future__ import annotations
@@ -92,6 +99,7 @@ class Constants:
     def __init__(self, model: Model) -> None:
         self._model = model
         self.in_limits = defaultdict[tuple[str, int], list[int]](list)
+        # For each `size(c)` in a `limit`: the text of that guard, and the type of `c`.
         self._measured: set[tuple[str | None, Type]] = set()
         self._uses = Counter[_ConstantUse]()
         self._seen: set[tuple[int, Role, str | None]] = set()

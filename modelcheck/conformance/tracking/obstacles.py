@@ -1,4 +1,20 @@
-"""What keeps a model from following a system, the bounds behind it, and the sizes they need."""
+"""The reasons why a search could not follow a real system, although the system may be correct.
+
+A search looks for steps of the model that match the events of a log or an adapter. An *obstacle* is
+anything that made it leave out a possible step. A search that has met one is incomplete, so its
+failure does not show that the system is wrong.
+
+Many obstacles come from a *bound*: a size that keeps the check finite. It is either a parameter,
+given by its name as a `str`, or a range or capacity that the tool has inferred. With
+
+    type Term = 0..TERMS        # the check sets TERMS = 3
+
+a logged term 7 is a `BeyondType` obstacle, and `bounds_behind` returns `{"TERMS": 7}`. The caller
+can then *lift* that bound (raise or remove it) and search again.
+
+`instance` is the check with the present values of its bounds. Its `influences` give, for each
+bound, the `limit` guards and the types that change if the value of the bound does.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +37,11 @@ class LimitReached:
 
 @frozen
 class BeyondType:
-    """A logged number is outside a range, or a logged collection has too many elements."""
+    """A logged number is outside a range, or a logged collection has too many elements.
+
+    type    the range or collection type that is too small
+    number  the logged number, or the number of elements
+    """
 
     type: Type
     number: int
@@ -74,7 +94,10 @@ Obstacle: TypeAlias = (
 
 
 def bounds_behind(instance: WidenedCheck, obstacles: Iterable[Obstacle]) -> dict[Bound, int]:
-    """Return the bounds that may cause the obstacles, each with a number it has to admit."""
+    """Return the bounds that may cause the obstacles.
+
+    Each comes with the largest number that its types have to hold; 0 if no obstacle gives one.
+    """
     found: dict[Bound, int] = {}
     for obstacle in obstacles:
         for bound, influence in instance.influences.items():
@@ -88,10 +111,14 @@ def bounds_behind(instance: WidenedCheck, obstacles: Iterable[Obstacle]) -> dict
                 case RuntimeFailure(failure) if failure.overflow is not None:
                     needed = abs(failure.overflow.number)
                     exceeded_type = failure.overflow.type
+                    # Several inferred bounds may have equal types, so the error has to name this
+                    # one. A parameter is recognized by the type alone.
                     causes = exceeded_type in influence.types and (
                         isinstance(bound, str) or bound == failure.overflow.inferred
                     )
-                case RuntimeFailure(failure):  # perhaps the key of a map is out of range
+                case RuntimeFailure(failure):
+                    # The key of a map may be out of range. That error names no type, so suspect
+                    # every GROWING bound: those that end an enumerated type, such as a key type.
                     is_growing = instance.kind(bound) is Kind.GROWING
                     causes = is_growing and failure.kind == "undefined"
                 case _:
@@ -107,9 +134,13 @@ def _may_admit(exceeded: Type, number: int) -> bool:
 
 
 class LargestNumbers:
-    """The largest logged number or size for each type that is too small for it."""
+    """The largest logged number or size for each type that is too small for it.
+
+    The first pass over the logs collects them, so that a bound can be raised far enough at once.
+    """
 
     def __init__(self) -> None:
+        # By the type and its declared name, because the equality of ranges ignores their names.
         self._largest: dict[tuple[Type, str | None], int] = {}
 
     def add(self, excesses: Iterable[BeyondType]) -> None:
@@ -120,14 +151,15 @@ class LargestNumbers:
                 self._largest[key] = each.number
 
     def needs(self, instance: WidenedCheck) -> dict[Bound, int]:
-        """Estimate a value for each bound, with which the types that end at it admit the logs."""
+        """Estimate the value that each bound needs for its types to hold the recorded numbers."""
         needs: dict[Bound, int] = {}
         for (exceeded, name), number in self._largest.items():
             bounds = [b for b, each in instance.influences.items() if exceeded in each.types]
             # `0..TERMS` and `0..LENGTH` are equal types if the check gives both the same value.
             named = [b for b in bounds if name in map(_name, instance.influences[b].types)]
             for bound in named or bounds:
-                shortfall = max(0, instance.values[bound] - _end(exceeded))  # as in `0..MAX - 1`
+                # The type may end below the bound: for `0..MAX - 1` to hold 7, MAX has to be 8.
+                shortfall = max(0, instance.values[bound] - _end(exceeded))
                 needs[bound] = max(needs.get(bound, 0), number + shortfall)
         return needs
 

@@ -11,7 +11,9 @@
     "?"                     unknown
 
 A pattern has the layout of a value (see `model/values.py`), and an unknown part equals everything.
-So `pattern == value` tests whether a value matches.
+So `pattern == value` tests whether a value matches. In that layout, a member of a sort is its
+number, an option is `()` or `(value,)`, a variant is `(its index, *fields)`, a set or a bag is an
+ascending tuple, and a map is the tuple of its values in the order of the keys.
 """
 
 from __future__ import annotations
@@ -540,6 +542,11 @@ class Patterns(ValuePatterns):
         return facts
 
     def _place(self, name: str) -> _Place:
+        """Find the variable with a reported name: `COMPONENT.VARIABLE` or `MEMBER.VARIABLE`.
+
+        The second form is for the variables of `each` groups, whose `owner.key` is the members'
+        type.
+        """
         variables = self._model.visible_variables
         for variable in variables:
             if variable.owner.key is None and variable.full_name == name:

@@ -66,7 +66,12 @@ def _claims(check: Check) -> list[Property]:
 def step_frames(
     checked: StepProperty, before: State, step: ActionInstance | Move
 ) -> Iterator[Frame]:
-    """Yield a frame for each way in which a step property selects a step."""
+    """Yield a frame for each way in which a step property selects a step.
+
+    A frame has what the property is evaluated on: the states before and after the step, and the
+    step's arguments under the names that the property gives them. A property that names no actions
+    selects every step once.
+    """
     result = () if isinstance(step, Move) else step.result
     if checked.reads_result and not result:
         return

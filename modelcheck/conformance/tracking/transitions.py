@@ -1,7 +1,13 @@
-"""The steps that may explain the events of a log or an adapter, and their properties.
+"""Lists the steps of a model that may explain an event, and checks the properties on them.
 
-Whatever keeps a possible step from being followed is recorded as an obstacle. A search that has met
-an obstacle is incomplete, and must not reject a log.
+An event, from a log or an adapter, gives an action and some of its arguments. Its `mode` says
+whether the step must happen, may happen, or happens if it is enabled. A *gap* is an event that
+stands for one step of any action.
+
+A step that the system could take may be impossible here only because the check is finite: a `limit`
+stops it, or a number is outside its type. Whatever keeps a possible step from being followed is
+recorded as an *obstacle*. A search that has met an obstacle is incomplete, and must not reject a
+log.
 """
 
 from __future__ import annotations
@@ -108,11 +114,12 @@ class Transitions:
         """Return the steps for an event, and whether its mode lets it happen without a step."""
         if event.mode is Mode.MUST:
             return self._steps_for(event, state), event.is_observation
+        # Collect this event's obstacles separately: they decide whether its step is disabled.
         earlier = self.obstacles
         self.obstacles = {}
         try:
             steps = self._steps_for(event, state)
-            # Such an argument is in no domain, so the selector does not notice it.
+            # An argument outside its type is in no domain, so the selector does not notice it.
             beyond = () if steps else beyond_types(event._replace(facts=[]), self.actions)
             self.obstacles |= {each: each for each in beyond}
             met = {key: each for key, each in self.obstacles.items() if self.excuses(each)}
@@ -126,6 +133,11 @@ class Transitions:
         return steps, event.mode is Mode.MAY or is_disabled
 
     def _note_disabled(self, event: LogEvent) -> None:
+        """Add the event's action to `disabled_within` if a larger parameter might enable it.
+
+        It might if the parameter ends the type of an argument that the event leaves unknown, or a
+        type that the action enumerates.
+        """
         instance = self._instance
         (action,) = (each for each in instance.checked.actions if each.name == event.action)
         unknown = [b for b in action.binders if not is_value(event.arguments.get(b.name, UNKNOWN))]
@@ -141,7 +153,10 @@ class Transitions:
                     self.disabled_within[action.name] = bound
 
     def excuses(self, obstacle: Obstacle) -> bool:
-        """Return false for a number that is just wrong: no bound would extend its type."""
+        """Return true if the obstacle may be the fault of the check, and not of the system.
+
+        The only one that is not is a reported number outside a type that no bound would extend.
+        """
         if isinstance(obstacle, BeyondType):
             return bool(bounds_behind(self._instance, [obstacle]))
         return True
@@ -163,7 +178,10 @@ class Transitions:
         return taken
 
     def selector(self, action: str, state: State, event: LogEvent | None) -> Selector:
-        """Build the selector of the arguments that match an event."""
+        """Build the selector of the arguments that match an event.
+
+        Given a parameter and the values of its domain, the selector returns those to try.
+        """
         given: Mapping[str, Pattern] = {} if event is None else event.arguments
 
         def select(binder: Binder, values: Iterable[Value]) -> Iterable[Value]:

@@ -2,6 +2,9 @@
 
 `done implies B` says nothing about a log in which `done` is never true. Neither do the other ways
 to write it, such as `not done or B`, `x == 0 or B`, or a call of a `let` with that body.
+
+The *trigger* of a line is the condition under which it says anything: here, `done`. The line
+*applies* to a state or a step in which its trigger is true.
 """
 
 from __future__ import annotations
