@@ -162,6 +162,9 @@ class Orders:
         if not before.configurations:
             return Possible(_without(before.lanes, at), frozenset())
         wanted = self._as_answer(lane.queue[-1], event.answer, type_)
+        # `called` has already let the operation take effect at every possible moment, and stored
+        # its result in `progress`. So a return only has to filter. The set stays closed, because
+        # the successors of a configuration that is kept have the same stored result.
         if self.in_time:
             kept = [
                 Configuration(each.state, _without(each.progress, at), each.adrift)
@@ -177,6 +180,8 @@ class Orders:
             if progress == wanted:
                 kept.append(each._replace(progress=_put(each.progress, at, 0)))
             elif isinstance(progress, int):
+                # Sequential consistency lets it take effect after its return. `_successors` then
+                # demands the result that is now in the queue.
                 kept.append(each)
         return self._settled((*before.lanes[:at], lane, *before.lanes[at + 1 :]), kept)
 
@@ -319,9 +324,14 @@ class Orders:
             each.adrift or self._has_pending_returns(lanes, each) for each in configurations
         ):
             return configurations
+        # A configuration may be removed if another explains every future that it explains. Within a
+        # group, the states are equal and the queues differ only by leading returned reads. Such a
+        # read changes nothing and can only fail, so it is better to be past it. An abandoned
+        # operation need never take effect, so it is better to have it to spare.
         alike: dict[tuple[object, object], list[Configuration]] = {}
         for each in configurations:
             alike.setdefault((each.state, self._to_write(lanes, each)), []).append(each)
+        # Subsumption is a partial order, so each removed configuration is below one that stays.
         return frozenset(
             each
             for group in alike.values()

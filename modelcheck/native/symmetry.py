@@ -68,10 +68,16 @@ NO_SYMMETRY = Symmetry()
 
 def symmetry_of(model: Model) -> Symmetry:
     """Choose the sorts to use for a model's symmetry reduction, up to the kernel's member limit."""
+    # Sorts are the scalarsets of Ip and Dill ("Better verification through symmetry", 1996). A
+    # model cannot name or order their members, so a permutation maps runs to runs, and one state of
+    # each orbit is enough. The exception is a loop that records calls or returns in the order of
+    # the members.
     types = (type_ for each in model.variables for type_ in (each.owner.key, each.type) if type_)
     fixed = set(_fixed_sorts(model))
     found = NO_SYMMETRY
     for sort in dict.fromkeys(chain.from_iterable(map(sorts_in, types))):
+        # Leaving a sort out is always sound: the other permutations form a subgroup, which only
+        # merges fewer states.
         if sort not in fixed and 1 < cardinality(sort) <= C.MOST_MEMBERS - found.members:
             found = Symmetry((*found.sorts, sort))
     named = set(_history_sorts(model))

@@ -126,6 +126,9 @@ def strong_components(
     starts: list[int] = []  # the positions at which a component may begin
     components = []
     calls: list[tuple[int | None, Iterator[int]]] = [(None, iter(states))]
+    # Invariant: `starts` cuts `stack` into segments. Each segment is strongly connected, and has an
+    # edge to the next. So an edge back into an earlier segment merges that segment with all later
+    # ones. An edge to a finished component lies on no cycle, and is ignored.
     while calls:
         poll()
         state, targets = calls[-1]
@@ -141,6 +144,8 @@ def strong_components(
                 starts.pop()
         else:
             calls.pop()
+            # If the state still begins a segment, nothing that it reaches leads further back, so
+            # the segment is maximal.
             if state is not None and starts[-1] == position[state]:
                 components.append(sorted(stack[starts[-1] :]))
                 del stack[starts.pop() :]

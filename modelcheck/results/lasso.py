@@ -119,6 +119,10 @@ def fair_loop(fair: Fair, inside: Where, entry: int, must_visit: Where | None) -
 def loop_in(component: Component[E], entry: int) -> list[E]:
     """Return the edges of a fair loop through `entry` and a required state, as `fair_loop` does."""
     demanded = frozenset[int]()
+    # A tour never starves an instance that is demanded, so each round adds a new one, and the loop
+    # ends. Each demand can be met, because the component is fair: an instance that is enabled
+    # somewhere in it is also taken in it or, if weakly fair, disabled somewhere. One round is not
+    # enough, since a detour may enable a further strongly fair instance.
     while True:
         weak = frozenset(each for each in demanded if not component.instances[each].strong)
         loop = _tour(component, entry, Demands(demanded, weak, visit=True))

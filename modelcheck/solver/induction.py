@@ -204,6 +204,10 @@ class Induction:
     def situation(self, action: Action, each: Goal, line: int) -> Situation | None:
         """Build the inductive-step query for one action and line; None if it holds trivially."""
         about = InductiveStep(action.name)
+        # This is the step of k-induction (Sheeran, Singh and Stålmarck, "Checking safety properties
+        # using induction and a SAT-solver", 2000). Take a shortest run that violates any claim. If
+        # the base cases do not cover it, its last step follows k states in which all invariants
+        # hold. So each query may assume them all, and prove only one line.
         run = self._supposed.copy()
         if isinstance(each, NoRuntimeErrors):
             errors = _errors(run, [action])
@@ -217,12 +221,15 @@ class Induction:
         if action.name not in self._stepping:
             self._stepping[action.name] = run, self._take_one_of(run, steps)
         run, chosen = self._stepping[action.name]
+        # The encoded step is shared by all lines, but what one line assumes must not reach another.
         run = run.copy()
         violations = ((_violates(run, step, each, line), step) for step in suspects)
         ends = [(both(chosen[e], fails), e) for fails, e in violations if fails is not False]
         if not ends:
             return None
         if isinstance(each, Invariant):
+            # This is not circular: if any line fails after the step, then one is the first to fail,
+            # and the query for that line finds the step.
             _assume_after(run, {e: chosen[e] for _, e in ends}, each.parts[:line])
         return _situation(run, about, each, line, ends)
 

@@ -26,17 +26,23 @@ def conflict(
     returns = sorted((each.returned.time, each.called) for each in history if each.returned)
     merged: set[HistoryEvent] = set()
     heads = [0] * len(orders)
+    # This is a topological sort under three kinds of constraint: each key's order, each caller's
+    # order, and real time. Merging an operation whose predecessors are all merged never blocks
+    # another, so no choice has to be undone.
     for earliest_return, due in polling(returns):
         # Each of these orders waits for an operation of the one after it.
         waiting: list[int] = []
         while due not in merged:
             waiting = waiting or [owner[due]]
             head = orders[waiting[-1]][heads[waiting[-1]]].called
+            # Of the operations that are left, `due` returns first. So if any of them precedes
+            # `head` in real time, `due` does.
             blocker = due if earliest_return < head.time else previous[head]
             if blocker is None or blocker in merged:
                 merged.add(head)
                 heads[waiting.pop()] += 1
             elif owner[blocker] in waiting:
+                # A cycle rules out these orders, but not other linearizations of the same keys.
                 return set(waiting[waiting.index(owner[blocker]) :])
             else:
                 waiting.append(owner[blocker])

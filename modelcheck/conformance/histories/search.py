@@ -122,9 +122,14 @@ class LinearizationSearch:
                 self.order = _in_order(node.taken)
                 return True
             summary = node.state if self._summary is None else self._summary(node.state)
+            # What can follow a node does not depend on the order that led to it, so `taken` is not
+            # in the key. Bits of `done` are reused, but `next_return` fixes their meaning.
             key = (node.next_return, summary, node.done)
             state, earlier = visited.setdefault(key, (node.state, []))
             self.has_merged = self.has_merged or state != node.state
+            # Reduction 3: operations that never return are optional. An earlier node that used a
+            # subset of them can continue in every way that this one can, and its successors have
+            # been pushed already.
             if any(used & node.used == used for used in earlier):
                 continue
             earlier.append(node.used)

@@ -203,8 +203,13 @@ class LogSearch:
             return heads
         if continued := [head for head in heads if head[1].is_continuation]:
             return continued
+        # It is enough to compare the heads. `Window` narrows the intervals so that no event ends
+        # before an earlier one of its file. So if any remaining event of a file must precede a
+        # head, then that file's own head must too. The same holds for vector clocks, by
+        # transitivity.
         heads.sort(key=lambda head: head[1].end)
         if heads[0][1].clock is not None:
+            # `end` is the sum of a clock's entries here, so a cause sorts before its effects.
             clocks = [event.clock or {} for _, event in heads]
             return [
                 head
@@ -312,12 +317,16 @@ class LogSearch:
     def _make_room(self, current: int) -> bool:
         """Forget old levels if that is due. Return false if too many nodes remain."""
         most = self.problem.most_states
+        # No step leads to a lower level. Level by level, all nodes below `current` have been
+        # expanded and cannot be met again, so forgetting them loses nothing. Deepest first, they
+        # may still be queued; `forgot` then keeps a failure from counting as a rejection.
         if self._by_level:
             if current > self._oldest:
                 self._forget_before(current)
         elif self.depth - self._oldest > 2 * LEVELS_KEPT:
             self._forget_before(self.depth - LEVELS_KEPT)
         elif self._stored > most:
+            # Forgetting rebuilds the queue, so it frees enough not to be due again at once.
             while self._stored > most // 2 and self._oldest < self.depth:
                 self._forget_before((self._oldest + self.depth + 1) // 2)
         return self._stored <= most

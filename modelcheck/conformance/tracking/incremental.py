@@ -44,6 +44,11 @@ class Persistence:
 
         False only means that the condition has to be evaluated.
         """
+        # Take a choice of the `forall`'s names in which no binder has a value from `changed`. It
+        # was a choice before the step too, and all that it reads is unchanged, so it still
+        # satisfies the body. Removed elements only remove choices. Every other choice has a changed
+        # value in at least one binder, so the binders are restricted one at a time: restricting all
+        # at once would miss the pair of a new element and an old one.
         changed: dict[int, list[Value]] = {}
         for position, binders in self._binders.items():
             old: Any = before[position]
@@ -58,6 +63,7 @@ class Persistence:
         try:
             return all(self._holds_for(index, values, after) for index, values in changed.items())
         except Failed:
+            # The full evaluation decides whether this error or a violation comes first.
             return False
 
     def _holds_for(self, index: int, values: list[Value], state: State) -> bool:

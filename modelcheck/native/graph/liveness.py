@@ -225,6 +225,14 @@ class Obligations:
         counts = self.run.explored.counts
         edges.open(-(-counts.generated // max(1, counts.distinct)), self.run.history_bytes())
         with closing(Passes(self.run.store, places, runs.monitor, runs.code.code)) as passes:
+            # A worklist computes the least fixed point of this rule: a claim that is pending in a
+            # state is pending in each successor that does not satisfy its goal. A state is dirty
+            # until it has passed on all its claims. Bits of `_pending` are only ever set, so the
+            # loop ends, and the result does not depend on the order of the threads.
+            #
+            # A run can stay for ever only in a state that enables no fairness instance, or on a
+            # cycle. Where a claim is pending, the sweep makes a root of each such state, and of the
+            # source of each step to a lower or equal index. Every cycle has such a step.
             while dirty:
                 passes.go("sweep", self.run.store.used())
                 # What one pass in the order of the arena has left over is followed depth first.
@@ -281,8 +289,14 @@ class Obligations:
         It may also be None if neither this claim nor another of its family can replace `best`.
         `name` is the `expected_as` of `answer`, and says whether a trace is needed.
         """
+        # A step between representatives renames members, so a run on which this claim stays pending
+        # appears in the store as one on which some claim of its family is pending in each state.
+        # Hence the claim holds if the union of these states has no fair component.
         family = self._families[claim].members
         allowed = self._fair & self._pending_any(family)
+        # The goal must be false somewhere in the component. That matters for `eventually always`,
+        # which is pending everywhere. Without a table the renamed goals are not known, so any state
+        # counts.
         whole = self._families[claim].table is not None
         open_ = reduce(or_, map(self._open, family)) if whole else self._used
         if not allowed & open_:
@@ -293,10 +307,13 @@ class Obligations:
             fair = self._finder.components(within, self._roots, must, self.runs.monitor)
             if not memory.enter_context(closing(fair)):
                 return None
+            # The converse does not hold: members may take turns at waiting. Once its members are
+            # pinned, the claim is its whole family and the test is exact, so this recurses once.
             if family[claim]:
                 runs = self.runs.pinning(family[claim], memory)
                 alone = memory.enter_context(closing(Obligations(runs, runs.truths(), [claim])))
                 return alone.broken(claim, best, name)
+            # The claim is violated. What follows only chooses the verdict and the trace.
             blocked = self._blocked(claim, memory)
             verdict = Verdict.BLOCKS if blocked else Verdict.LIVELOCKS
             violation = partial(PropertyResult, name, "liveness", verdict)

@@ -359,6 +359,10 @@ def _do_together(
     target = targets[index]
     if target is None:
         return
+    # Changes cannot be applied one by one: only the final value has to fit the type, and a set
+    # loses elements before it gains any. But which targets are equal is known only at run time. So
+    # every update gets code for its whole group, guarded by `first`. Among the executed updates of
+    # one target exactly one has the least `order`, so each is applied once.
     first = write.executed
     group = [evolve(write, executed=True)]
     for other, at in zip(writes, targets, strict=True):
@@ -367,11 +371,13 @@ def _do_together(
         if other.place.variable.position != write.place.variable.position:
             continue
         same, covers, covered = overlap(c, write, target, other, at)
+        # If one target lies strictly inside the other, `check_conflict` has rejected the step.
         if same is False or not (covers and covered):
             continue
         meet = f.both(other.executed, same)
         earlier = f.icmp("slt", other.order, write.order)
         first = f.both(first, f.not_(f.both(meet, earlier)))
+        # An earlier update need not be in the group: whenever it meets this one, `first` is false.
         if earlier is not True:
             group.append(evolve(other, executed=meet))
     end = f.label("together")

@@ -128,6 +128,11 @@ class ComponentFinder:
         c.depth = c.stacked = c.unvisited_count = 0  # the walk before may have been stopped
         c.phase = C.VISIT
         before: Bitmap | None = None
+        # Each round is one level of the recursion of Emerson and Lei ("Modalities for model
+        # checking", 1987). If a component never takes a strongly fair instance that it enables, a
+        # fair run can stay only in those of its states that disable the instance. They go into
+        # `left`, and may fall apart into smaller components. That instance is enabled in none of
+        # these, so there is at most one more round than there are strongly fair instances.
         while True:
             left = Bitmap(store, self.size)
             c.allowed = allowed.address
@@ -135,6 +140,8 @@ class ComponentFinder:
             c.left = left.address
             c.root_word = 0
             c.order = 1
+            # Labels are not reused, since the marks of earlier rounds must stay valid. A round uses
+            # up to `MOST_STATES` labels and as many visit numbers, which must not meet.
             if c.label < 2 * MOST_STATES:
                 raise OutOfMemory("there are too many components")
             self._walk(monitor)
@@ -144,6 +151,7 @@ class ComponentFinder:
                 left.close()
                 return fair
             self.code.native.function("forget", 1)(c.address)
+            # The paths from the old roots may be cut now, so every state is a root.
             allowed = roots = before = left
 
     def _walk(self, monitor: PassMonitor) -> None:

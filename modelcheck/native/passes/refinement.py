@@ -109,7 +109,12 @@ class RefinementChecker:
         initial: int | None = None
         elsewhere = explored.elsewhere
         finished = len(levels) if elsewhere is None else elsewhere.finished
+        # If initial states map to initial states, and each step maps to an abstract step or to no
+        # change, then by induction each run maps to an abstract run (Abadi and Lamport, "The
+        # existence of refinement mappings", 1991). So states and steps can be checked one by one.
+        # The loop continues after a violation, because a deeper state may have a runtime error.
         for depth in range(finished):
+            # An incomplete search has not finished expanding its last level.
             steps = nearest is None and depth < finished - (0 if explored.complete else 1)
             if elsewhere is not None and depth >= elsewhere.first:
                 seen = list(elsewhere.refine(self.name, depth, steps, passes.monitor.is_over))
@@ -120,6 +125,8 @@ class RefinementChecker:
             for number, kind in enumerate(ERROR_KINDS):
                 if any(each.failed >> number & 1 for each in seen):
                     errors.setdefault(kind, depth)
+            # `nearest` counts the steps of a trace: `depth` to a state of this level, and one more
+            # for a step from it. So states come first, and no later level has a shorter trace.
             if initial is not None:
                 nearest = 0
             elif (nearest is None or nearest > depth) and any(each.misfit for each in seen):

@@ -334,15 +334,21 @@ class BreadthFirstSearch(Searcher):
         worker = store.workers[0].c
         self.job = job_of(self.levels.ranges(len(self.levels) - 1), 4096)
         small.job = self.job.address
+        # The kernel must return after any level at which `run` could stop. It tests for a new event
+        # and for the limit on states itself. It also returns when its log, which has an entry for
+        # each level, is full, so a shorter log enforces the limit on depth.
         capacity = len(self.log)
         if self.limits.depth is not None:
             capacity = min(capacity, self.limits.depth - len(self.levels) + 1)
         if self.most_inside < _NO_LIMIT and store.shape.symmetry:
             capacity = 1  # the kernel would compare the limit with the number of representatives
+        # The `begun_` fields describe the start of the current level, and the kernel renews them
+        # for each level. It finds the next level's states from them, as `_place_level` does.
         small.begun_next = worker.next
         small.begun_block_end = worker.block_end
         small.begun_shared = store.c.next
         small.begun_inside = worker.inside
+        # The other threads are idle, so their share of the totals is constant.
         small.others = store.inserted - worker.inserted
         small.others_inside = store.inside - worker.inside
         small.log_capacity = capacity

@@ -62,14 +62,20 @@ def _comparisons(
     def other_copies(key: Type | None) -> Sequence[int]:
         return [0] if key is None else [rank(key, exchanged(key, each)) for each in values_of(key)]
 
+    # A candidate is a string of digits, one for each copy of each variable, and `first` is the
+    # position of the current variable's first digit. The image of a candidate has at `copy` the
+    # digit from `other`, translated by `digits`. The first difference decides which is earlier.
     first = 0
     for position, codes in values.items():
         entry = lowered.layout.entries[position]
         changes = symmetry.changes(entry.type)
+        # A prefix of the comparisons is sound, but a list with a gap is not: a later digit would
+        # decide although the omitted one differs.
         if max(entry.copies or 1, changes * len(codes)) * symmetry.members > _MOST_RENAMINGS:
             return
         digits = None
         if changes:
+            # The initial values name no member, so the image of each is among them.
             digit_of = {code: digit for digit, code in enumerate(codes)}
             images = (exchanged(entry.type, unpack(entry.type, code)) for code in codes)
             digits = tuple(digit_of[pack(entry.type, each)] for each in images)

@@ -206,10 +206,15 @@ class DiskSearch(BreadthFirstSearch):
 
     def _expand_from(self, file: StateFile) -> None:
         self._expanded = 0
+        # The range is fixed here, so the states that `_settle` appends wait for the next level. But
+        # each `_settle` compares with them too, so a successor that is collected again after the
+        # store was emptied still enters the file only once (1).
         for ranges in file.batches(self.levels.within(len(self.levels) - 1), self.levels.states):
             calls = self._expanding_ranges(ranges)
             steps = -1
             while not self._collect(calls):
+                # The calls resume where they stopped. Steps count only when their batch is stored,
+                # so an unchanged count means that emptying the store has not helped.
                 before = steps
                 steps = self._counts().generated
                 if steps == before and not self._store.has_full_dictionary:

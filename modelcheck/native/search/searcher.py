@@ -125,6 +125,9 @@ class Searcher:
         """Record in `levels` the arena ranges of the states found since the level began."""
         store = self._store
         count = self.levels.states
+        # Each thread fills a block of its own, and keeps the rest of it for the next level, so a
+        # level is not contiguous. But states never move: those of this level are exactly at the
+        # indices that were free when it began, and are not free now.
         free_before = [*self._blocks, (self._unreserved, store.c.next)]
         for first, end in without(free_before, store.unused()):
             self.levels.add_piece(count, first)
@@ -190,6 +193,9 @@ class Searcher:
         store = self._store
         left = list(calls)
         store.c.pause = 0
+        # A call keeps its position in the kernel's structs, and rolls back the counts of a batch
+        # that it abandons (invariant 4 of `kernel/search.c`). So repeating it neither skips a state
+        # nor counts one twice, even with newly optimised code.
         while left:
             # `_tick` is called only during a long call, and a search may have none but short ones.
             self.tier_up.tick()
@@ -212,6 +218,7 @@ class Searcher:
             left = [
                 c for c, status in zip(left, statuses, strict=True) if status != KernelStatus.DONE
             ]
+            # All threads have returned, so the table can be replaced without a lock.
             if KernelStatus.NEED_CAPACITY in statuses:
                 store.c.stop = 0
                 self.growing = True
@@ -221,6 +228,8 @@ class Searcher:
                     self._out_of_memory()
                     return False
                 except Stopped:
+                    # The table is now incomplete. But during growth `_tick` stops the threads only
+                    # to end the search, so the next round returns before it uses the table.
                     pass
                 finally:
                     self.growing = False

@@ -353,6 +353,9 @@ class Store:
             self._check((lines - self.lines) * _LINE_BYTES)
         old = self.lines
         in_place = lines * _LINE_BYTES <= self._table.size
+        # The table is only an index of the arena, so it can be destroyed and rebuilt without losing
+        # a state. If the rebuild is interrupted, `sound` stays false: a lookup could then take a
+        # visited state for a new one.
         self.sound = False
         if not in_place:
             # The old one goes first: the peak is the arena and one table.
@@ -360,6 +363,7 @@ class Store:
             try:
                 self._set_table(lines)
             except OutOfMemory:
+                # Even if the search ends here, later passes may look up its states.
                 self._set_table(old)
                 self._refill(pool, clear=0)
                 self.sound = True
@@ -367,10 +371,12 @@ class Store:
             self._refill(pool, clear=0)
         elif self.indexed and lines * _LINE_SLOTS >= self.shape.tuning.short:
             self._set_lines(lines)
+            # Long indices leave too few bits of the hash in a slot to find its new line.
             self._refill(pool, clear=old)
         else:
             self._set_lines(lines)
             self._run(pool, "clear", [(old, lines)])  # all threads fetch the new pages
+            # Here a slot alone determines its line, so rehashing need not read the arena.
             spread = self.program.native.function("spread", 2)
             (status,) = pool.run([partial(spread, self.workers[0].c.address, old)])
             if status is KernelStatus.CROWDED:

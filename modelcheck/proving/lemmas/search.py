@@ -270,6 +270,10 @@ class LemmaSearch:
 
     def _inductive(self) -> list[Clause] | None:
         """Find a minimal set of candidates that is inductive with the goals; None on failure."""
+        # Invariant: in the instance of every solver, a claim in `_needs` is inductive relative to
+        # the goals and to the candidates listed for it (as in IC3: Bradley, "SAT-based model
+        # checking without unrolling", 2011). `_keep` deletes an entry when one of these candidates
+        # is dropped, and `_solve_in` deletes all when an instance is added.
         while True:
             if rounds := len(self.excluded) // _CANDIDATES_PER_SAMPLE:
                 self._sample(self.samples.sizes.additional[:rounds])
@@ -280,6 +284,9 @@ class LemmaSearch:
             chosen = [each for each in self.candidates if each in among]
             claim = next((each for each in wanted if each not in self._needs), None)
             if claim is None:
+                # `wanted` is closed under `_needs`, so its conjunction is inductive. Cycles do no
+                # harm, because each claim assumes the others only before the step. This is not yet
+                # a proof: `prove` has the lemmas checked again, for any size.
                 return self._minimised(chosen)
             self.task.on_progress(
                 f"looking for lemmas: {len(chosen)} of {len(self.lemma_of)} seem needed"

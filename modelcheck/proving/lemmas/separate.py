@@ -112,6 +112,8 @@ class Separator:
         Return None if no subset of any cost will do.
         """
         usable = among & ~(row & shape.conclusion_only)
+        # Rows are bit masks of true atoms. A subset tells the bad row from an allowed one exactly
+        # if it has an atom in which they differ, that is, if it hits their XOR.
         known = [(row ^ each) & usable for each in shape.allowed]
         differences = nsmallest(_NEAREST, known, key=int.bit_count) or [usable]
         found: list[int] = []
@@ -122,6 +124,7 @@ class Separator:
             if not left:
                 yield 0
                 return
+            # Every hitting set has an atom of `left[0]`, so branching on these loses none.
             choice = left[0] & ~barred & shape.up_to_weight[min(budget - 1, HEAVIEST)]
             if budget == 1:  # the last atom must hit all remaining differences
                 for each in left:
@@ -138,8 +141,13 @@ class Separator:
                     yield from (bit | more for more in hitting(others, rest, barred))
                 elif all(each & bit for each in left):
                     yield bit
+                # This branch has covered the sets with this atom.
                 barred |= bit
 
+        # `differences` has only some of the constraints. If they have no solution, neither have
+        # all; but a solution must still be tested against the rest. One that fails adds a
+        # constraint or bars an atom, so it is not proposed again. An empty difference sorts first,
+        # and means that the usable atoms cannot tell the bad row from an allowed one.
         while differences[0] and len(found) < _ALTERNATIVES:
             poll()
             parts = hitting(differences, literals, row & shape.conclusion_only)

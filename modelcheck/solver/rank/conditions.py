@@ -319,11 +319,16 @@ class Conditions:
 
     def _disabled(self, condition: RankObligation) -> list[Expr]:
         assert condition.fair is not None
+        # The negation of (1) in `model/rank.py`: an instance helps, a step keeps the goal pending
+        # and the rank unchanged up to the level, and then the instance no longer helps. All actions
+        # use the same second state, so `later` is encoded only once.
         after, pending = self._other
         level = condition.level
         later = self.helping(condition.fair, later=True)
 
         def goes_on(one: _Fair) -> Expr:
+            # It must be the same instance: weak fairness forces nothing if instances take turns at
+            # being enabled. Arguments that are not listed after `per` may change.
             return some(
                 exists(
                     each.step.variables,

@@ -70,12 +70,16 @@ class Prover:
         actions = self.task.proof.model.actions
         parts = len(self.ranking.parts)
         self._conditions[None] = Conditions(self.task.proof, self.ranking, self.assumed)
+        # The numbers are those of the proof rule in `model/rank.py`. (3) comes first, because the
+        # other queries take for granted that the rank is defined and that the goal stays pending.
         first = [RankObligation(each.kind, i) for i, each in enumerate(self.ranking.demands)]
         first += [RankObligation("dropped", action=each.name) for each in actions]
         if (unproved := self._first_unproved(first)) is not None:
             return unproved
         # Most actions lower the rank with every step, which makes the later queries few and small.
         unbounded = self._unbounded()
+        # A quick query without an answer leaves its action suspected, which only costs queries. No
+        # action is reliable yet, so one outside `raising` satisfies (4) without any due level.
         keeping = self._suspected("kept")
         raising = self._suspected("raised")
         self._conditions[None].lowering = {*unbounded} - {*keeping, *raising}
@@ -86,6 +90,8 @@ class Prover:
         if raising or self.unreliable:  # a step that helps at any level helps at the last
             for level in range(parts):
                 self._rely(level, unbounded)
+        # (4) and (5) only ask that some level is due. So overlooking a reliable action can make the
+        # proof fail, but cannot make it wrong.
         raised = [RankObligation("raised", action=each) for each in raising]
         return self._first_unproved([*raised, STUCK])
 

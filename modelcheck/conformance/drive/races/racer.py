@@ -236,8 +236,13 @@ class Racer(ABC):
         interruption = phase.stop.interruption
         passed: frozenset[ContactPoint] = frozenset()
         while not passed.issuperset(each for each in expected if phase.stop.counts(each)):
+            # A contact whose text differs in each run, for example by a random id, is never found
+            # in `passed`, and would get every turn. So the least number to stop at rises too, but
+            # more slowly than `passed` grows, so that it does not overtake the other contacts.
             stop = Breakpoint(1 + len(passed) // _STOPS_PER_NUMBER, interruption, passed=passed)
             record = self._checked(plan, Overlap(stopped, (*earlier, Phase(stop, phase.others))))
+            # The call ended without reaching the stop, so no eligible contact is left. This also
+            # ends the loop if one of `expected` never comes again.
             if len(record.stops) <= len(earlier):
                 return
             passed |= set(filter(None, [record.stops[-1].stop.point]))

@@ -65,11 +65,15 @@ def check_conflict(
         return
     assigns = a.operator == b.operator == ":="
     changes = a.operator != ":=" and b.operator != ":="
+    # A step is simultaneous, so overlapping updates are allowed only if their order cannot matter.
+    # Changes of one number, set or bag are combined into a single write. Two appends do not
+    # commute, and neither do a change and an assignment.
     if covers and covered and changes and not isinstance(y.type, Seq):
         return
     both = f.both(f.both(a.executed, b.executed), meet)
     end = f.label("apart")
     f.leave_unless(both, end)
+    # Two assignments commute if they give the same value to the place that they share.
     if assigns and f.reachable:
         fine: Flag
         if covers and covered:

@@ -172,6 +172,10 @@ def _differ(x: _Key | str | None, y: _Key | str | None) -> bool:
 
 def _exclude_each_other(a: _Site, b: _Site) -> bool:
     """Return true if two updates are in opposite branches of a conditional, and cannot meet."""
+    # Opposite branches exclude each other only within one evaluation of the condition. In a loop,
+    # one iteration may take `then` and another `else`. So, from the outside in, each common loop
+    # must have all its variables as keys at the same positions of both targets. A loop visits no
+    # value twice, so equal targets then imply the same iteration.
     for x, y in zip(a.around, b.around, strict=False):
         if x.chain != y.chain:
             return False

@@ -78,6 +78,10 @@ def live_locals(
             case _:
                 assert_never(node)
 
+    # Backward data-flow analysis by iteration (Kildall, "A unified approach to global program
+    # optimization", 1973). The sets start empty and `before` is monotone, so they only grow, up to
+    # the least fixed point. A name that is missing there is read on no path before it is bound
+    # again, so states need not differ by its value. The order of the nodes affects only speed.
     has_changed = True
     while has_changed:
         has_changed = False
